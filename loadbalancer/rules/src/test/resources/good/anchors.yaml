@@ -1,7 +1,7 @@
 services:
   a:
     require: &prod {env: prod}
-    outlierDetection: &patient {consecutiveFailures: 20}
+    outlierDetection: &patient {maxEjection: 20s}
   b:
     require: *prod
     outlierDetection: *patient

@@ -35,19 +35,9 @@ services:
           - {weight: 10, to: {version: 2}}
         stickyBy: x-user
     outlierDetection:
-      consecutiveFailures: 7
-      consecutiveGatewayFailures: 3
-      consecutiveConnectionFailures: 1
-      successRateDeviations: 2.5
-      successRateMinRequests: 50
-      failureShare: 50%
-      failureShareMinRequests: 20
-      minInstances: 3
-      interval: 5s
-      baseEjection: PT20S
-      maxEjection: 2m
-      maxEjected: 0.25
-    panicThreshold: 30%
+      slowness: false
+      maxEjection: PT2M
+      maxEjected: 25%
     drainingAsLastResort: false
     slowStart: {window: 1m30s, aggression: 1.5, minShare: 0.05}
     loadWeights: named_metrics.queue

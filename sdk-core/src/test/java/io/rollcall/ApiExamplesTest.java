@@ -125,7 +125,7 @@ class ApiExamplesTest {
                                         .stickyBy("user-id"))
                                 .require(env("prod"))
                                 .prefer(zone("eu-1a"))
-                                .outlierDetection(o -> o.consecutiveFailures(5).maxEjected(0.1))
+                                .outlierDetection(o -> o.slowness(false).maxEjected(0.5))
                                 .retry(r -> r.attempts(3).budget(0.2)))
                 .build()) {
             rollcall.register(user.instance().version("2.0.0").env("prod").build());

@@ -23,11 +23,11 @@ class PoliciesOfABuilderTest {
     @Test
     void theFirstChangeOfAServiceStartsFromTheDefaultPolicy() {
         builder.defaultPolicy(policy -> policy.retry(RetryPolicy.off()))
-                .defaultPolicy(policy -> policy.panicThreshold(0))
+                .defaultPolicy(policy -> policy.drainingAsLastResort(false))
                 .service("users", policy -> policy.require(Subset.env("prod")));
 
         assertThat(users().retry()).isSameAs(RetryPolicy.off());
-        assertThat(users().panicThreshold()).isZero();
+        assertThat(users().drainingAsLastResort()).isFalse();
     }
 
     @Test

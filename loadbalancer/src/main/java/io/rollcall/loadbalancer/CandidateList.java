@@ -31,6 +31,10 @@ record CandidateList(
 
     @Override
     public @Nullable String key(RequestContext request) {
+        return key(hashKey, request);
+    }
+
+    static @Nullable String key(@Nullable String hashKey, RequestContext request) {
         String value = hashKey == null ? null : request.attribute(hashKey);
         return value != null ? value : request.key();
     }

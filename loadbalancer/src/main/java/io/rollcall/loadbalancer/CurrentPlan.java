@@ -86,7 +86,7 @@ final class CurrentPlan {
         ejections.publish(listener);
     }
 
-    /** Whether a pick has nothing to see to: no instance is out, or leaves, refuses calls or starts slowly. */
+    /** Whether a pick has nothing to see to: no instance is out or suspect, leaves, refuses calls or starts slowly. */
     boolean isAtRest() {
         return atRest;
     }
@@ -102,7 +102,7 @@ final class CurrentPlan {
         outdated = false;
         all.forEach(candidate -> candidate.stats().leaving(false));
         atRest = all.stream()
-                .noneMatch(c -> c.isEjected() || c.isOverloaded() || c.stats().startShare(slowStart, now) < 1);
+                .noneMatch(c -> c.isEjected() || c.isOverloaded() || c.isSuspect() || c.stats().startShare(slowStart, now) < 1);
         noteFailure(compiled);
         return compiled;
     }

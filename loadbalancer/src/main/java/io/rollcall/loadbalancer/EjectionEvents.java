@@ -1,6 +1,7 @@
 package io.rollcall.loadbalancer;
 
 import io.rollcall.loadbalancer.event.InstanceEjectedEvent;
+import io.rollcall.loadbalancer.event.InstanceHealthEvent;
 import io.rollcall.loadbalancer.event.InstanceReturnedEvent;
 import io.rollcall.loadbalancer.event.LoadBalancerListener;
 import io.rollcall.model.ServiceInstance;
@@ -26,6 +27,11 @@ final class EjectionEvents {
     void returned(ServiceInstance instance) {
         InstanceReturnedEvent event = new InstanceReturnedEvent(instance);
         unpublished.add(listener -> listener.onReturned(event));
+    }
+
+    void healthChanged(ServiceInstance instance, boolean degraded, String reason) {
+        InstanceHealthEvent event = new InstanceHealthEvent(instance, degraded, reason);
+        unpublished.add(listener -> listener.onHealthChanged(event));
     }
 
     /** Publishes the events since the last time. */

@@ -1,7 +1,6 @@
 package io.rollcall.loadbalancer;
 
 import io.rollcall.loadbalancer.event.LoadBalancerListener;
-import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.policy.SlowStart;
 import io.rollcall.model.LoadReport;
 import io.rollcall.model.Outcome;
@@ -33,7 +32,7 @@ final class Feedback {
     private final Executor executor;
     private final Consumer<ServiceInstance> refusals;
     private final Function<ServiceInstance, CompletionStage<Boolean>> probe;
-    private final OutlierDetector outliers;
+    private final HealthScores scores;
     private final UnreachableInstances unreachable;
     private final OverloadedInstances overloaded;
     private final ReportedLoads loads;
@@ -48,7 +47,7 @@ final class Feedback {
         this.executor = from.executor;
         this.refusals = from.refusals;
         this.probe = from.probe;
-        this.outliers = new OutlierDetector(ejections, clock.nanoTime());
+        this.scores = new HealthScores(ejections, clock);
         this.unreachable = new UnreachableInstances(ejections, from.randomness, new HashSet<>());
         this.overloaded = new OverloadedInstances(clock.nanoTime());
         this.loads = new ReportedLoads(clock.nanoTime());
@@ -56,9 +55,10 @@ final class Feedback {
         this.tickedAt = clock.nanoTime();
     }
 
-    /** Adjusts existing ejections to a policy that is about to apply. */
-    void reconsider(List<TrackedCandidate> all, ServicePolicy policy) {
-        outliers.reconsider(all, policy.outlierDetection(), clock.nanoTime());
+    /** Adjusts shares and ejections to a policy that is about to apply. */
+    PlanInputs reconsider(PlanInputs inputs) {
+        scores.apply(inputs, 0, clock.nanoTime());
+        return inputs.policy().outlierDetection().isOn() ? inputs : unreachable.allReturned(inputs, clock.nanoTime());
     }
 
     void tick() {
@@ -71,8 +71,7 @@ final class Feedback {
                 inputs.policy().strategy().tick(candidate, now);
                 candidate.stats().forgetOldReport(now);
             }
-            boolean changed = outliers.returnDue(inputs.all(), now);
-            changed |= outliers.compare(inputs, now);
+            boolean changed = scores.tick(inputs, now);
             overloaded.tick(inputs.all(), now);
             loads.tick(inputs.all(), inputs.policy().loadWeights(), now);
             newInstances.tick(inputs.all(), now);
@@ -107,34 +106,35 @@ final class Feedback {
         if (outcome == Outcome.CONNECTION_REFUSED) {
             refused(candidate);
         }
-        ejectIf(candidate.stats().ended(outcome, now.detection()), candidate, outcome);
+        note(now, selection, outcome);
+        candidate.stats().ended(outcome);
         noteRequest(selection, outcome);
-        notifyStrategy(now, selection, outcome);
         listener.onFinished(candidate.instance(), outcome);
     }
 
     /** A call has its outcome; its end follows. */
     void responded(Selection selection, Outcome outcome) {
-        Plan now = plan.get();
-        TrackedCandidate candidate = selection.candidate();
-        ejectIf(candidate.stats().responded(outcome, now.detection()), candidate, outcome);
+        note(plan.get(), selection, outcome);
+        selection.candidate().stats().responded(outcome);
         noteRequest(selection, outcome);
-        notifyStrategy(now, selection, outcome);
     }
 
     /** A call whose response began has ended; only a failure changes its outcome. */
-    void ended(TrackedCandidate candidate, Outcome response, Outcome end) {
-        Outcome last = response != Outcome.SUCCESS || !end.isFailure() ? response : end;
-        ejectIf(candidate.stats().bodyEnded(response, last, plan.get().detection()), candidate, last);
-        listener.onFinished(candidate.instance(), last);
+    void ended(Selection selection, Outcome response, Outcome end) {
+        Outcome last = response.isSuccess() && end.isFailure() ? end : response;
+        if (last != response) {
+            score(plan.get(), selection, last);
+        }
+        selection.candidate().stats().countLeft();
+        listener.onFinished(selection.instance(), last);
     }
 
-    private void ejectIf(boolean streak, TrackedCandidate candidate, Outcome outcome) {
-        if (streak) {
-            EjectionCause cause = EjectionCause.of(outcome);
-            String reason =
-                    cause == EjectionCause.CONNECTION_ERRORS ? "connections failed in a row" : "failures in a row";
-            compileIf(inputs -> outliers.ejectAfterStreak(candidate, cause, reason, inputs, clock.nanoTime()));
+    /** A large fleet waits for the next tick, because applying the scores reads every instance. */
+    private void score(Plan now, Selection selection, Outcome outcome) {
+        if (now.detection().isOn()
+                && scores.note(now, selection, outcome)
+                && now.inputs().all().size() <= CurrentPlan.SMALL) {
+            compileIf(inputs -> scores.apply(inputs, 0, clock.nanoTime()));
         }
     }
 
@@ -143,7 +143,7 @@ final class Feedback {
     }
 
     private void noteRequest(Selection selection, Outcome outcome) {
-        if (outcome == Outcome.SUCCESS) {
+        if (outcome.isSuccess()) {
             failing.succeeded(selection.request());
         } else if (outcome != Outcome.CANCELLED && selection.attempt() > 1) {
             failing.failed(selection.request(), outcome, clock.nanoTime());
@@ -156,14 +156,22 @@ final class Feedback {
         }
     }
 
-    private void notifyStrategy(Plan now, Selection selection, Outcome outcome) {
-        if (now.timed() && selection instanceof Selection.Timed timed) {
-            now.strategy().finished(timed.finished(outcome, clock.nanoTime()));
+    private void note(Plan now, Selection selection, Outcome outcome) {
+        if (selection instanceof Selection.Timed timed) {
+            CandidateStats stats = selection.candidate().stats();
+            timed.finished(outcome, clock.nanoTime());
+            if (now.strategy().timed()) {
+                now.strategy().finished(timed);
+            }
             if (now.hasNewInstances()) {
-                newInstances.note(selection.candidate().stats(), outcome, timed.latencyNanos());
+                newInstances.note(stats, outcome, timed.latencyNanos());
+            }
+            if (selection.attempt() == 1) { // The time of a retry includes its backoff.
+                scores.noteLatency(now, stats, outcome, timed.latencyNanos(), timed.endNanos());
             }
             tickIfForgotten(timed.endNanos());
         }
+        score(now, selection, outcome);
     }
 
     void transferred(TrackedCandidate candidate, long bytes) {
@@ -205,8 +213,8 @@ final class Feedback {
         overloaded.wait(selection, wait, clock.nanoTime());
     }
 
-    void eject(TrackedCandidate failing, EjectionCause cause, String reason) {
-        compileIf(inputs -> outliers.eject(failing, cause, reason, inputs, clock.nanoTime()));
+    void eject(TrackedCandidate failing, String reason) {
+        compileIf(inputs -> scores.ejectForClient(failing, reason, inputs, clock.nanoTime()));
     }
 
     /** Compiles on the executor, if {@code change} has changed something. */

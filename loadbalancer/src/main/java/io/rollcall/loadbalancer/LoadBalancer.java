@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Chooses the instances of one service. A {@linkplain #update snapshot} is compiled into a plan once; each call then
  * reads the plan and picks, without a lock and without garbage. What depends on time (an ejection that ends, a slow
  * start, a latency that decays) happens in {@link #tick()}, which the owner calls a few times a second. If nobody does,
- * picks do it once a second while an instance is ejected, full or new, and so do calls that fail or report a load.
+ * picks do it once a second while an instance is suspect, full or new, and so do calls that fail or report a load.
  *
  * <p>{@code Rollcall} has one for each service and keeps it up to date. Create your own if you know the instances by
  * other means:
@@ -102,14 +102,10 @@ public final class LoadBalancer {
     }
 
     /**
-     * Applies a policy to new calls. Existing ejections are adjusted to it: they end if the new policy does not eject
-     * for that cause, or not for so long.
+     * Applies a policy to new calls. Shares and ejections that the new policy would not have caused end.
      */
     public void setPolicy(ServicePolicy policy) {
-        plan.change(true, now -> {
-            feedback.reconsider(now.all(), policy);
-            return now.with(policy);
-        });
+        plan.change(true, now -> feedback.reconsider(now.with(policy)));
     }
 
     /**
@@ -215,7 +211,7 @@ public final class LoadBalancer {
     }
 
     /**
-     * Does periodic work: ends ejections, compares success rates, probes unreachable instances, adjusts the shares of
+     * Does periodic work: lets health scores decay, probes unreachable instances, adjusts the shares of
      * new and of overloaded instances, and lets the strategy decay its statistics. Call it every 100 ms to 1 s; it is
      * quick if nothing is due.
      */
@@ -266,7 +262,7 @@ public final class LoadBalancer {
                 listener.onLaneMissed(service, now.hasLane(lane));
             }
         }
-        return now.timed()
+        return now.times(picked)
                 ? new Selection.Timed(this, picked, request, before, clock.nanoTime())
                 : new Selection(this, picked, request, before);
     }

@@ -60,9 +60,9 @@ final class NewInstances {
         double typical = typicalNanos;
         if (!stats.earned().isComplete()) {
             if (outcome != Outcome.CANCELLED && typical > 0) {
-                stats.earned().note(outcome == Outcome.SUCCESS && nanos <= SLOW * typical);
+                stats.earned().note(outcome.isSuccess() && nanos <= SLOW * typical);
             }
-        } else if (outcome == Outcome.SUCCESS) {
+        } else if (outcome.isSuccess()) {
             typicalNanos =
                     typical == 0 ? Math.max(1, nanos) : nanos > typical ? typical * ADJUSTMENT : typical / ADJUSTMENT;
         }

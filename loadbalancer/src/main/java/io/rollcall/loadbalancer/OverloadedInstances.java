@@ -94,7 +94,7 @@ final class OverloadedInstances {
     private static double share(RefusedCalls refusals, Window total, long now) {
         Window own = refusals.latest();
         Window others = total.without(own);
-        if (!FailureRates.isWorse(own, others, CERTAIN)) {
+        if (own.evidenceAgainst(others) < CERTAIN) {
             return 1;
         }
         double share = (1 - own.failureShare()) / (1 - others.failureShare());

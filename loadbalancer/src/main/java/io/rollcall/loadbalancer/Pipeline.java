@@ -162,10 +162,10 @@ final class Pipeline {
                     "zones for " + locality.zone() + ": " + Zones.of(locality, narrowing.left(), inputs.callers()));
         }
         List<TrackedCandidate> less =
-                TrackedCandidate.filter(narrowing.left(), c -> c.isOverloaded() || startShare(c) < 1);
+                TrackedCandidate.filter(narrowing.left(), c -> c.isOverloaded() || c.isSuspect() || startShare(c) < 1);
         less.stream().limit(MOST_NAMED).map(this::whyLess).forEach(narrowing::note);
         if (less.size() > MOST_NAMED) {
-            narrowing.note(less.size() - MOST_NAMED + " more get less, because they are new or refuse calls");
+            narrowing.note(less.size() - MOST_NAMED + " more get less, because they are suspect, new or refuse calls");
         }
         if (inputs.policy().loadWeights().isOn()) {
             narrowing.note("weights " + inputs.policy().loadWeights() + ": " + byLoad(narrowing.left()));
@@ -193,25 +193,18 @@ final class Pipeline {
         return healthy;
     }
 
-    /** Leaves out ejected instances, unless so few are left that all must serve. */
+    /** Leaves out ejected instances, unless the others are overloaded or the scope has no others. */
     private void keepHealthy(CandidateFilter narrowing, Scope scope) {
-        int eligible = narrowing.left().size();
         int healthy = healthy(narrowing.left());
-        double threshold = inputs.policy().panicThreshold();
-        if (healthy == eligible) {
+        if (healthy == narrowing.left().size()) {
             return;
         }
         if (scope.unreachable()) {
             narrowing.note("no instance can be reached, all are used");
-        } else if (scope.panics(eligible, healthy, threshold)) {
-            narrowing.note(String.format(
-                    Locale.ROOT,
-                    "panic: only %d of %d not ejected (below %.0f %%), all are used",
-                    healthy,
-                    eligible,
-                    100 * threshold));
+        } else if (scope.healthy() == 0) {
+            narrowing.note("panic: all instances that the route allows are ejected, and are used");
         } else {
-            narrowing.keep("not ejected", c -> !c.isEjected(), this::whyEjected);
+            narrowing.keep("not ejected", c -> !c.isEjected() || (healthy > 0 && c.stats().health().needed), this::whyEjected);
         }
     }
 
@@ -270,6 +263,9 @@ final class Pipeline {
         RefusedCalls refusals = candidate.stats().refusals();
         double started = startShare(candidate);
         List<String> reasons = new ArrayList<>();
+        if (candidate.isSuspect()) {
+            reasons.add(candidate.stats().health().reason.get());
+        }
         if (refusals.share() < 1) {
             reasons.add(refusals.toString());
         }
@@ -280,8 +276,8 @@ final class Pipeline {
                             : "new, and gets more with time");
         }
         String id = candidate.instance().id();
-        double share = 100 * started * refusals.share();
-        return String.format(Locale.ROOT, "%s gets %.0f %% of its share: %s", id, share, String.join("; ", reasons));
+        double share = 100 * started * refusals.share() * candidate.stats().health().share;
+        return String.format(Locale.ROOT, "%s gets %.0f%% of its share: %s", id, share, String.join("; ", reasons));
     }
 
     private double startShare(TrackedCandidate candidate) {

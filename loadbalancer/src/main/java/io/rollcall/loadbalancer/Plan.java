@@ -15,13 +15,17 @@ import org.jspecify.annotations.Nullable;
  * except the statistics.
  */
 final class Plan {
+    private static final int SAMPLING = 16;
+
     private final PlanInputs inputs;
     private final RouteChoice[] routes;
     private final List<Pool> rest;
     private final @Nullable Pool first;
     private final Strategy strategy;
     private final boolean timed;
+    private final boolean avoidsSlowInstances;
     private final boolean hasNewInstances;
+    private final boolean hasSuspects;
     private final Set<String> lanes;
     private final @Nullable RuntimeException failure;
 
@@ -35,21 +39,24 @@ final class Plan {
             List<? extends RouteChoice> routes,
             List<Pool> rest,
             @Nullable RuntimeException failure,
-            boolean hasNewInstances) {
+            boolean hasNewInstances,
+            boolean hasSuspects) {
         this.inputs = inputs;
         this.routes = routes.toArray(RouteChoice[]::new);
         this.rest = List.copyOf(rest);
         this.first = rest.isEmpty() ? null : rest.get(0);
         this.strategy = inputs.policy().strategy();
         this.hasNewInstances = hasNewInstances;
-        this.timed = strategy.timed() || hasNewInstances;
+        this.hasSuspects = hasSuspects;
+        this.avoidsSlowInstances = avoidsSlowInstances(inputs.policy());
+        this.timed = strategy.timed() || hasNewInstances || avoidsSlowInstances;
         this.lanes = inputs.lanes();
         this.failure = failure;
     }
 
     /** The same choices for inputs that hardly differ. */
     Plan with(PlanInputs newer) {
-        return new Plan(newer, List.of(routes), rest, failure, hasNewInstances);
+        return new Plan(newer, List.of(routes), rest, failure, hasNewInstances, hasSuspects);
     }
 
     /** The route for {@code request}, or null if no route matches. */
@@ -148,9 +155,24 @@ final class Plan {
         return inputs.policy().outlierDetection();
     }
 
-    /** Whether latencies are needed: by the strategy, or because new instances earn their share. */
-    boolean timed() {
-        return timed;
+    /** Returns whether a call is timed. If only {@link Backpressure} needs latencies, a sample is enough. */
+    boolean times(TrackedCandidate picked) {
+        return timed || (detection().isOn() && (hasSuspects || picked.stats().ended() % SAMPLING == 0));
+    }
+
+    boolean avoidsSlowInstances() {
+        return avoidsSlowInstances;
+    }
+
+    static boolean avoidsSlowInstances(ServicePolicy policy) {
+        OutlierDetection detection = policy.outlierDetection();
+        return detection.isOn() && detection.slowness() && policy.strategy().balancesLoad();
+    }
+
+    /** Returns the key that a hashing strategy uses for {@code request}, or null. */
+    @Nullable
+    String keyOf(RequestContext request) {
+        return CandidateList.key(policy().hashKey(), request);
     }
 
     /** Whether an instance has not earned its share yet. */

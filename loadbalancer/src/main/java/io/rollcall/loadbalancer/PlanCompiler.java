@@ -57,7 +57,8 @@ final class PlanCompiler {
             }
         }
         List<Pool> rest = pools(PoolKey.ANY, pipeline.lenient(0));
-        Plan plan = new Plan(inputs, compiled, rest, failure, inputs.hasNewInstances());
+        boolean hasSuspects = inputs.all().stream().anyMatch(TrackedCandidate::isSuspect);
+        Plan plan = new Plan(inputs, compiled, rest, failure, inputs.hasNewInstances(), hasSuspects);
         listener.onPlanCompiled(new PlanCompiledEvent(
                 inputs.snapshot().service(),
                 plan.strategy().name(),

@@ -67,11 +67,11 @@ final class RefusedCalls {
         share = now;
     }
 
-    /** For explanations: {@code refused 31 % of its latest 32 calls}. */
+    /** For explanations: {@code refused 31% of its latest 32 calls}. */
     @Override
     public String toString() {
         Window known = latest();
         return String.format(
-                Locale.ROOT, "refused %.0f %% of its latest %d calls", 100 * known.failureShare(), known.calls());
+                Locale.ROOT, "refused %.0f%% of its latest %d calls", 100 * known.failureShare(), known.calls());
     }
 }

@@ -53,15 +53,4 @@ record Scope(boolean unreachable, boolean draining, int eligible, int healthy) {
     boolean isEligible(TrackedCandidate candidate) {
         return draining ? candidate.isDraining() : candidate.takesTraffic();
     }
-
-    /**
-     * Whether ejected instances of a destination are used: both in the destination and in the scope, the share of
-     * healthy instances is below {@code threshold}. A destination without a healthy instance gives way as long as the
-     * scope has one.
-     */
-    boolean panics(int ownEligible, int ownHealthy, double threshold) {
-        return ownHealthy < ownEligible * threshold
-                && healthy < eligible * threshold
-                && (ownHealthy > 0 || healthy == 0);
-    }
 }

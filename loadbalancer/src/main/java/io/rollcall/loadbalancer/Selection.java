@@ -98,7 +98,7 @@ public sealed class Selection implements AutoCloseable {
         if (known == null) {
             balancer.feedback().finished(this, outcome);
         } else if (known instanceof Outcome response) {
-            balancer.feedback().ended(candidate, response, outcome);
+            balancer.feedback().ended(this, response, outcome);
         }
     }
 
@@ -178,11 +178,10 @@ public sealed class Selection implements AutoCloseable {
     }
 
     /**
-     * Ejects the instance as {@linkplain io.rollcall.loadbalancer.policy.OutlierDetection outlier detection} would: for
-     * a time that grows, and only if not too many are ejected already.
+     * Ejects the instance for 30 seconds, whatever its health score, unless it is the only one.
      */
     public void eject(String reason) {
-        balancer.feedback().eject(candidate, EjectionCause.CLIENT, reason);
+        balancer.feedback().eject(candidate, reason);
     }
 
     /**
@@ -231,7 +230,7 @@ public sealed class Selection implements AutoCloseable {
     }
 
     /**
-     * A selection by a timed strategy, and the finished call that the strategy receives: one object, to reduce garbage.
+     * A selection whose latency is measured, and the finished call that the strategy receives: one object, to reduce garbage.
      *
      * <p><em>Concurrency:</em> the outcome is written and read by the one thread whose outcome counts.
      */
@@ -250,10 +249,9 @@ public sealed class Selection implements AutoCloseable {
             this.startNanos = startNanos;
         }
 
-        FinishedCall finished(Outcome how, long now) {
+        void finished(Outcome how, long now) {
             outcome = how;
             endNanos = now;
-            return this;
         }
 
         @Override

@@ -133,6 +133,11 @@ record TrackedCandidate(
         return new TrackedCandidate(instance, stats, greatest == 0 ? 1 : share / greatest, mark);
     }
 
+    /** Whether its health score lowers its share. */
+    boolean isSuspect() {
+        return stats.health().halvings > 0;
+    }
+
     boolean isEjected() {
         return stats.ejection() != null;
     }
@@ -140,7 +145,7 @@ record TrackedCandidate(
     /** Whether it is ejected because no connection can be made to it. */
     boolean isUnreachable() {
         Ejection ejection = stats.ejection();
-        return ejection != null && ejection.cause() == EjectionCause.UNREACHABLE;
+        return ejection != null && ejection.cause() == Ejection.Cause.UNREACHABLE;
     }
 
     @Override
@@ -151,6 +156,11 @@ record TrackedCandidate(
     @Override
     public boolean isOverloaded() {
         return stats.refusals().share() < 1;
+    }
+
+    @Override
+    public double reliability() {
+        return stats.health().reliability;
     }
 
     @Override

@@ -27,7 +27,7 @@ record UnreachableInstances(EjectionEvents events, Randomness randomness, Set<Ca
 
     /** Takes out {@code candidate}; true if it did. */
     boolean add(TrackedCandidate candidate, String reason, PlanInputs inputs, long now) {
-        boolean isOn = EjectionCause.UNREACHABLE.isOn(inputs.policy().outlierDetection());
+        boolean isOn = inputs.policy().outlierDetection().isOn();
         if (!isOn || inputs.all().size() < 2 || candidate.isUnreachable() || !inputs.has(candidate)) {
             return false;
         }
@@ -35,7 +35,7 @@ record UnreachableInstances(EjectionEvents events, Randomness randomness, Set<Ca
         if (!candidate.isEjected()) {
             events.ejected(candidate.instance(), reason, wait);
         }
-        candidate.stats().unreachable(now, now + wait, reason);
+        candidate.stats().eject(new Ejection(Ejection.Cause.UNREACHABLE, reason, now + wait, 1));
         return true;
     }
 
@@ -59,7 +59,7 @@ record UnreachableInstances(EjectionEvents events, Randomness randomness, Set<Ca
             return inputs;
         }
         if (!connects) {
-            candidate.stats().postpone(ejection, now + WAIT.equalJitterNanos(ejection.number(), randomness));
+            candidate.stats().postpone(ejection, now + WAIT.equalJitterNanos(ejection.probes(), randomness));
             return inputs;
         }
         connected.add(candidate.stats());
@@ -77,6 +77,12 @@ record UnreachableInstances(EjectionEvents events, Randomness randomness, Set<Ca
                 .toList();
         connected.clear();
         return inputs.with(after);
+    }
+
+    /** Lets all instances return, because outlier detection was disabled. */
+    PlanInputs allReturned(PlanInputs inputs, long now) {
+        inputs.all().forEach(candidate -> connected.add(candidate.stats()));
+        return returned(inputs, now);
     }
 
     /** Without its statistics, because another process may listen there now. */

@@ -31,8 +31,14 @@ record Zones(Map<String, List<TrackedCandidate>> candidates, Map<String, Double>
                         Collectors.toList()));
         Map<String, Double> capacity = new TreeMap<>();
         byZone.forEach((zone, members) -> capacity.put(
-                zone, members.stream().mapToDouble(TrackedCandidate::weight).sum()));
+                zone, members.stream().mapToDouble(Zones::capacity).sum()));
         return new Zones(byZone, ZoneSpill.shares(locality, capacity, callers.zoneShares()));
+    }
+
+    /** Slowness moves no calls between zones: a distant zone is always slower. */
+    private static double capacity(TrackedCandidate candidate) {
+        Health health = candidate.stats().health();
+        return candidate.weight() * health.reliability / health.share;
     }
 
     /** A picker that draws the zone by its share and then uses that zone's own picker. */

@@ -31,13 +31,16 @@ public enum Outcome {
      * probe connects, as long as others can be reached.
      */
     UNREACHABLE(true),
-    /**
-     * The connection was made, but no response came in time. In counts of consecutive failures, this is the same as
-     * {@link #GATEWAY_ERROR}.
-     */
+    /** The connection was made, but no response came in time. */
     TIMEOUT(true),
     /** The caller gave up for its own reasons, which does not count against the instance. */
-    CANCELLED(false);
+    CANCELLED(false),
+    /**
+     * The instance rejected the request: 401, 403, 404, or the equivalent in another protocol. This is usually the
+     * caller's mistake, so it {@linkplain #isSuccess counts as a success}. An instance gets a smaller share only if it
+     * rejects every request while its peers do not, for example because its application did not deploy.
+     */
+    REJECTED(false);
 
     private static final int TOO_MANY_REQUESTS = 429;
     private static final int UNAVAILABLE = 503;
@@ -53,8 +56,16 @@ public enum Outcome {
         return failure;
     }
 
+    /** Returns whether the instance handled the call: true for {@link #SUCCESS} and {@link #REJECTED}. */
+    public boolean isSuccess() {
+        return this == SUCCESS || this == REJECTED;
+    }
+
     /** The outcome of a response with the HTTP status {@code status}, without a header {@code Retry-After}. */
     public static Outcome ofStatus(int status) {
+        if (status == 401 || status == 403 || status == 404) {
+            return REJECTED;
+        }
         if (status < 500) {
             return status == TOO_MANY_REQUESTS ? OVERLOADED : SUCCESS;
         }

@@ -227,7 +227,6 @@ class DeadDestinationTest {
         LoadBalancer balancer = balancer(
                 ServicePolicy.builder()
                         .strategy(Strategies.roundRobin())
-                        .outlierDetection(o -> o.maxEjected(1))
                         .prefer(zone("a"))
                         .build(),
                 fleet);
@@ -270,7 +269,6 @@ class DeadDestinationTest {
         return balancer(
                 ServicePolicy.builder()
                         .strategy(Strategies.roundRobin())
-                        .outlierDetection(o -> o.maxEjected(1))
                         .route(route)
                         .build(),
                 fleet);

@@ -110,7 +110,7 @@ class LanesTest {
     @MethodSource("policies")
     void commonInstancesServeALaneWhoseInstancesAllFail(String name, ServicePolicy.Builder policy) {
         ServiceInstance[] fleet = fleet(4, 50);
-        LoadBalancer failing = Balancers.of(policy.panicThreshold(1), List.of(fleet));
+        LoadBalancer failing = Balancers.of(policy, List.of(fleet));
         RequestContext inLane = RequestContext.of("x-lane", "pr-4");
 
         for (int i = 0; i < 10; i++) {
@@ -133,15 +133,15 @@ class LanesTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("policies")
-    void healthyLanesDoNotKeepCommonInstancesFromSharingTheLoadOfAPanic(String name, ServicePolicy.Builder policy) {
+    void keepsCommonRequestsOutOfHealthyLanesIfAllCommonInstancesFail(String name, ServicePolicy.Builder policy) {
         LoadBalancer failing = Balancers.of(policy, List.of(fleet(4, 50)));
 
         for (int i = 0; i < 400; i++) {
             Selection call = failing.select(RequestContext.empty());
-            call.complete(call.instance().id().equals("common-0") ? Outcome.SUCCESS : Outcome.SERVER_ERROR);
+            call.complete(Outcome.SERVER_ERROR);
         }
 
-        assertThat(reached(failing, RequestContext.empty())).hasSize(4);
+        assertThat(reached(failing, RequestContext.empty())).hasSize(4).allMatch(id -> id.startsWith("common"));
     }
 
     @Test

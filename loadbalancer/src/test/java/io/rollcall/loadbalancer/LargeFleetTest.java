@@ -2,6 +2,7 @@ package io.rollcall.loadbalancer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.Balancers;
 import io.rollcall.Fleet;
 import io.rollcall.loadbalancer.event.LoadBalancerListener;
 import io.rollcall.loadbalancer.event.PlanCompiledEvent;
@@ -15,7 +16,6 @@ import io.rollcall.model.ServiceSnapshot;
 import io.rollcall.random.Randomness;
 import io.rollcall.time.VirtualTime;
 import java.time.Duration;
-import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +23,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -109,7 +108,7 @@ class LargeFleetTest {
     }
 
     @Test
-    void failuresInARowEjectATenthAndNoMore() {
+    void ejectsHalfOfTheFleetWithFewPlans() {
         LoadBalancer balancer = balancer("round-robin", Fleet.of(SIZE));
         for (int call = 0; call < 20 * SIZE; call++) {
             Selection selection = balancer.select(RequestContext.empty());
@@ -117,7 +116,7 @@ class LargeFleetTest {
         }
         balancer.tick();
 
-        assertThat(balancer.explain(RequestContext.empty()).candidates()).hasSize(SIZE - SIZE / 10);
+        assertThat(balancer.explain(RequestContext.empty()).candidates()).hasSize(SIZE / 2);
         assertThat(plans).hasValueLessThan(FEW);
     }
 
@@ -203,36 +202,17 @@ class LargeFleetTest {
     }
 
     @Test
-    void aFleetThatFailsAsAWholeIsNotSearchedForEachCall() {
-        AtomicInteger seen = new AtomicInteger();
-        List<TrackedCandidate> fleet = Fleet.of(SIZE).stream()
-                .map(instance -> TrackedCandidate.joining(instance, true, 0))
-                .toList();
-        List<TrackedCandidate> counted = new AbstractList<>() {
-            @Override
-            public TrackedCandidate get(int index) {
-                seen.incrementAndGet();
-                return fleet.get(index);
-            }
+    void appliesHealthScoresOnlyWithEachTick() {
+        LoadBalancer balancer = balancer("least-request", Fleet.of(SIZE));
+        plans.set(0);
 
-            @Override
-            public int size() {
-                return SIZE;
-            }
-        };
-        ServicePolicy policy = ServicePolicy.defaults();
-        fleet.forEach(one -> one.stats().ended(Outcome.SERVER_ERROR, policy.outlierDetection()));
-        PlanInputs inputs = new PlanInputs(
-                ServiceSnapshot.of(Fleet.SERVICE, Fleet.of(SIZE)),
-                policy,
-                counted,
-                CallerFleet.UNKNOWN,
-                new AtomicReference<>());
-        OutlierDetector outliers = new OutlierDetector(new EjectionEvents(), 0);
-        fleet.forEach(one -> assertThat(
-                        outliers.ejectAfterStreak(one, EjectionCause.of(Outcome.SERVER_ERROR), "failed", inputs, 0))
-                .isFalse());
+        for (int call = 0; call < 40 * SIZE; call++) {
+            Selection selection = balancer.select(RequestContext.empty());
+            selection.complete(selection.instance().id().endsWith("0") ? Outcome.SERVER_ERROR : Outcome.SUCCESS);
+        }
+        balancer.tick();
 
-        assertThat(seen).hasValueLessThan(SIZE * SIZE / 2);
+        assertThat(plans).hasValue(1);
+        assertThat(Balancers.shares(balancer, 10 * SIZE).keySet()).noneMatch(id -> id.endsWith("0"));
     }
 }

@@ -153,9 +153,9 @@ class LocalityTest {
         balancer.update(fleet(Fleet.in("a", 3), Fleet.in("b", 3), Fleet.in("c", 3)));
         assertThat(zoneShare(balancer, "a")).isEqualTo(1);
 
-        while (balancer.explain(RequestContext.empty()).stages().stream().noneMatch(s -> s.out() == 8)) {
-            balancer.select(RequestContext.empty()).failed();
-        }
+        ServiceInstance failing = balancer.choose();
+        balancer.select(RequestContext.empty(), failing).orElseThrow().failed();
+        balancer.select(RequestContext.empty(), failing).orElseThrow().failed();
 
         // 2 of 8 where a third of the callers are: three quarters stay.
         assertThat(zoneShare(balancer, "a")).isCloseTo(0.75, within(0.02));

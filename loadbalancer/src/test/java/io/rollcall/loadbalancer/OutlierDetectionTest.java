@@ -3,19 +3,19 @@ package io.rollcall.loadbalancer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 import static org.assertj.core.api.Assertions.within;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.rollcall.Balancers;
 import io.rollcall.Fleet;
 import io.rollcall.loadbalancer.event.InstanceEjectedEvent;
 import io.rollcall.loadbalancer.event.InstanceReturnedEvent;
 import io.rollcall.loadbalancer.event.LoadBalancerListener;
-import io.rollcall.loadbalancer.event.PanicEvent;
 import io.rollcall.loadbalancer.policy.OutlierDetection;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
-import io.rollcall.loadbalancer.policy.SlowStart;
 import io.rollcall.loadbalancer.strategy.Strategies;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.RequestContext;
+import io.rollcall.model.ServiceInstance;
 import io.rollcall.random.Randomness;
 import io.rollcall.time.VirtualTime;
 import java.time.Duration;
@@ -28,32 +28,62 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class OutlierDetectionTest {
     private final VirtualTime time = new VirtualTime();
     private final List<String> events = new ArrayList<>();
 
     @Test
-    void fiveFailuresInARowEjectAnInstance() {
+    void lowersShareWithEachFailureAndThenEjects() {
         LoadBalancer balancer = balancer(4, defaults -> {});
 
-        report(balancer, "i0", Outcome.SERVER_ERROR, 4);
+        report(balancer, "i0", Outcome.SERVER_ERROR, 1);
         assertThat(Balancers.shares(balancer, 40)).containsEntry("i0", 10);
 
         report(balancer, "i0", Outcome.SERVER_ERROR, 1);
+        assertThat(Balancers.shares(balancer, 1_300).get("i0")).isCloseTo(100, within(2));
+
+        report(balancer, "i0", Outcome.SERVER_ERROR, 2);
         assertThat(Balancers.shares(balancer, 30)).doesNotContainKey("i0").containsEntry("i1", 10);
-        assertThat(events).containsExactly("ejected i0 for 30000 ms: failures in a row");
+        assertThat(events)
+                .singleElement(STRING)
+                .startsWith("ejected i0 for ")
+                .endsWith("4 of its last 4 calls failed, against 0% at the other instances");
     }
 
     @Test
-    void aSuccessEndsTheStreak() {
+    void restoresShareAfterSuccesses() {
+        LoadBalancer balancer = balancer(4, defaults -> {});
+        report(balancer, "i0", Outcome.SERVER_ERROR, 3);
+
+        report(balancer, "i0", Outcome.SUCCESS, 20);
+        balancer.tick();
+
+        assertThat(Balancers.shares(balancer, 40)).containsEntry("i0", 10);
+    }
+
+    @Test
+    void ejectsAfterTwoTimeoutsHoweverFarApart() {
         LoadBalancer balancer = balancer(4, defaults -> {});
 
-        report(balancer, "i0", Outcome.SERVER_ERROR, 4);
-        report(balancer, "i0", Outcome.SUCCESS, 1);
-        report(balancer, "i0", Outcome.SERVER_ERROR, 4);
+        report(balancer, "i0", Outcome.TIMEOUT, 1);
+        pass(balancer, Duration.ofMinutes(10));
+        report(balancer, "i0", Outcome.TIMEOUT, 1);
 
-        assertThat(Balancers.shares(balancer, 40)).containsKey("i0");
+        assertThat(Balancers.shares(balancer, 30)).doesNotContainKey("i0");
+    }
+
+    @Test
+    void countsConcurrentFailuresOnce() {
+        LoadBalancer balancer = balancer(4, defaults -> {});
+
+        Balancers.begin(balancer, RequestContext.empty(), 200).stream()
+                .filter(call -> call.instance().id().equals("i0"))
+                .forEach(call -> call.complete(Outcome.SERVER_ERROR));
+
+        assertThat(events).isEmpty();
     }
 
     @Test
@@ -74,105 +104,55 @@ class OutlierDetectionTest {
         assertThat(Balancers.shares(balancer, 40)).containsEntry("i0", 10);
     }
 
-    @Test
-    void eachEjectionLastsLongerUpToABound() {
-        LoadBalancer balancer = balancer(4, detection -> detection.maxEjection(Duration.ofSeconds(70)));
-
-        for (int seconds : new int[] {30, 60, 70}) {
-            report(balancer, "i0", Outcome.SERVER_ERROR, 5);
-            pass(balancer, Duration.ofSeconds(seconds).minusMillis(1));
-            assertThat(Balancers.shares(balancer, 40)).as("%d s", seconds).doesNotContainKey("i0");
-            pass(balancer, Duration.ofMillis(1));
-            assertThat(Balancers.shares(balancer, 40)).containsKey("i0");
-        }
-    }
-
-    @Test
-    void quietIntervalsMakeTheNextEjectionShortAgain() {
+    @ParameterizedTest(name = "a tick every {0} ms")
+    @ValueSource(ints = {100, 1_000, 20_000})
+    void decaysWithTimeAndNotWithTicks(int millis) {
         LoadBalancer balancer = balancer(4, defaults -> {});
-        report(balancer, "i0", Outcome.SERVER_ERROR, 5);
-        pass(balancer, Duration.ofSeconds(30));
+        report(balancer, "i0", Outcome.CONNECTION_ERROR, 2);
 
-        pass(balancer, Duration.ofSeconds(10));
-        report(balancer, "i0", Outcome.SERVER_ERROR, 5);
+        for (int passed = 0; passed < 40_000; passed += millis) {
+            pass(balancer, Duration.ofMillis(millis));
+        }
+        assertThat(events).hasSize(1);
 
-        assertThat(events).last().isEqualTo("ejected i0 for 30000 ms: failures in a row");
+        pass(balancer, Duration.ofSeconds(2));
+        assertThat(events).last().isEqualTo("returned i0");
     }
 
     @Test
-    void noMoreThanTheAllowedShareIsOutButOneAlwaysMayBe() {
+    void ejectsAllInstancesButTheBest() {
+        LoadBalancer balancer = balancer(4, defaults -> {});
+
+        for (String id : List.of("i0", "i1", "i2")) {
+            reportUntilEjected(balancer, id);
+        }
+        assertThat(Balancers.shares(balancer, 40)).containsOnlyKeys("i3");
+
+        report(balancer, "i3", Outcome.SERVER_ERROR, 4);
+        balancer.tick();
+        assertThat(Balancers.shares(balancer, 400)).hasSize(4);
+    }
+
+    @Test
+    void keepsSmallShareForFailingInstancesBeyondMaxEjected() {
         LoadBalancer balancer = balancer(4, detection -> detection.maxEjected(0.25));
 
-        report(balancer, "i0", Outcome.SERVER_ERROR, 5);
-        report(balancer, "i1", Outcome.SERVER_ERROR, 50);
+        reportUntilEjected(balancer, "i0");
+        reportUntilEjected(balancer, "i1");
 
-        assertThat(Balancers.shares(balancer, 30)).containsOnlyKeys("i1", "i2", "i3");
+        Map<String, Integer> shares = Balancers.shares(balancer, 2_000);
+        assertThat(shares).containsOnlyKeys("i1", "i2", "i3");
+        assertThat(shares.get("i1")).isLessThan(20);
     }
 
     @Test
     void theOnlyInstanceIsNeverEjected() {
-        LoadBalancer balancer = balancer(1, detection -> detection.maxEjected(1));
+        LoadBalancer balancer = balancer(1, defaults -> {});
 
         report(balancer, "i0", Outcome.SERVER_ERROR, 50);
 
         assertThat(balancer.choose().id()).isEqualTo("i0");
         assertThat(events).isEmpty();
-    }
-
-    @Test
-    void withTooFewLeftAllAreUsedAndThatIsReported() {
-        LoadBalancer balancer = balancer(4, detection -> detection.maxEjected(1));
-
-        report(balancer, "i0", Outcome.SERVER_ERROR, 5);
-        report(balancer, "i1", Outcome.SERVER_ERROR, 5);
-        assertThat(Balancers.shares(balancer, 40)).containsOnlyKeys("i2", "i3");
-
-        report(balancer, "i2", Outcome.SERVER_ERROR, 5);
-        assertThat(Balancers.shares(balancer, 40)).hasSize(4);
-        assertThat(events).contains("panic: 1 of 4");
-        assertThat(balancer.explain(RequestContext.empty()).toString()).contains("panic: only 1 of 4 not ejected");
-    }
-
-    @Test
-    void anInstanceFarBelowTheMeanSuccessRateIsEjected() {
-        LoadBalancer balancer = balancer(6, detection -> detection.consecutiveFailures(0));
-
-        for (int call = 0; call < 100; call++) {
-            for (int i = 0; i < 6; i++) {
-                report(balancer, "i" + i, i == 5 && call % 2 == 0 ? Outcome.SERVER_ERROR : Outcome.SUCCESS, 1);
-            }
-        }
-        pass(balancer, Duration.ofSeconds(10));
-
-        assertThat(events).containsExactly("ejected i5 for 30000 ms: 50 % of 100 calls failed");
-    }
-
-    @Test
-    void ratesOfFewRequestsAreNotCompared() {
-        LoadBalancer balancer = balancer(6, detection -> detection.consecutiveFailures(0));
-
-        report(balancer, "i5", Outcome.SERVER_ERROR, 40);
-        pass(balancer, Duration.ofSeconds(10));
-
-        assertThat(events).isEmpty();
-    }
-
-    @Test
-    void anInstanceThatReturnsStartsSlowly() {
-        LoadBalancer balancer = balancer(
-                4,
-                ServicePolicy.builder()
-                        .strategy(Strategies.roundRobin())
-                        .slowStart(SlowStart.over(Duration.ofSeconds(20)))
-                        .build());
-        report(balancer, "i0", Outcome.SERVER_ERROR, 5);
-
-        pass(balancer, Duration.ofSeconds(30));
-        assertThat(Balancers.shares(balancer, 3_100).get("i0")).isCloseTo(100, within(2));
-        pass(balancer, Duration.ofSeconds(10));
-        assertThat(Balancers.shares(balancer, 3_500).get("i0")).isCloseTo(500, within(2));
-        pass(balancer, Duration.ofSeconds(10));
-        assertThat(Balancers.shares(balancer, 4_000).get("i0")).isEqualTo(1_000);
     }
 
     @Test
@@ -183,14 +163,14 @@ class OutlierDetectionTest {
         pass(balancer, Duration.ofSeconds(18));
 
         assertThat(balancer.explain(RequestContext.empty()).toString())
-                .contains("left out: i1 ejected for 12 s (connections failed in a row)");
+                .contains("left out: i1 ejected for 23 s (2 of its last 2 calls failed, against 0% at the other instances)");
     }
 
     @Test
     @DisplayName("F49 ejections end when outlier detection is switched off")
     void ejectionsEndWhenOutlierDetectionIsSwitchedOff() {
         LoadBalancer balancer = balancer(4, defaults -> {});
-        report(balancer, "i0", Outcome.SERVER_ERROR, 5);
+        report(balancer, "i0", Outcome.SERVER_ERROR, 4);
 
         balancer.setPolicy(balancer.policy().toBuilder()
                 .outlierDetection(OutlierDetection.off())
@@ -201,62 +181,32 @@ class OutlierDetectionTest {
     }
 
     @Test
-    @DisplayName("F49 ejections end when their rule is switched off, and others stay")
-    void ejectionsEndWhenTheirRuleIsSwitchedOff() {
-        LoadBalancer balancer = balancer(4, detection -> detection.maxEjected(1));
-        report(balancer, "i0", Outcome.SERVER_ERROR, 5);
-        report(balancer, "i1", Outcome.CONNECTION_ERROR, 2);
-
-        balancer.setPolicy(balancer.policy().toBuilder()
-                .outlierDetection(detection -> detection.consecutiveFailures(0))
-                .build());
-
-        assertThat(Balancers.shares(balancer, 30)).containsOnlyKeys("i0", "i2", "i3");
-    }
-
-    @Test
     @DisplayName("F49 ejections are shortened with their policy")
     void ejectionsAreShortenedWithTheirPolicy() {
         LoadBalancer balancer = balancer(4, defaults -> {});
-        report(balancer, "i0", Outcome.SERVER_ERROR, 5);
-        pass(balancer, Duration.ofSeconds(8));
+        report(balancer, "i0", Outcome.SERVER_ERROR, 4);
 
         balancer.setPolicy(balancer.policy().toBuilder()
-                .outlierDetection(detection -> detection.baseEjection(Duration.ofSeconds(10)))
+                .outlierDetection(detection -> detection.maxEjection(Duration.ofSeconds(10)))
                 .build());
         assertThat(Balancers.shares(balancer, 30)).doesNotContainKey("i0");
 
-        pass(balancer, Duration.ofSeconds(2));
-        assertThat(Balancers.shares(balancer, 40)).containsEntry("i0", 10);
+        pass(balancer, Duration.ofSeconds(10));
+        assertThat(events).last().isEqualTo("returned i0");
     }
 
     @Test
-    @DisplayName("F49 an ejection that a new policy would have ended is over at once")
-    void anEjectionThatANewPolicyWouldHaveEndedIsOver() {
-        LoadBalancer balancer = balancer(4, defaults -> {});
-        report(balancer, "i0", Outcome.SERVER_ERROR, 5);
-        pass(balancer, Duration.ofSeconds(8));
-
-        balancer.setPolicy(balancer.policy().toBuilder()
-                .outlierDetection(detection -> detection.baseEjection(Duration.ofSeconds(5)))
-                .build());
-
-        assertThat(Balancers.shares(balancer, 40)).containsEntry("i0", 10);
-    }
-
-    @Test
-    @DisplayName("F49 when fewer may be ejected at once, those next in turn return")
+    @DisplayName("F49 when fewer may be ejected at once, some return")
     void whenFewerMayBeEjectedSomeReturn() {
-        LoadBalancer balancer = balancer(10, detection -> detection.maxEjected(0.5));
-        report(balancer, "i0", Outcome.SERVER_ERROR, 5);
-        pass(balancer, Duration.ofSeconds(1));
-        report(balancer, "i1", Outcome.SERVER_ERROR, 5);
+        LoadBalancer balancer = balancer(10, defaults -> {});
+        reportUntilEjected(balancer, "i0");
+        reportUntilEjected(balancer, "i1");
 
         balancer.setPolicy(balancer.policy().toBuilder()
                 .outlierDetection(detection -> detection.maxEjected(0.1))
                 .build());
 
-        assertThat(Balancers.shares(balancer, 90)).hasSize(9).containsKey("i0").doesNotContainKey("i1");
+        assertThat(events).filteredOn(event -> event.startsWith("returned")).hasSize(1);
     }
 
     @Test
@@ -292,7 +242,7 @@ class OutlierDetectionTest {
         }));
 
         report(balancer.get(0), "i0", Outcome.CONNECTION_ERROR, 2);
-        pass(balancer.get(0), Duration.ofSeconds(30));
+        pass(balancer.get(0), Duration.ofSeconds(75));
 
         assertThat(calledAt)
                 .containsExactly(
@@ -335,13 +285,20 @@ class OutlierDetectionTest {
         balancer.tick();
     }
 
-    /** Selects until {@code id} comes up, {@code times} times over, and reports its outcome; others are cancelled. */
+    private void reportUntilEjected(LoadBalancer balancer, String id) {
+        for (int i = 0; i < 20 && events.stream().noneMatch(event -> event.startsWith("ejected " + id)); i++) {
+            report(balancer, id, Outcome.SERVER_ERROR, 1);
+            report(balancer, "i3", Outcome.SUCCESS, 20);
+        }
+    }
+
     private static void report(LoadBalancer balancer, String id, Outcome outcome, int times) {
-        for (int reported = 0; reported < times; ) {
-            Selection selection = balancer.select(RequestContext.empty());
-            boolean found = selection.instance().id().equals(id);
-            selection.complete(found ? outcome : Outcome.CANCELLED);
-            reported += found ? 1 : 0;
+        ServiceInstance instance = balancer.snapshot().instances().stream()
+                .filter(one -> one.id().equals(id))
+                .findFirst()
+                .orElseThrow();
+        for (int i = 0; i < times; i++) {
+            balancer.select(RequestContext.empty(), instance).orElseThrow().complete(outcome);
         }
     }
 
@@ -355,11 +312,6 @@ class OutlierDetectionTest {
         public void onEjected(InstanceEjectedEvent event) {
             events.add("ejected " + event.instance().id() + " for "
                     + event.duration().toMillis() + " ms: " + event.reason());
-        }
-
-        @Override
-        public void onPanic(PanicEvent event) {
-            events.add("panic: " + event.healthy() + " of " + event.instances());
         }
     }
 }

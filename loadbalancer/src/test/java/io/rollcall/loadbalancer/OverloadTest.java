@@ -50,7 +50,7 @@ class OverloadTest {
         assertThat(refusals).isZero();
         assertThat(received.getOrDefault("i0", 0)).isBetween(1, CALLS / 20);
         assertThat(balancer.explain(RequestContext.empty()).toString())
-                .contains("i0 gets 5 % of its share: refused 100 % of its latest")
+                .contains("i0 gets 5% of its share: refused 100% of its latest")
                 .doesNotContain("ejected");
     }
 
@@ -65,7 +65,7 @@ class OverloadTest {
         assertThat(refusals).isZero();
         assertThat(share("i0")).isGreaterThan(0.5);
         assertThat(balancer.explain(RequestContext.empty()).toString())
-                .containsPattern("i0 gets (6|7). % of its share: refused 3. % of its latest")
+                .containsPattern("i0 gets (6|7).% of its share: refused 3.% of its latest")
                 .doesNotContain("ejected");
     }
 
@@ -100,7 +100,7 @@ class OverloadTest {
 
         assertThat(received.getOrDefault("i0", 0)).isLessThan(20);
         assertThat(balancer.explain(RequestContext.empty()).toString())
-                .containsPattern("left out: i0 refused 100 % of its latest \\d+ calls, and wants none for 3\\d s");
+                .containsPattern("left out: i0 refused 100% of its latest \\d+ calls, and wants none for 3\\d s");
         time.advance(Duration.ofSeconds(60));
         balancer.tick();
         assertThat(Balancers.shares(balancer, 100)).containsKey("i0");
@@ -158,7 +158,7 @@ class OverloadTest {
                 .filteredOn(stage -> stage.contains("of its share"))
                 .singleElement()
                 .asString()
-                .startsWith("i0 gets 5 %");
+                .startsWith("i0 gets 5%");
     }
 
     @Test

@@ -175,7 +175,7 @@ class SelectionTest {
     }
 
     @Test
-    void brokenBodiesMakeAStreakThoughTheirResponsesSucceeded() {
+    void countsBrokenBodyAsFailureThoughItsResponseSucceeded() {
         balancer.update(Fleet.of(2));
 
         for (int i = 0; i < 2; i++) {
@@ -185,7 +185,7 @@ class SelectionTest {
             selection.complete(Outcome.CONNECTION_ERROR);
         }
 
-        assertThat(balancer.explain(ANY).toString()).contains("connections failed in a row");
+        assertThat(balancer.explain(ANY).toString()).contains("2 of its last 3 calls failed");
     }
 
     @Test
@@ -206,7 +206,6 @@ class SelectionTest {
         balancer.update(Fleet.of(2));
         balancer.setPolicy(ServicePolicy.builder()
                 .strategy(strategy)
-                .outlierDetection(o -> o.consecutiveFailures(3))
                 .build());
 
         for (int i = 0; i < 2; i++) {
@@ -300,7 +299,8 @@ class SelectionTest {
 
     @Test
     void statusesHaveOutcomes() {
-        assertThat(List.of(200, 302, 404, 499)).extracting(Outcome::ofStatus).containsOnly(Outcome.SUCCESS);
+        assertThat(List.of(200, 302, 400, 499)).extracting(Outcome::ofStatus).containsOnly(Outcome.SUCCESS);
+        assertThat(List.of(401, 403, 404)).extracting(Outcome::ofStatus).containsOnly(Outcome.REJECTED);
         assertThat(List.of(502, 503, 504)).extracting(Outcome::ofStatus).containsOnly(Outcome.GATEWAY_ERROR);
         assertThat(List.of(500, 501, 505)).extracting(Outcome::ofStatus).containsOnly(Outcome.SERVER_ERROR);
         assertThat(Outcome.ofStatus(429)).isEqualTo(Outcome.OVERLOADED);

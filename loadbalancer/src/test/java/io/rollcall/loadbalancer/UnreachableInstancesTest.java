@@ -65,7 +65,7 @@ class UnreachableInstancesTest {
     @Test
     @DisplayName("F55 if all refuse, the caller's own network is in doubt, and all are used")
     void ifAllRefuseAllAreUsed() {
-        LoadBalancer balancer = balancer(4, roundRobin().panicThreshold(0));
+        LoadBalancer balancer = balancer(4, roundRobin());
         kill(4);
         assertThat(succeeded(balancer, 10)).isZero();
 

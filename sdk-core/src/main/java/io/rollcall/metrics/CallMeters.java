@@ -92,10 +92,15 @@ final class CallMeters {
                     "rollcall.loadbalancer.calls",
                     "Calls to selected instances that ended",
                     "outcome",
-                    RollcallMetrics.lower(outcome));
+                    tag(outcome));
             finished.set(outcome.ordinal(), known);
         }
         known.increment();
+    }
+
+    /** A rejected request is no error of the call, so queries for other outcomes than success must not find it. */
+    private static String tag(Outcome outcome) {
+        return RollcallMetrics.lower(outcome.isSuccess() ? Outcome.SUCCESS : outcome);
     }
 
     void attempted(CallAttemptEvent attempt) {
@@ -108,7 +113,7 @@ final class CallMeters {
                     "kind",
                     RollcallMetrics.lower(attempt.kind()),
                     "outcome",
-                    RollcallMetrics.lower(attempt.outcome()));
+                    tag(attempt.outcome()));
             attempts.set(at, known);
         }
         known.record(attempt.took());

@@ -19,6 +19,7 @@ import io.rollcall.event.ServiceRefreshedEvent;
 import io.rollcall.event.WatchChangedEvent;
 import io.rollcall.event.WatchFailedEvent;
 import io.rollcall.loadbalancer.event.InstanceEjectedEvent;
+import io.rollcall.loadbalancer.event.InstanceHealthEvent;
 import io.rollcall.loadbalancer.event.InstanceReturnedEvent;
 import io.rollcall.loadbalancer.event.PanicEvent;
 import io.rollcall.loadbalancer.event.PlanCompiledEvent;
@@ -266,6 +267,11 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
     @Override
     public void onFinished(ServiceInstance instance, Outcome outcome) {
         count(instance.service(), outcome, (service, own) -> service.calls.finished(own));
+    }
+
+    @Override
+    public void onHealthChanged(InstanceHealthEvent event) {
+        count(event.instance().service(), event, ServiceMeters::healthChanged);
     }
 
     @Override

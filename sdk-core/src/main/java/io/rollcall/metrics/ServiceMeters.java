@@ -3,6 +3,7 @@ package io.rollcall.metrics;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Meter;
 import io.rollcall.event.ServiceChangedEvent;
+import io.rollcall.loadbalancer.event.InstanceHealthEvent;
 import io.rollcall.loadbalancer.event.PanicEvent;
 import io.rollcall.loadbalancer.event.PlanCompiledEvent;
 import io.rollcall.loadbalancer.event.StrategyFailureEvent;
@@ -19,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The meters of one called service.
  *
- * <p><b>Concurrency.</b> Threadsafe. Counting calls takes no lock. The map of gauges of ejected instances is its own
+ * <p><b>Concurrency.</b> Threadsafe. Counting calls takes no lock. Each map of gauges of instances is its own
  * lock; other fields are volatile.
  */
 final class ServiceMeters {
-    /** The most ejected instances of a service that have a gauge. */
-    private static final int MOST_EJECTED = 100;
+    /** The most ejected, or degraded, instances of a service that have a gauge. */
+    private static final int MAX_INSTANCE_GAUGES = 100;
 
     private final MeterGroup meters;
     private final boolean named;
@@ -39,6 +40,7 @@ final class ServiceMeters {
     private final Counter ejections;
     private final Counter panics;
     private final Map<String, Meter> ejected = new HashMap<>();
+    private final Map<String, Meter> degraded = new HashMap<>();
     private volatile @Nullable ServiceSnapshot snapshot;
     private volatile boolean panicking;
     private volatile boolean panickingInNextPlan;
@@ -64,7 +66,7 @@ final class ServiceMeters {
                 "rollcall.loadbalancer.ejections", "Instances that were ejected because calls to them failed");
         this.panics = meters.counter(
                 "rollcall.loadbalancer.panics",
-                "Times that so many instances were ejected that calls went to all of them");
+                "Times that ejected instances began to get calls, because the others were overloaded or missing");
         if (named) {
             addGauges();
         }
@@ -110,7 +112,7 @@ final class ServiceMeters {
                 ServiceMeters::ageSeconds);
         meters.gauge(
                 "rollcall.loadbalancer.panicking",
-                "1 while so many instances are ejected that calls go to all of them",
+                "1 while ejected instances get calls, because the others are overloaded or missing",
                 this,
                 own -> own.panicking ? 1 : 0);
         meters.gauge(
@@ -149,6 +151,7 @@ final class ServiceMeters {
         snapshot = change.after();
         changes.increment();
         change.removed().forEach(this::returned);
+        change.removed().forEach(instance -> removeGauge(degraded, instance));
     }
 
     void refused(int count) {
@@ -174,24 +177,37 @@ final class ServiceMeters {
 
     void ejected(ServiceInstance instance) {
         ejections.increment();
-        synchronized (ejected) {
-            if (named && ejected.size() < MOST_EJECTED) {
-                ejected.computeIfAbsent(
-                        instance.id(),
-                        id -> meters.gauge(
-                                "rollcall.loadbalancer.ejected",
-                                "1 for each instance that is ejected now",
-                                this,
-                                own -> 1,
-                                "instance.id",
-                                id));
+        addGauge(ejected, instance, "rollcall.loadbalancer.ejected", "1 for each instance that is ejected now");
+    }
+
+    void returned(ServiceInstance instance) {
+        removeGauge(ejected, instance);
+    }
+
+    void healthChanged(InstanceHealthEvent event) {
+        if (event.degraded()) {
+            addGauge(
+                    degraded,
+                    event.instance(),
+                    "rollcall.loadbalancer.degraded",
+                    "1 for each instance that gets few calls because it fails, is slow or rejects every request");
+        } else {
+            removeGauge(degraded, event.instance());
+        }
+    }
+
+    private void addGauge(Map<String, Meter> gauges, ServiceInstance instance, String name, String description) {
+        synchronized (gauges) {
+            if (named && gauges.size() < MAX_INSTANCE_GAUGES) {
+                gauges.computeIfAbsent(
+                        instance.id(), id -> meters.gauge(name, description, this, own -> 1, "instance.id", id));
             }
         }
     }
 
-    void returned(ServiceInstance instance) {
-        synchronized (ejected) {
-            Meter gauge = ejected.remove(instance.id());
+    private void removeGauge(Map<String, Meter> gauges, ServiceInstance instance) {
+        synchronized (gauges) {
+            Meter gauge = gauges.remove(instance.id());
             if (gauge != null) {
                 meters.remove(gauge);
             }

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param require Metadata that every instance must have; "version" takes a SemVer range. Default: none.
  * @param prefer Metadata that instances should have, or a list applied in order. Default: none.
  * @param routes Routes; the first one that matches a request applies. Default: none.
- * @param outlierDetection When failing instances are ejected; "off" disables ejection.
- * @param panicThreshold Minimum share of healthy instances; below it, ejected instances are used too. Default: 0.5.
+ * @param outlierDetection Whether unhealthy instances get fewer calls; "off" disables it.
  * @param drainingAsLastResort Whether draining instances are used if no instance is up. Default: true.
  * @param slowStart How new instances reach their full traffic: a duration, or window and options. Default: earned.
  * @param loadWeights Metric by whose reports instances get calls, such as application_utilization. Default: off.
@@ -37,7 +36,6 @@ public record ServiceProperties(
         @Nullable Map<String, String> prefer,
         @Nullable List<Route> routes,
         @Nullable OutlierDetection outlierDetection,
-        @Nullable Double panicThreshold,
         @Nullable Boolean drainingAsLastResort,
         @Nullable SlowStart slowStart,
         @Nullable String loadWeights,
@@ -52,7 +50,6 @@ public record ServiceProperties(
      * @param name Name of the strategy.
      * @param choices Candidates that least-request and peak-ewma compare. Default: 2.
      * @param decay Time in which peak-ewma forgets a latency. Default: 10s.
-     * @param penalty Latency that peak-ewma assumes for a failed call. Default: 5s.
      * @param initial Highest latency that peak-ewma assumes for an idle instance without measurements. Default: 30ms.
      * @param minPoints Minimum number of points on ring-hash's ring. Default: 1024.
      * @param maxPoints Maximum number of points on ring-hash's ring. Default: 2097152.
@@ -64,7 +61,6 @@ public record ServiceProperties(
             @Nullable String name,
             @Nullable Integer choices,
             @Nullable Duration decay,
-            @Nullable Duration penalty,
             @Nullable Duration initial,
             @Nullable Integer minPoints,
             @Nullable Integer maxPoints,
@@ -99,35 +95,16 @@ public record ServiceProperties(
             @Nullable Integer weight, @Nullable Map<String, String> to) {}
 
     /**
-     * When failing instances are ejected.
+     * Whether instances that do worse than their peers get fewer calls.
      *
-     * @param enabled Whether failing instances are ejected. Default: true.
-     * @param consecutiveFailures Failures in a row that eject; 0 for never. Default: 5.
-     * @param consecutiveGatewayFailures Responses 502, 503 and 504 in a row that eject; 0 for never. Default: 0.
-     * @param consecutiveConnectionFailures Failed connections in a row that eject; 0 for never. Default: 2.
-     * @param successRateDeviations Standard deviations below the mean success rate that eject; 0 for never. Default:
-     *     1.9.
-     * @param successRateMinRequests Minimum number of requests per interval to compare success rates. Default: 100.
-     * @param failureShare Share of failed requests that ejects; 0 for never. Default: 0.85.
-     * @param failureShareMinRequests Minimum number of requests per interval to compare failure shares. Default: 50.
-     * @param minInstances Minimum number of instances with enough requests for a comparison. Default: 5.
-     * @param interval Time between two comparisons. Default: 10s.
-     * @param baseEjection Duration of the first ejection; further ejections take longer. Default: 30s.
-     * @param maxEjection Longest ejection. Default: 300s.
-     * @param maxEjected Largest share of instances that are ejected. Default: 0.1.
+     * @param enabled Whether instances that fail, are slow or reject every request get fewer calls. Default: true.
+     * @param slowness Whether slow instances get fewer calls, under strategies that balance load. Default: true.
+     * @param maxEjection Longest ejection. Default: 75s.
+     * @param maxEjected Largest share of instances that are ejected. Default: 1.
      */
     public record OutlierDetection(
             @Nullable Boolean enabled,
-            @Nullable Integer consecutiveFailures,
-            @Nullable Integer consecutiveGatewayFailures,
-            @Nullable Integer consecutiveConnectionFailures,
-            @Nullable Double successRateDeviations,
-            @Nullable Integer successRateMinRequests,
-            @Nullable Double failureShare,
-            @Nullable Integer failureShareMinRequests,
-            @Nullable Integer minInstances,
-            @Nullable Duration interval,
-            @Nullable Duration baseEjection,
+            @Nullable Boolean slowness,
             @Nullable Duration maxEjection,
             @Nullable Double maxEjected) {}
 

@@ -53,10 +53,10 @@ class RulesFileTest {
     void customizersChangeWhatTheRulesState() {
         ruled.withBean(
                         RollcallBuilderCustomizer.class,
-                        () -> builder -> builder.service("users", policy -> policy.panicThreshold(0)))
+                        () -> builder -> builder.service("users", policy -> policy.drainingAsLastResort(false)))
                 .run(context -> {
                     assertThat(policy(context, "users").strategy().name()).isEqualTo("round-robin");
-                    assertThat(policy(context, "users").panicThreshold()).isZero();
+                    assertThat(policy(context, "users").drainingAsLastResort()).isFalse();
                 });
     }
 
@@ -74,7 +74,7 @@ class RulesFileTest {
     void aChangedFileIsTakenOverAndCustomizersStillApply() {
         ruled.withBean(
                         RollcallBuilderCustomizer.class,
-                        () -> builder -> builder.service("users", policy -> policy.panicThreshold(0)))
+                        () -> builder -> builder.service("users", policy -> policy.drainingAsLastResort(false)))
                 .run(context -> {
                     Files.writeString(file, "services: {users: {strategy: weighted-random}}");
 
@@ -82,7 +82,7 @@ class RulesFileTest {
                             .until(() ->
                                     policy(context, "users").strategy().name().equals("weighted-random"));
                     assertThat(policy(context, "users").retry().attempts()).isEqualTo(5);
-                    assertThat(policy(context, "users").panicThreshold()).isZero();
+                    assertThat(policy(context, "users").drainingAsLastResort()).isFalse();
                 });
     }
 

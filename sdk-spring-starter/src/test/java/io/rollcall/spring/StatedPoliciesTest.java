@@ -53,8 +53,7 @@ class StatedPoliciesTest {
                       - {weight: 10, to: {version: 2.x}}
                     stickyBy: user-id
                     orElse: [{env: staging}, any]
-                outlier-detection: {consecutive-failures: 7, success-rate-deviations: 2.5, interval: 5s, max-ejected: 0.3}
-                panic-threshold: 0.25
+                outlier-detection: {slowness: false, max-ejection: 5s, max-ejected: 0.3}
                 draining-as-last-resort: false
                 slow-start: {window: 30s, aggression: 2, min-share: 0.2}
                 load-weights: named_metrics.queue
@@ -77,10 +76,8 @@ class StatedPoliciesTest {
                 "hash-key",
                 "not-in",
                 "outlier-detection",
-                "consecutive-failures",
-                "success-rate-deviations",
+                "max-ejection",
                 "max-ejected",
-                "panic-threshold",
                 "draining-as-last-resort",
                 "slow-start",
                 "min-share",
@@ -226,7 +223,6 @@ class StatedPoliciesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             strategy: {name: random, decay: 3s} | rollcall.services.users.strategy.decay: unknown key
-            panic-threshold: 3                  | rollcall.services.users.panic-threshold: 3.0 (expected: a share
             outlier-detection: {max-ejected: 7} | rollcall.services.users.outlier-detection.max-ejected: 7.0 (expected: a share
             retry: {backoff: {max: 3s}}         | rollcall.services.users.retry.backoff: has no base (expected: base)
             hedging: {enabled: true}            | rollcall.services.users.hedging: has neither after nor percentile

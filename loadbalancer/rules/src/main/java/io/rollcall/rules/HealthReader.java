@@ -5,10 +5,8 @@ import io.rollcall.loadbalancer.policy.OutlierDetection;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.policy.SlowStart;
 
-/** Reads when failing instances are ejected, and how they return. */
+/** Reads how the health and the load of instances change their shares. */
 final class HealthReader {
-    private static final int MAX = 1_000_000;
-
     private HealthReader() {}
 
     static void outlierDetection(Value value, ServicePolicy.Builder policy) {
@@ -17,25 +15,10 @@ final class HealthReader {
             return;
         }
         OutlierDetection.Builder detection = policy.build().outlierDetection().toBuilder();
-        value.unlessProblem(
-                () -> value.fields(fields -> fields.read(
-                                "consecutiveFailures", v -> v.integer(0, MAX, detection::consecutiveFailures))
-                        .read(
-                                "consecutiveGatewayFailures",
-                                v -> v.integer(0, MAX, detection::consecutiveGatewayFailures))
-                        .read(
-                                "consecutiveConnectionFailures",
-                                v -> v.integer(0, MAX, detection::consecutiveConnectionFailures))
-                        .read("successRateDeviations", v -> v.number(detection::successRateDeviations))
-                        .read("successRateMinRequests", v -> v.integer(1, MAX, detection::successRateMinRequests))
-                        .read("failureShare", v -> v.share(detection::failureShare))
-                        .read("failureShareMinRequests", v -> v.integer(1, MAX, detection::failureShareMinRequests))
-                        .read("minInstances", v -> v.integer(1, MAX, detection::minInstances))
-                        .read("interval", v -> v.duration(detection::interval))
-                        .read("baseEjection", v -> v.duration(detection::baseEjection))
-                        .read("maxEjection", v -> v.duration(detection::maxEjection))
-                        .read("maxEjected", v -> v.share(detection::maxEjected))),
-                () -> value.take(() -> policy.outlierDetection(detection.build())));
+        value.fields(fields -> fields.read("slowness", v -> v.flag(detection::slowness))
+                .read("maxEjection", v -> v.duration(detection::maxEjection))
+                .read("maxEjected", v -> v.share(detection::maxEjected)));
+        policy.outlierDetection(detection.enabled(true).build());
     }
 
     static void slowStart(Value value, ServicePolicy.Builder policy) {

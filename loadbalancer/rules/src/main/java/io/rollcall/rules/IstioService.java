@@ -23,7 +23,6 @@ record IstioService(
     static IstioService of(String name, Value origin) {
         ServicePolicy.Builder policy = ServicePolicy.builder()
                 .outlierDetection(OutlierDetection.off())
-                .panicThreshold(0)
                 .drainingAsLastResort(false);
         return new IstioService(name, origin, policy, new TreeMap<>(), new HashSet<>());
     }

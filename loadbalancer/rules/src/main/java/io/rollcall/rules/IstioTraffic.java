@@ -3,14 +3,18 @@ package io.rollcall.rules;
 import io.rollcall.loadbalancer.policy.OutlierDetection;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.policy.SlowStart;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Reads a trafficPolicy: warm-up, locality and outlier detection; the strategy is {@link IstioStrategy}'s. */
 record IstioTraffic(CallerIdentity caller) {
     private static final int MAX = 1_000_000;
-    private static final Duration LONGEST_EJECTION = Duration.ofMinutes(5);
+    private static final List<String> THRESHOLDS =
+            List.of("consecutive5xxErrors", "consecutiveGatewayErrors", "consecutiveLocalOriginFailures");
+    private static final String SCORE = "the health score decides when instances are ejected and return";
     private static final String CONNECTIONS = "connections are the HTTP client's; set them there and remove it";
 
     void read(Fields policy, ServicePolicy.Builder to) {
@@ -75,34 +79,26 @@ record IstioTraffic(CallerIdentity caller) {
         }
     }
 
-    /** Defaults are as in Istio: five failures in a row, no rates. */
+    /** The health score takes the place of Istio's thresholds and times. Thresholds of 0 disable it, as in Istio. */
     private static void outlierDetection(Value value, ServicePolicy.Builder to) {
-        OutlierDetection.Builder detection = OutlierDetection.builder()
-                .successRateDeviations(0)
-                .failureShare(0)
-                .consecutiveConnectionFailures(0);
+        OutlierDetection.Builder detection = OutlierDetection.builder();
+        Map<String, Integer> thresholds = new HashMap<>(Map.of("consecutive5xxErrors", 5));
         value.fields(fields -> {
             fields.refuse("consecutiveErrors", "Istio removed it; use consecutive5xxErrors")
-                    .read(
-                            "splitExternalLocalOriginErrors",
-                            v -> v.flag(split -> detection.consecutiveConnectionFailures(split ? 5 : 0)))
-                    .read(
-                            "consecutiveLocalOriginFailures",
-                            v -> v.integer(0, MAX, detection::consecutiveConnectionFailures))
-                    .read("consecutive5xxErrors", v -> v.integer(0, MAX, detection::consecutiveFailures))
-                    .read("consecutiveGatewayErrors", v -> v.integer(0, MAX, detection::consecutiveGatewayFailures))
-                    .read("interval", v -> v.duration(detection::interval))
-                    .read(
-                            "baseEjectionTime",
-                            v -> v.duration(
-                                    time -> detection.baseEjection(time).maxEjection(longer(time, LONGEST_EJECTION))))
                     .read("maxEjectionPercent", v -> v.integer(0, 100, p -> detection.maxEjected(p / 100.0)))
-                    .read("minHealthPercent", v -> v.integer(0, 100, p -> to.panicThreshold(p / 100.0)));
+                    .read("splitExternalLocalOriginErrors", v -> v.flag(split -> v.ignored(SCORE)))
+                    .read("interval", v -> v.duration(time -> v.ignored(SCORE)))
+                    .read("baseEjectionTime", v -> v.duration(time -> v.ignored(SCORE)))
+                    .read("minHealthPercent", v -> v.integer(0, 100, percent -> v.ignored(SCORE)));
+            for (String key : THRESHOLDS) {
+                fields.read(key, v -> v.integer(0, MAX, count -> {
+                    thresholds.put(key, count);
+                    if (count > 0) {
+                        v.ignored(SCORE);
+                    }
+                }));
+            }
         });
-        to.outlierDetection(detection.build());
-    }
-
-    private static Duration longer(Duration a, Duration b) {
-        return a.compareTo(b) > 0 ? a : b;
+        to.outlierDetection(detection.enabled(Collections.max(thresholds.values()) > 0).build());
     }
 }

@@ -14,6 +14,7 @@ final class Problems {
 
     private final String source;
     private final List<RuleProblem> list = new ArrayList<>();
+    private final List<RuleProblem> warnings = new ArrayList<>();
     private int left;
 
     Problems(String source) {
@@ -26,6 +27,16 @@ final class Problems {
         } else {
             left++;
         }
+    }
+
+    void warn(Place place, String path, String message) {
+        if (warnings.size() < MAX_KEPT) {
+            warnings.add(new RuleProblem(source, place.line(), place.column(), path, message));
+        }
+    }
+
+    List<RuleProblem> warnings() {
+        return warnings.stream().sorted(Comparator.comparingInt(RuleProblem::line)).toList();
     }
 
     /** The number of problems, to check later whether any was added. */

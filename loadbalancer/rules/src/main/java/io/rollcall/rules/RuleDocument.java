@@ -6,12 +6,15 @@ import io.rollcall.rules.Tree.Place;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -34,13 +37,17 @@ import org.jspecify.annotations.Nullable;
  * @since 0.1
  */
 public final class RuleDocument {
+    private static final Logger LOG = System.getLogger(RuleDocument.class.getName());
+
     static final int MAX_BYTES = 1 << 20;
     static final Function<String, ServicePolicy> DEFAULTS = service -> ServicePolicy.defaults();
 
     private final String source;
     private final Map<String, ServicePolicy> policies;
+    private final List<RuleProblem> warnings;
 
-    private RuleDocument(String source, Map<String, ServicePolicy> policies) {
+    private RuleDocument(String source, Map<String, ServicePolicy> policies, List<RuleProblem> warnings) {
+        this.warnings = warnings;
         this.source = source;
         this.policies = Collections.unmodifiableMap(new TreeMap<>(policies));
     }
@@ -111,7 +118,9 @@ public final class RuleDocument {
         }
         Map<String, ServicePolicy> policies = Documents.read(TreeReader.read(text, problems), caller, base, problems);
         problems.refuseAny();
-        return new RuleDocument(sourceName, policies);
+        List<RuleProblem> warnings = problems.warnings();
+        warnings.forEach(warning -> LOG.log(Level.WARNING, warning.toString()));
+        return new RuleDocument(sourceName, policies, warnings);
     }
 
     /**
@@ -151,6 +160,11 @@ public final class RuleDocument {
     /** The policy of each service in the document, by the service's name. Unmodifiable. */
     public Map<String, ServicePolicy> policies() {
         return policies;
+    }
+
+    /** Returns the values that have no effect, at most 100. They are also logged when the document is read. */
+    public List<RuleProblem> warnings() {
+        return warnings;
     }
 
     /** The policies as text for people: each service with its strategy and its routes, in lines. */

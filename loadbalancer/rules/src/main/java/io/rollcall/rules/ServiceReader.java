@@ -26,7 +26,6 @@ record ServiceReader(CallerIdentity caller) {
                 .read("prefer", v -> v.take(() -> policy.preferOnly(subsets(v))))
                 .read("routes", v -> policy.routes(routes(v)))
                 .read("outlierDetection", v -> HealthReader.outlierDetection(v, policy))
-                .read("panicThreshold", v -> v.share(policy::panicThreshold))
                 .read("drainingAsLastResort", v -> v.flag(policy::drainingAsLastResort))
                 .read("slowStart", v -> HealthReader.slowStart(v, policy))
                 .read("loadWeights", v -> HealthReader.loadWeights(v, policy))

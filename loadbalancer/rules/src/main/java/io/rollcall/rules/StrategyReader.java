@@ -53,7 +53,6 @@ final class StrategyReader {
 
     private static void peakEwma(Fields fields, PeakEwmaOptions options) {
         fields.read("decay", v -> v.duration(options::decay))
-                .read("penalty", v -> v.duration(options::penalty))
                 .read("initial", v -> v.duration(options::initial))
                 .read("choices", v -> v.integer(2, MAX_CHOICES, options::choices));
     }

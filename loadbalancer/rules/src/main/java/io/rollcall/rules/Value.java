@@ -189,6 +189,11 @@ record Value(Tree tree, String path, Problems problems) {
         problems.add(tree.place(), path, message);
     }
 
+    /** Warns that this value has no effect, for the reason {@code why}. The document still loads. */
+    void ignored(String why) {
+        problems.warn(tree.place(), path, "not supported and ignored: " + why);
+    }
+
     /** Runs {@code reading}, and {@code then} only if it has added no problem. */
     void unlessProblem(Runnable reading, Runnable then) {
         int before = problems.count();

@@ -16,19 +16,19 @@ class DocumentsOverPoliciesTest {
             .strategy("random")
             .require(Subset.env("prod"))
             .retry(retry -> retry.attempts(5).budget(0.1))
-            .outlierDetection(detection -> detection.consecutiveFailures(9).minInstances(2))
+            .outlierDetection(detection -> detection.slowness(false).maxEjected(0.2))
             .build();
 
     @Test
     void whatADocumentStatesChangesThePolicyAndTheRestStays() {
-        ServicePolicy users = over("services: {users: {retry: {budget: 0.3}, outlierDetection: {minInstances: 3}}}");
+        ServicePolicy users = over("services: {users: {retry: {budget: 0.3}, outlierDetection: {maxEjected: 0.3}}}");
 
         assertThat(users.strategy().name()).isEqualTo("random");
         assertThat(users.required()).hasToString("[env prod]");
         assertThat(users.retry().attempts()).isEqualTo(5);
         assertThat(users.retry().budget()).isEqualTo(0.3);
-        assertThat(users.outlierDetection().consecutiveFailures()).isEqualTo(9);
-        assertThat(users.outlierDetection().minInstances()).isEqualTo(3);
+        assertThat(users.outlierDetection().slowness()).isFalse();
+        assertThat(users.outlierDetection().maxEjected()).isEqualTo(0.3);
     }
 
     @Test
@@ -44,8 +44,8 @@ class DocumentsOverPoliciesTest {
         Map<String, ?> service = Map.of(
                 "strategy",
                 "round-robin",
-                "panicThreshold",
-                0.25,
+                "outlierDetection",
+                Map.of("maxEjected", 0.25),
                 "drainingAsLastResort",
                 false,
                 "require",
@@ -57,7 +57,7 @@ class DocumentsOverPoliciesTest {
                 RuleDocument.policy(service, "settings", CallerIdentity.unknown(), ServicePolicy.defaults());
 
         assertThat(users.strategy().name()).isEqualTo("round-robin");
-        assertThat(users.panicThreshold()).isEqualTo(0.25);
+        assertThat(users.outlierDetection().maxEjected()).isEqualTo(0.25);
         assertThat(users.drainingAsLastResort()).isFalse();
         assertThat(users.required().get(0).toString()).contains("version 2.x").contains("label null");
         assertThat(users.retry().attempts()).isEqualTo(4);

@@ -64,7 +64,7 @@ class HostileTextTest {
 
     @Test
     void valuesAreShownShortAndPrintable() {
-        assertThat(refusal("services: {a: {panicThreshold: \"\\e[2J" + "x".repeat(500) + "\"}}"))
+        assertThat(refusal("services: {a: {drainingAsLastResort: \"\\e[2J" + "x".repeat(500) + "\"}}"))
                 .contains("\"?[2J" + "x".repeat(60) + "…\" (expected: a share");
     }
 

@@ -59,26 +59,42 @@ class IstioDocumentTest {
                         .minInstances(0)
                         .fallback("eu-1b")
                         .build());
-        assertThat(policy.panicThreshold()).isEqualTo(0.4);
         assertThat(policy.retry())
                 .isEqualTo(RetryPolicy.builder()
                         .attempts(5)
                         .perAttemptTimeout(Duration.ofSeconds(2))
                         .backoff(Duration.ofMillis(30), Duration.ofMillis(300))
                         .build());
-        assertThat(policy.outlierDetection())
-                .usingRecursiveComparison()
-                .isEqualTo(OutlierDetection.builder()
-                        .consecutiveFailures(7)
-                        .consecutiveGatewayFailures(4)
-                        .consecutiveConnectionFailures(3)
-                        .successRateDeviations(0)
-                        .failureShare(0)
-                        .interval(Duration.ofSeconds(5))
-                        .baseEjection(Duration.ofMinutes(10))
-                        .maxEjection(Duration.ofMinutes(10))
-                        .maxEjected(1)
-                        .build());
+        assertThat(policy.outlierDetection()).isEqualTo(OutlierDetection.defaults());
+    }
+
+    @Test
+    void reportsOutlierDetectionFieldsWithoutEquivalent() {
+        RuleDocument document = outlierDetection("{consecutive5xxErrors: 7, interval: 5s, maxEjectionPercent: 50}");
+
+        assertThat(Examples.policy(document, "users").outlierDetection())
+                .isEqualTo(OutlierDetection.builder().maxEjected(0.5).build());
+        assertThat(document.warnings())
+                .allMatch(warning -> warning.line() == 4 && warning.message().startsWith("not supported and ignored"))
+                .extracting(warning -> warning.path().replaceAll(".*\\.", ""))
+                .containsExactlyInAnyOrder("consecutive5xxErrors", "interval");
+    }
+
+    @Test
+    void disablesOutlierDetectionIfAllThresholdsAreZero() {
+        RuleDocument document = outlierDetection("{consecutive5xxErrors: 0}");
+
+        assertThat(Examples.policy(document, "users").outlierDetection().isOn()).isFalse();
+        assertThat(document.warnings()).isEmpty();
+    }
+
+    private static RuleDocument outlierDetection(String fields) {
+        return RuleDocument.parse("""
+                apiVersion: networking.istio.io/v1
+                kind: DestinationRule
+                metadata: {name: a}
+                spec: {host: users, trafficPolicy: {outlierDetection: %s}}
+                """.formatted(fields), "a.yaml");
     }
 
     @Test

@@ -67,7 +67,7 @@ class RuleDocumentTest {
     @ValueSource(
             strings = {
                 "peak-ewma",
-                "{name: peak-ewma, decay: 5s, penalty: 1s, initial: 10ms, choices: 3}",
+                "{name: peak-ewma, decay: 5s, initial: 10ms, choices: 3}",
                 "{name: ring-hash, minPoints: 10000, boundedLoad: 1.25}",
                 "{name: ring-hash, minPoints: 10, maxPoints: 20}",
                 "{name: maglev, tableSize: 10007, boundedLoad: 2}",
@@ -92,16 +92,7 @@ class RuleDocumentTest {
         assertThat(rules)
                 .usingRecursiveComparison()
                 .isEqualTo(OutlierDetection.builder()
-                        .consecutiveFailures(7)
-                        .consecutiveGatewayFailures(3)
-                        .consecutiveConnectionFailures(1)
-                        .successRateDeviations(2.5)
-                        .successRateMinRequests(50)
-                        .failureShare(0.5)
-                        .failureShareMinRequests(20)
-                        .minInstances(3)
-                        .interval(Duration.ofSeconds(5))
-                        .baseEjection(Duration.ofSeconds(20))
+                        .slowness(false)
                         .maxEjection(Duration.ofMinutes(2))
                         .maxEjected(0.25)
                         .build());
@@ -111,7 +102,6 @@ class RuleDocumentTest {
     void theOtherValuesAreRead() {
         ServicePolicy policy = policy("good/everything.yaml", "user-service");
 
-        assertThat(policy.panicThreshold()).isEqualTo(0.3);
         assertThat(policy.drainingAsLastResort()).isFalse();
         assertThat(policy.loadWeights()).isEqualTo(LoadWeights.by("named_metrics.queue"));
         assertThat(policy.slowStart())
@@ -175,8 +165,8 @@ class RuleDocumentTest {
     @Test
     void anchorsSaveWriting() {
         assertThat(policy("good/anchors.yaml", "b").required()).hasToString("[env prod]");
-        assertThat(policy("good/anchors.yaml", "b").outlierDetection().consecutiveFailures())
-                .isEqualTo(20);
+        assertThat(policy("good/anchors.yaml", "b").outlierDetection().maxEjection())
+                .hasSeconds(20);
     }
 
     @Test

@@ -40,13 +40,16 @@ public interface LoadBalancerListener {
     /** A call to {@code instance} ended: its response, and the response's body if it has one, are complete. */
     default void onFinished(ServiceInstance instance, Outcome outcome) {}
 
+    /** An instance gets few calls because it fails, is slow or rejects every request; or it has recovered. */
+    default void onHealthChanged(InstanceHealthEvent event) {}
+
     /** An instance was ejected: new calls go elsewhere, unless there is a panic. */
     default void onEjected(InstanceEjectedEvent event) {}
 
     /** An ejected instance returned. */
     default void onReturned(InstanceReturnedEvent event) {}
 
-    /** A destination is in panic: so many of its instances are ejected that all are used. Repeated with each plan. */
+    /** A destination is in panic: its ejected instances get calls. Repeated with each plan. */
     default void onPanic(PanicEvent event) {}
 
     /** A plan was compiled. Follows the {@link #onPanic} events of the same plan. */

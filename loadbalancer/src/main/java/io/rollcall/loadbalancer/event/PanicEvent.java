@@ -1,7 +1,7 @@
 package io.rollcall.loadbalancer.event;
 
 /**
- * So many instances of a destination are ejected that calls go to all of them.
+ * Ejected instances of a destination get calls, because the other instances are overloaded or there are none.
  *
  * @param service the service
  * @param destination the destination, as {@code explain} names it

@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  * @param required the subsets to which every instance must belong. Unmodifiable
  * @param preferred the preferred subsets, the most important first. Unmodifiable
  * @param outlierDetection when failing instances are ejected
- * @param panicThreshold the minimum share of instances that are not ejected; below it, all are used
  * @param drainingAsLastResort whether draining instances are used if no instance is up
  * @param slowStart how new instances reach their full weight
  * @param loadWeights whether instances get calls by the load that they report
@@ -57,7 +56,6 @@ public record ServicePolicy(
         List<Subset> required,
         List<Subset> preferred,
         OutlierDetection outlierDetection,
-        double panicThreshold,
         boolean drainingAsLastResort,
         SlowStart slowStart,
         LoadWeights loadWeights,
@@ -106,7 +104,6 @@ public record ServicePolicy(
         values.put("required", required);
         values.put("preferred", preferred);
         values.put("outlierDetection", outlierDetection.isOn() ? outlierDetection : "off");
-        values.put("panicThreshold", panicThreshold);
         values.put("drainingAsLastResort", drainingAsLastResort);
         values.put("slowStart", slowStart);
         values.put("loadWeights", loadWeights);
@@ -130,7 +127,6 @@ public record ServicePolicy(
         private final List<Subset> required = new ArrayList<>();
         private final List<Subset> preferred = new ArrayList<>();
         private OutlierDetection outlierDetection = OutlierDetection.defaults();
-        private double panicThreshold = 0.5;
         private boolean drainingAsLastResort = true;
         private SlowStart slowStart = SlowStart.earned();
         private LoadWeights loadWeights = LoadWeights.off();
@@ -149,7 +145,6 @@ public record ServicePolicy(
             this.required.addAll(from.required);
             this.preferred.addAll(from.preferred);
             this.outlierDetection = from.outlierDetection;
-            this.panicThreshold = from.panicThreshold;
             this.drainingAsLastResort = from.drainingAsLastResort;
             this.slowStart = from.slowStart;
             this.loadWeights = from.loadWeights;
@@ -255,17 +250,6 @@ public record ServicePolicy(
         }
 
         /**
-         * The minimum share of healthy instances, 0 to 1. If a destination falls below it, and so do all instances that
-         * its route allows, ejected instances of the destination are used too: a failing instance is better than too
-         * few. A destination without any healthy instance gives way to another one that the route allows. Default: 0.5;
-         * 0 turns it off.
-         */
-        public Builder panicThreshold(double share) {
-            this.panicThreshold = PolicyChecks.share("panicThreshold", share);
-            return this;
-        }
-
-        /**
          * Whether draining instances are used if no instance that the route allows is up: they may still respond.
          * Default: yes, like kube-proxy.
          */
@@ -335,7 +319,6 @@ public record ServicePolicy(
                     required,
                     preferred,
                     outlierDetection,
-                    panicThreshold,
                     drainingAsLastResort,
                     slowStart,
                     loadWeights,

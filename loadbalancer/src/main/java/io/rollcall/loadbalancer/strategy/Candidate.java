@@ -18,7 +18,7 @@ public interface Candidate {
     double weight();
 
     /**
-     * The part of its registered weight that the instance gets now: 1, or less while it starts slowly or refuses calls.
+     * The part of its registered weight that the instance gets now: 1, or less while it starts slowly, refuses calls or is less healthy than its peers.
      * Included in {@link #weight()}.
      */
     default double share() {
@@ -31,6 +31,15 @@ public interface Candidate {
      */
     default boolean isOverloaded() {
         return false;
+    }
+
+    /**
+     * Returns the factor of {@link #share()} that is due to errors: 1, or less if the instance fails or rejects more
+     * calls than its peers. A strategy that compares loads should not prefer a less reliable candidate, because an
+     * instance that fails fast looks idle.
+     */
+    default double reliability() {
+        return 1;
     }
 
     /** Calls that were selected and have not ended yet. */

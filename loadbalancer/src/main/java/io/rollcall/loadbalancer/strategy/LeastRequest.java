@@ -15,6 +15,11 @@ record LeastRequest(int choices) implements Strategy {
     }
 
     @Override
+    public boolean balancesLoad() {
+        return true;
+    }
+
+    @Override
     public Picker compile(Candidates candidates) {
         return candidates.equalWeights()
                 ? new LeastBusy(candidates, choices)
@@ -43,7 +48,8 @@ record LeastRequest(int choices) implements Strategy {
 
         @Override
         int better(int challenger, int holder) {
-            double more = load(challenger) * perWeight[challenger] - load(holder) * perWeight[holder];
+            // Half of this call counts, or an idle challenger would win however small its weight is.
+            double more = (load(challenger) + 0.5) * perWeight[challenger] - load(holder) * perWeight[holder];
             int less = (int) (Double.doubleToRawLongBits(more) >> 63);
             return holder ^ ((holder ^ challenger) & less);
         }

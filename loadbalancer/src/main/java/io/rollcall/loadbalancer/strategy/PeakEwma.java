@@ -10,20 +10,19 @@ import java.util.Locale;
  * Of a few instances drawn at random, the one likely to respond soonest: its latency, as a {@linkplain LatencyAverage
  * peak EWMA}, times the calls it has in flight and this one (Finagle, tower).
  *
- * <p>A failure counts as a slow response, or an instance that fails fast would attract all traffic. An instance without
+ * <p>Failures are left to the health score. An instance without
  * a sample gets its fair share and no more: it ties with any that is not slow, until its first call is in flight; then
- * it waits for that call's outcome. A cancelled or refused call only shows that a response would have taken longer: so
+ * it waits for that call's outcome. A call that did not succeed only shows that a response would have taken longer: so
  * an instance that hangs is avoided although its callers gave up, and no instance looks faster than it is. The average
  * is stored when a call ends and decays with each tick, so that a slow instance is eventually tried again.
  */
-record PeakEwma(double decayNanos, double penaltyNanos, double initialNanos, int choices) implements Strategy {
+record PeakEwma(double decayNanos, double initialNanos, int choices) implements Strategy {
     /** The cost of a call to an instance without a sample whose first call is in flight: more than any latency. */
     private static final double UNSAMPLED = Duration.ofDays(1).toNanos();
 
     PeakEwma(PeakEwmaOptions options) {
         this(
                 (double) options.decay.toNanos(),
-                (double) options.penalty.toNanos(),
                 (double) options.initial.toNanos(),
                 options.choices);
     }
@@ -39,6 +38,11 @@ record PeakEwma(double decayNanos, double penaltyNanos, double initialNanos, int
     }
 
     @Override
+    public boolean balancesLoad() {
+        return true;
+    }
+
+    @Override
     public Picker compile(Candidates candidates) {
         return new Soonest(candidates, choices, initialNanos);
     }
@@ -47,9 +51,7 @@ record PeakEwma(double decayNanos, double penaltyNanos, double initialNanos, int
     public void finished(FinishedCall call) {
         LatencyAverage average = average(call.candidate());
         double latencyNanos = call.latencyNanos();
-        if (call.outcome().isFailure()) {
-            average.record(Math.max(penaltyNanos, latencyNanos), call.endNanos(), decayNanos);
-        } else if (call.outcome() != Outcome.SUCCESS) {
+        if (call.outcome() != Outcome.SUCCESS) {
             average.recordAtLeast(latencyNanos, call.endNanos(), decayNanos, initialNanos);
         } else {
             average.record(latencyNanos, call.endNanos(), decayNanos);
@@ -78,31 +80,45 @@ record PeakEwma(double decayNanos, double penaltyNanos, double initialNanos, int
     private static final class Soonest extends PowerOfChoices {
         private final LatencyAverage[] averages;
         private final double[] perWeight;
+        private final boolean equalWeights;
         private final double initialNanos;
 
         Soonest(Candidates candidates, int choices, double initialNanos) {
             super(candidates, choices);
             this.averages = candidates.list().stream().map(PeakEwma::average).toArray(LatencyAverage[]::new);
             this.perWeight = perWeight(candidates.weights());
+            this.equalWeights = candidates.equalWeights();
             this.initialNanos = initialNanos;
         }
 
         @Override
         int better(int challenger, int holder) {
-            long cost = Double.doubleToRawLongBits(Math.abs(cost(challenger)));
-            long toBeat = Double.doubleToRawLongBits(cost(holder));
+            long cost = Double.doubleToRawLongBits(Math.abs(cost(challenger, handicap(challenger, holder))));
+            long toBeat = Double.doubleToRawLongBits(cost(holder, 1));
             int mask = (int) ((cost - toBeat & ~toBeat) >> 63);
             return holder ^ ((holder ^ challenger) & mask);
+        }
+
+        /**
+         * The holder was drawn by weight. A challenger of another weight must be clearly faster, or idle instances
+         * would share the calls equally.
+         */
+        private double handicap(int challenger, int holder) {
+            if (equalWeights) {
+                return 1;
+            }
+            double ratio = perWeight[challenger] / perWeight[holder];
+            return Math.max(ratio, Math.min(2, 1 / ratio));
         }
 
         /**
          * The cost of a call now. Below 0 for a candidate without a sample: it is equal to any of lower cost than that
          * amount, and cheaper than any of higher cost.
          */
-        private double cost(int index) {
+        private double cost(int index, double thisCall) {
             double load = load(index) * perWeight[index];
             double latency = averages[index].nanos();
-            return latency == LatencyAverage.UNKNOWN ? unknown(load) : latency * (load + 1);
+            return latency == LatencyAverage.UNKNOWN ? unknown(load) : latency * (load + thisCall);
         }
 
         private double unknown(double load) {

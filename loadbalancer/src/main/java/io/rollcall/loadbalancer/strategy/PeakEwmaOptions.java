@@ -11,7 +11,6 @@ public final class PeakEwmaOptions {
     private static final Duration LONGEST = Duration.ofHours(1);
 
     Duration decay = Duration.ofSeconds(10);
-    Duration penalty = Duration.ofSeconds(5);
     Duration initial = Duration.ofMillis(30);
     int choices = PowerOfChoices.DEFAULT_CHOICES;
 
@@ -24,16 +23,6 @@ public final class PeakEwmaOptions {
      */
     public PeakEwmaOptions decay(Duration decay) {
         this.decay = checked("decay", decay);
-        return this;
-    }
-
-    /**
-     * The latency assumed for a failed call, unless it took longer. Default: 5 s.
-     *
-     * @throws IllegalArgumentException if it is not above 0 and at most an hour
-     */
-    public PeakEwmaOptions penalty(Duration penalty) {
-        this.penalty = checked("penalty", penalty);
         return this;
     }
 

@@ -14,9 +14,10 @@ import org.jspecify.annotations.Nullable;
  * traffic exactly by weight, and busy ones by capacity.
  *
  * <p>An {@linkplain Candidate#isOverloaded overloaded} candidate is taken as often as it is drawn first. It never looks
- * busy, and would win most comparisons.
+ * busy, and would win most comparisons. For the same reason, a candidate never wins against a
+ * {@linkplain Candidate#reliability more reliable} one that was drawn first.
  *
- * <p>There is no branch on what is drawn or on which of two is better: both are unpredictable, and a mispredicted
+ * <p>While all are healthy, there is no branch on what is drawn or on which of two is better: both are unpredictable, and a mispredicted
  * branch costs as much as the rest of the pick.
  */
 abstract class PowerOfChoices implements Draws {
@@ -28,22 +29,18 @@ abstract class PowerOfChoices implements Draws {
     private final int choices;
     private final Randomness random;
     private final @Nullable AliasTable table;
-    /** For each candidate: all bits, or none if it is overloaded. Null if no candidate is. */
-    private final int @Nullable [] comparable;
+    /** The reliability of each candidate, or NaN if it is overloaded. Null if all are healthy. */
+    private final double @Nullable [] reliability;
 
     PowerOfChoices(Candidates candidates, int choices) {
         this.all = candidates.toArray();
         this.choices = Math.min(choices, all.length);
         this.random = candidates.randomness();
         this.table = candidates.equalWeights() ? null : AliasTable.of(candidates.weights());
-        int[] masks = new int[all.length];
-        boolean anyOverloaded = false;
-        for (int i = 0; i < all.length; i++) {
-            boolean overloaded = all[i].isOverloaded();
-            masks[i] = overloaded ? 0 : -1;
-            anyOverloaded |= overloaded;
-        }
-        this.comparable = anyOverloaded ? masks : null;
+        double[] each = Arrays.stream(all)
+                .mapToDouble(candidate -> candidate.isOverloaded() ? Double.NaN : candidate.reliability())
+                .toArray();
+        this.reliability = Arrays.stream(each).allMatch(one -> one == 1) ? null : each;
     }
 
     static int checkedChoices(int choices) {
@@ -85,8 +82,7 @@ abstract class PowerOfChoices implements Draws {
 
     private int chosen(int challenger, int holder) {
         int better = better(challenger, holder);
-        int[] masks = comparable;
-        return masks == null ? better : holder ^ ((holder ^ better) & masks[challenger] & masks[holder]);
+        return reliability == null || reliability[challenger] >= reliability[holder] ? better : holder;
     }
 
     /** Any index but {@code taken}: those from there on are one higher. */

@@ -18,6 +18,11 @@ record Rendezvous(double boundedLoad) implements Strategy {
     }
 
     @Override
+    public boolean hashesKeys() {
+        return true;
+    }
+
+    @Override
     public Picker compile(Candidates candidates) {
         return new Highest(Members.of(candidates), candidates, boundedLoad);
     }

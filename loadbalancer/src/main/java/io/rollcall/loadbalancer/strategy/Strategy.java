@@ -51,6 +51,19 @@ public interface Strategy {
      */
     Picker compile(Candidates candidates);
 
+    /** Returns whether this strategy balances load. If so, slow instances get less weight. The default is false. */
+    default boolean balancesLoad() {
+        return false;
+    }
+
+    /**
+     * Returns whether this strategy keeps equal keys on one instance. If so, health scores do not change weights until
+     * an instance is ejected. The default is false.
+     */
+    default boolean hashesKeys() {
+        return false;
+    }
+
     /** Whether {@link #finished} is called: then the clock is read twice per call. The default is false. */
     default boolean timed() {
         return false;

@@ -27,6 +27,11 @@ interface TableStrategy<T extends Placement> extends Strategy {
     T build(Members members, @Nullable Object before);
 
     @Override
+    default boolean hashesKeys() {
+        return true;
+    }
+
+    @Override
     default Picker compile(Candidates candidates) {
         Members members = Members.of(candidates);
         KeptTables kept = KeptTables.of(candidates);

@@ -26,8 +26,7 @@ class PolicyValuesTest {
                 .route(Route.when(attribute("x-canary").is("true")).to(Subset.version("2.x")))
                 .require(Subset.env("prod"))
                 .prefer(Subset.zone("a"))
-                .outlierDetection(o -> o.consecutiveFailures(7).maxEjected(0.3))
-                .panicThreshold(0.2)
+                .outlierDetection(o -> o.slowness(false).maxEjected(0.3))
                 .drainingAsLastResort(false)
                 .slowStart(s -> s.window(Duration.ofSeconds(9)).minShare(0.3))
                 .loadWeights(LoadWeights.byUtilization())
@@ -60,8 +59,6 @@ class PolicyValuesTest {
                 max -> RetryPolicy.builder().backoff(Duration.ofMillis(1), max),
                 Hedging::after,
                 SlowStart::over,
-                OutlierDetection.builder()::interval,
-                OutlierDetection.builder()::baseEjection,
                 OutlierDetection.builder()::maxEjection);
 
         assertThat(setters)
@@ -143,16 +140,8 @@ class PolicyValuesTest {
                 .maxRetryAfter(Duration.ofSeconds(7))
                 .build();
         OutlierDetection outlierDetection = OutlierDetection.builder()
-                .consecutiveFailures(7)
-                .consecutiveGatewayFailures(8)
-                .consecutiveConnectionFailures(9)
-                .successRateDeviations(7)
-                .successRateMinRequests(7)
-                .failureShare(0.7)
-                .failureShareMinRequests(8)
-                .minInstances(9)
-                .interval(Duration.ofSeconds(7))
-                .baseEjection(Duration.ofSeconds(8))
+                .enabled(false)
+                .slowness(false)
                 .maxEjection(Duration.ofSeconds(9))
                 .maxEjected(0.7)
                 .build();

@@ -89,7 +89,6 @@ class StrategiesTest {
     @Test
     void timesMustBeAboveZeroAndAtMostAnHour() {
         refused("decay: PT0S (expected: above PT0S", () -> Strategies.peakEwma(o -> o.decay(Duration.ZERO)));
-        refused("penalty: PT-1S", () -> Strategies.peakEwma(o -> o.penalty(Duration.ofSeconds(-1))));
         refused("initial: PT2H", () -> Strategies.peakEwma(o -> o.initial(Duration.ofHours(2))));
     }
 

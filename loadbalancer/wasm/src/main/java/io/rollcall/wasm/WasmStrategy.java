@@ -25,6 +25,12 @@ record WasmStrategy(ModuleName module, ModuleFile file) implements Strategy {
         return module.toString();
     }
 
+    /** A module may hash keys, so only an ejection changes its candidates. */
+    @Override
+    public boolean hashesKeys() {
+        return true;
+    }
+
     @Override
     public Picker compile(Candidates candidates) {
         WasmPicker picker = new WasmPicker(candidates, file, module.caller());

@@ -3,7 +3,6 @@ package io.rollcall.models;
 import io.rollcall.Rollcall;
 import io.rollcall.internal.http.ServerAddress;
 import io.rollcall.internal.http.jdk.BalancedHttpClient;
-import io.rollcall.loadbalancer.policy.OutlierDetection;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.strategy.Strategies;
 import java.net.http.HttpClient;
@@ -42,8 +41,6 @@ public final class Models {
 
     private static final double MOST_OF_SHARE = 1.25;
     private static final int SERVERS_ASKED = 5;
-    /** So that the SDKs, which ask three times, find another server the third time. */
-    private static final int TIMEOUTS_IN_A_ROW = 2;
 
     private Models() {}
 
@@ -68,9 +65,6 @@ public final class Models {
         }
         if (stated.retry().equals(defaults.retry())) {
             policy.retry(retry -> retry.attempts(SERVERS_ASKED).budget(1).onTimeout(false));
-        }
-        if (stated.outlierDetection().equals(OutlierDetection.defaults())) {
-            policy.outlierDetection(ejection -> ejection.consecutiveGatewayFailures(TIMEOUTS_IN_A_ROW));
         }
         return policy.build();
     }

@@ -103,7 +103,7 @@ public final class AttemptReport {
             return;
         }
         long took = tookNanos();
-        if (kind != Kind.HEDGE && outcome == Outcome.SUCCESS) {
+        if (kind != Kind.HEDGE && outcome.isSuccess()) {
             call.recordLatency(took);
         }
         if (call.calls().config().circuitBreaker() != null) {

@@ -69,7 +69,7 @@ final class InstanceHealth {
         if (breaker == null) {
             return;
         }
-        if (outcome == Outcome.SUCCESS) {
+        if (outcome.isSuccess()) {
             breaker.onSuccess(nanos, TimeUnit.NANOSECONDS);
         } else if (outcome == Outcome.CANCELLED || outcome == Outcome.OVERLOADED) {
             breaker.releasePermission();

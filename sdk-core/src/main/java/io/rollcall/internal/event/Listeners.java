@@ -2,6 +2,7 @@ package io.rollcall.internal.event;
 
 import io.rollcall.event.RollcallListener;
 import io.rollcall.loadbalancer.event.InstanceEjectedEvent;
+import io.rollcall.loadbalancer.event.InstanceHealthEvent;
 import io.rollcall.loadbalancer.event.InstanceReturnedEvent;
 import io.rollcall.loadbalancer.event.LoadBalancerListener;
 import io.rollcall.loadbalancer.event.PanicEvent;
@@ -58,6 +59,11 @@ public record Listeners(List<RollcallListener> all) implements LoadBalancerListe
     @Override
     public void onTransferred(ServiceInstance instance, long bytes) {
         notify(RollcallListener::onTransferred, instance, bytes);
+    }
+
+    @Override
+    public void onHealthChanged(InstanceHealthEvent event) {
+        notify(RollcallListener::onHealthChanged, event);
     }
 
     @Override

@@ -51,10 +51,7 @@ final class ObservedProcess implements AutoCloseable {
     private static void policy(ServicePolicy.Builder policy) {
         policy.strategy(Strategies.roundRobin())
                 .locality(Locality.auto("eu-1a"))
-                .outlierDetection(o -> o.consecutiveFailures(2)
-                        .maxEjected(0.5)
-                        .baseEjection(Duration.ofSeconds(1))
-                        .maxEjection(Duration.ofSeconds(1)));
+                .outlierDetection(o -> o.maxEjection(Duration.ofSeconds(1)));
     }
 
     static ObservedProcess start(String registry) throws IOException {

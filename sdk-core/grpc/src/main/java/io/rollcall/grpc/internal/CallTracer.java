@@ -92,6 +92,7 @@ final class CallTracer extends ClientStreamTracer {
             case DEADLINE_EXCEEDED -> tooLate();
             case UNKNOWN, INTERNAL, DATA_LOSS, UNIMPLEMENTED -> Outcome.SERVER_ERROR;
             case CANCELLED -> unanswered(code);
+            case UNAUTHENTICATED, PERMISSION_DENIED, NOT_FOUND -> Outcome.REJECTED;
             default -> Outcome.SUCCESS; // The caller's mistake, as 4xx are.
         };
     }

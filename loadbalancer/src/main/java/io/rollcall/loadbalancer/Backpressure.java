@@ -1,0 +1,110 @@
+package io.rollcall.loadbalancer;
+
+import java.util.Arrays;
+
+/**
+ * Decides which share suspect instances must keep, so that the healthy ones are not overloaded.
+ *
+ * <p>As in CoDel, the sign of a queue is that even the fastest of the latest responses is slow. A proportional-integral
+ * controller raises the minimum share until that latency is back at its target. If the latency stays the same although
+ * all instances have their full share, load is not its cause, and it counts as usual from then on.
+ *
+ * <p><em>Concurrency:</em> any thread notes responses, without a lock: a race only loses one sample. {@link #tick} runs
+ * under the balancer's lock.
+ */
+final class Backpressure {
+    /** The share of refused calls from which the healthy instances count as overloaded, too. */
+    private static final double MAX_REFUSED = 0.05;
+
+    private static final double PROPORTIONAL_GAIN = 0.4;
+    private static final double INTEGRAL_GAIN = 0.03;
+    /** The minimum share changes in steps, so that plans are not compiled needlessly. */
+    private static final double STEP = 1.0 / 16;
+    /** The target doubles, once, in this much time of backpressure: the latency may be near it by chance. */
+    private static final double DOUBLING_SECONDS = 60;
+    /** The latency is steady if its averages over two periods of this length differ by less than 10%. */
+    private static final double PERIOD_SECONDS = 4;
+
+    private final double[] latestSeconds = new double[4];
+    private int next;
+    private double refused;
+    private volatile boolean active;
+    private double usualSeconds;
+    private double tolerance = 1;
+    private double integral;
+    private double minShare;
+    private double periodSeconds;
+    private double periodSum;
+    private double previousAverage;
+
+    /** Notes a response of a healthy instance. */
+    void note(long nanos, boolean isRefusal) {
+        if (active) {
+            refused += ((isRefusal ? 1 : 0) - refused) / 32;
+            if (!isRefusal) {
+                latestSeconds[Math.floorMod(next++, latestSeconds.length)] = nanos / 1e9;
+            }
+        }
+    }
+
+    /** Returns the share that each suspect keeps at least, 0 to 1. */
+    double minShare() {
+        return minShare;
+    }
+
+    /**
+     * Adjusts the minimum share.
+     *
+     * @param manyAreSuspect whether the healthy instances get much more than their own share
+     * @param suspectsServe whether the suspects still serve calls, so that using them costs little
+     * @param typical the latency of the healthy instances in seconds; 0 if unknown
+     * @param seconds the time since the last tick
+     */
+    void tick(boolean manyAreSuspect, boolean suspectsServe, double typical, double seconds) {
+        active = manyAreSuspect || integral > 0;
+        if (typical > 0 && (!active || usualSeconds == 0 || typical < usualSeconds)) {
+            usualSeconds = typical;
+        }
+        if (!active) {
+            Arrays.fill(latestSeconds, 0);
+            refused = 0;
+            tolerance = 1;
+            minShare = 0;
+            return;
+        }
+        double latency = Arrays.stream(latestSeconds).min().orElseThrow();
+        // Calls that are certain to fail are worth a longer queue, though not one that ends in timeouts.
+        double queue = suspectsServe ? 0.04 : Math.min(0.5, 2 * usualSeconds + 0.22);
+        double target = tolerance * (2 * usualSeconds + queue);
+        double scale = Math.min(12 * usualSeconds + 0.1, 3 * usualSeconds + 1.2); // Slow responses delay the feedback.
+        double excess = Math.max((latency - target) / scale, suspectsServe ? 5 * (refused - MAX_REFUSED) : -1);
+        integral = clamp(integral + INTEGRAL_GAIN * excess * Math.min(seconds, 1) / scale);
+        minShare = clamp(Math.rint((integral + PROPORTIONAL_GAIN * excess) / STEP) * STEP);
+        tolerance = Math.min(2, tolerance + (minShare > 0 ? seconds / DOUBLING_SECONDS : 0));
+        double steady = steadyLatency(latency, seconds);
+        if (steady > 1.2 * target) {
+            usualSeconds = steady;
+            integral = 0;
+        }
+    }
+
+    /** Returns the average latency if it did not change over two periods at about the full share, or else 0. */
+    private double steadyLatency(double latency, double seconds) {
+        boolean full = minShare >= 1 - 2 * STEP;
+        periodSeconds += seconds;
+        periodSum += latency * seconds;
+        if (full && periodSeconds < Math.max(PERIOD_SECONDS, 2 * latency)) {
+            return 0;
+        }
+        double average = full ? periodSum / periodSeconds : 0;
+        boolean steady = Math.abs(average - previousAverage) < average / 10;
+        previousAverage = average;
+        periodSeconds = 0;
+        periodSum = 0;
+        return steady ? average : 0;
+    }
+
+    private static double clamp(double share) {
+        return Math.max(0, Math.min(1, share));
+    }
+}

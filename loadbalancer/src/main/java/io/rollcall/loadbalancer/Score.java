@@ -1,0 +1,91 @@
+package io.rollcall.loadbalancer;
+
+import java.util.Locale;
+
+/**
+ * The evidence, in bits, that one instance has a {@link Symptom} more often than its peers.
+ *
+ * <p><em>Concurrency:</em> changes take this object's lock. A good call to an instance with a clean record takes none.
+ */
+final class Score {
+    /** The score at which the share is first halved. A single bad call stays below it. */
+    static final double SUSPECT = 6.5;
+    /** The score at which a failing instance is ejected. */
+    static final double EJECTED = 18.5;
+    /** The score below which an ejected instance returns. */
+    static final double RETURNS = 15.5;
+
+    static final double MAX = 21.5;
+    /** The halvings from {@link #EJECTED} on. */
+    static final int MAX_HALVINGS = 7;
+
+    private static final double BITS_PER_HALVING = 2;
+
+    private volatile double bits;
+    /** One bit for each of the last 32 calls, set if it was bad. The lowest bit is the latest call. */
+    private volatile int history;
+    /** The calls since the record was last clean, up to 32. */
+    private int calls;
+
+    private long addedAt;
+    /** The evidence of the current run of bad calls, without decay. */
+    private double run;
+
+    /**
+     * Records a call and adds its {@code evidence}, which is negative for a good call.
+     *
+     * @param overlapNanos the time within which calls count as one, because they share their fate; 0 for a lone call
+     */
+    synchronized void add(boolean bad, double evidence, double overlapNanos, long now) {
+        double weight = overlapNanos == 0 || isClean() ? 1 : Math.min(1, Math.max(0, now - addedAt) / overlapNanos);
+        calls = isClean() ? 1 : Math.min(Integer.SIZE, calls + 1);
+        addedAt = now;
+        history = history << 1 | (bad ? 1 : 0);
+        run = bad ? run + weight * evidence : 0;
+        bits = Math.max(0, Math.min(MAX, bits + weight * evidence));
+    }
+
+    /** Undoes the decay since the last good call. */
+    synchronized void restoreRun() {
+        bits = Math.max(bits, Math.min(MAX, run));
+    }
+
+    /** Subtracts {@code less}, and limits the rest to {@code max}. */
+    void lower(double less, double max) {
+        if (bits > 0) {
+            synchronized (this) {
+                bits = Math.max(0, Math.min(max, bits - less));
+            }
+        }
+    }
+
+    double bits() {
+        return bits;
+    }
+
+    boolean isClean() {
+        return history == 0 && bits == 0;
+    }
+
+    /** Returns how often this score halves the instance's share. */
+    int halvings() {
+        return bits < SUSPECT ? 0 : Math.min(MAX_HALVINGS, 1 + (int) ((bits - SUSPECT) / BITS_PER_HALVING));
+    }
+
+    /** Returns how many of the last {@code count} calls were bad, for a count of 1 to 32. */
+    int badOfLast(int count) {
+        return Integer.bitCount(history << Integer.SIZE - count);
+    }
+
+    /** Returns whether good calls are mixed in with the latest bad ones. */
+    synchronized boolean isPartial() {
+        int last = Math.min(calls, 8);
+        return last > 0 && badOfLast(last) < last;
+    }
+
+    /** Returns a phrase such as {@code 18 of its last 20 calls}. */
+    @Override
+    public synchronized String toString() {
+        return String.format(Locale.ROOT, "%d of its last %d calls", Integer.bitCount(history), calls);
+    }
+}

@@ -1,0 +1,77 @@
+package io.rollcall.loadbalancer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import java.util.function.DoubleUnaryOperator;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class BackpressureTest {
+    private static final double USUAL_SECONDS = 0.02;
+    private static final double TICK_SECONDS = 0.25;
+
+    private final Backpressure backpressure = new Backpressure();
+    private double queueSeconds;
+
+    @BeforeEach
+    void learnUsualLatency() {
+        backpressure.tick(true, false, USUAL_SECONDS, TICK_SECONDS);
+    }
+
+    @Test
+    void sendsNothingBackWhileHealthyInstancesCope() {
+        assertThat(averageShare(60, false, share -> 3 * USUAL_SECONDS)).isZero();
+    }
+
+    @Test
+    void sendsBackWhatHealthyInstancesCannotServe() {
+        // Half of the fleet is suspect, and the rest alone would have a load of 150%.
+        DoubleUnaryOperator queue = share -> {
+            queueSeconds = Math.max(0, queueSeconds + (1.5 / (1 + share) - 1) * TICK_SECONDS);
+            return USUAL_SECONDS + queueSeconds;
+        };
+
+        averageShare(60, false, queue);
+
+        assertThat(averageShare(60, false, queue)).isCloseTo(0.5, within(0.05));
+        assertThat(queueSeconds).isLessThan(1);
+    }
+
+    @Test
+    void stopsIfLatencyDoesNotDependOnLoad() {
+        assertThat(averageShare(15, false, share -> 2)).isGreaterThan(0.3);
+
+        assertThat(averageShare(60, false, share -> 2)).isZero();
+    }
+
+    @Test
+    void startsEarlierIfSuspectsStillServeCalls() {
+        assertThat(averageShare(10, false, share -> 0.2)).isZero();
+        assertThat(averageShare(10, true, share -> 0.2)).isPositive();
+    }
+
+    @Test
+    void treatsRefusalsAsOverloadIfSuspectsStillServeCalls() {
+        double share = averageShare(10, true, ignored -> {
+            backpressure.note(0, true);
+            return USUAL_SECONDS;
+        });
+
+        assertThat(share).isPositive();
+    }
+
+    /** @param latency the latency of the healthy instances in seconds, given the share of the suspects */
+    private double averageShare(int seconds, boolean suspectsServe, DoubleUnaryOperator latency) {
+        double sum = 0;
+        for (int tick = 0; tick < seconds / TICK_SECONDS; tick++) {
+            double now = latency.applyAsDouble(backpressure.minShare());
+            for (int response = 0; response < 4; response++) {
+                backpressure.note((long) (now * 1e9), false);
+            }
+            backpressure.tick(true, suspectsServe, now, TICK_SECONDS);
+            sum += backpressure.minShare() * TICK_SECONDS;
+        }
+        return sum / seconds;
+    }
+}

@@ -1,0 +1,241 @@
+package io.rollcall.loadbalancer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.Balancers;
+import io.rollcall.Fleet;
+import io.rollcall.loadbalancer.event.InstanceHealthEvent;
+import io.rollcall.loadbalancer.event.LoadBalancerListener;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.model.Outcome;
+import io.rollcall.model.RequestContext;
+import io.rollcall.random.Randomness;
+import io.rollcall.time.VirtualTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Slow instances, instances that reject requests, and hash keys. The instance {@code i0} is the odd one. */
+class HealthScoresTest {
+    private final VirtualTime time = new VirtualTime();
+    private final Randomness random = Randomness.seeded(3);
+    private final List<InstanceHealthEvent> events = new ArrayList<>();
+    private ToIntFunction<String> millis = id -> 20;
+    private Function<String, Outcome> outcome = id -> Outcome.SUCCESS;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"least-request", "peak-ewma"})
+    void avoidsSlowInstanceIfStrategyBalancesLoad(String strategy) {
+        LoadBalancer balancer = balancer(3, ServicePolicy.builder().strategy(strategy));
+        millis = id -> id.equals("i0") ? 200 : 20;
+
+        call(balancer, 1_000);
+
+        assertThat(call(balancer, 2_000)).isLessThan(0.02);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"round-robin", "random", "ring-hash", "maglev", "rendezvous"})
+    void keepsShareOfSlowInstanceUnderOtherStrategies(String strategy) {
+        LoadBalancer balancer = balancer(3, ServicePolicy.builder().strategy(strategy));
+        millis = id -> id.equals("i0") ? 200 : 20;
+
+        assertThat(call(balancer, 2_000)).isBetween(0.25, 0.42);
+    }
+
+    @Test
+    void keepsShareOfSlowInstanceIfSlownessIsDisabled() {
+        LoadBalancer balancer = balancer(3, ServicePolicy.builder().outlierDetection(o -> o.slowness(false)));
+        millis = id -> id.equals("i0") ? 200 : 20;
+
+        assertThat(call(balancer, 2_000)).isBetween(0.28, 0.38);
+    }
+
+    @Test
+    void explainsAndReportsSlowInstanceAndItsRecovery() {
+        LoadBalancer balancer = balancer(3, ServicePolicy.builder());
+        millis = id -> id.equals("i0") ? 200 : 20;
+        call(balancer, 1_000);
+
+        assertThat(balancer.explain(RequestContext.empty()).toString())
+                .containsPattern("i0 gets \\d% of its share: \\d+ of its last \\d+ calls were slow, against 0% at");
+
+        millis = id -> 20;
+        call(balancer, 5_000);
+        assertThat(events).extracting(InstanceHealthEvent::degraded).containsExactly(true, false);
+    }
+
+    @Test
+    void doesNotJudgeInstanceAsSlowBecauseOthersBecameFast() {
+        LoadBalancer balancer = balancer(3, ServicePolicy.builder());
+        millis = id -> 100;
+        call(balancer, 300);
+
+        millis = id -> id.equals("i0") ? 100 : 2;
+
+        assertThat(call(balancer, 3_000)).isBetween(0.28, 0.38);
+    }
+
+    @Test
+    void givesNewSlowInstanceTimeToWarmUp() {
+        LoadBalancer balancer = balancer(3, ServicePolicy.builder());
+        balancer.update(Fleet.of(3).subList(1, 3));
+        call(balancer, 500);
+        millis = id -> id.equals("i0") ? 200 : 20;
+        balancer.update(Fleet.of(3));
+
+        callFor(balancer, Duration.ofMinutes(6));
+        assertThat(call(balancer, 1_000)).isBetween(0.28, 0.38);
+
+        callFor(balancer, Duration.ofMinutes(4));
+        assertThat(call(balancer, 1_000)).isLessThan(0.02);
+    }
+
+    @Test
+    void ignoresLongCallsThatLaterCallsOvertook() {
+        LoadBalancer balancer = balancer(3, ServicePolicy.builder());
+        call(balancer, 300);
+        List<List<Selection>> polls = Fleet.of(3).stream()
+                .map(instance -> Stream.generate(
+                                () -> balancer.select(RequestContext.empty(), instance).orElseThrow())
+                        .limit(10)
+                        .toList())
+                .toList();
+        call(balancer, 300);
+
+        for (Selection poll : polls.get(0)) {
+            time.advance(Duration.ofSeconds(10));
+            poll.succeeded();
+        }
+
+        assertThat(balancer.explain(RequestContext.empty()).toString()).doesNotContain("slow");
+        assertThat(events).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"least-request", "peak-ewma", "round-robin"})
+    void avoidsInstanceThatRejectsEverythingUntilOneCallSucceeds(String strategy) {
+        LoadBalancer balancer = balancer(3, ServicePolicy.builder().strategy(strategy));
+        outcome = id -> id.equals("i0") ? Outcome.ofStatus(404) : Outcome.SUCCESS;
+
+        call(balancer, 1_000);
+        assertThat(call(balancer, 2_000)).isBetween(0.0001, 0.02);
+        assertThat(balancer.explain(RequestContext.empty()).toString())
+                .contains("were rejected")
+                .doesNotContain("not ejected");
+
+        balancer.select(RequestContext.empty(), Fleet.of(3).get(0)).orElseThrow().succeeded();
+        assertThat(balancer.explain(RequestContext.empty()).toString()).doesNotContain("were rejected");
+    }
+
+    @Test
+    void keepsShareOfInstanceThatRejectsSomeRequests() {
+        LoadBalancer balancer = balancer(3, ServicePolicy.builder());
+        outcome = id -> id.equals("i0") && random.unit() < 0.4 ? Outcome.REJECTED : Outcome.SUCCESS;
+
+        assertThat(call(balancer, 3_000)).isBetween(0.28, 0.38);
+    }
+
+    @Test
+    void movesNoHashKeyForRejections() {
+        LoadBalancer balancer = balancer(3, ServicePolicy.builder().strategy("ring-hash"));
+        List<String> owners = Balancers.owners(balancer, 100);
+        outcome = id -> id.equals("i0") ? Outcome.REJECTED : Outcome.SUCCESS;
+
+        call(balancer, 1_000);
+
+        assertThat(Balancers.owners(balancer, 100)).isEqualTo(owners);
+    }
+
+    @Test
+    void movesNoHashKeyIfHotKeyFails() {
+        LoadBalancer balancer = balancer(3, ServicePolicy.builder().strategy("ring-hash"));
+        List<String> owners = Balancers.owners(balancer, 100);
+
+        for (int i = 0; i < 200; i++) {
+            call(balancer, 5);
+            for (int repeat = 0; repeat < 5; repeat++) {
+                balancer.select(RequestContext.keyed("hot")).complete(Outcome.SERVER_ERROR);
+            }
+            assertThat(i < 2 || Balancers.owners(balancer, 100).equals(owners)).isTrue();
+        }
+    }
+
+    @Test
+    void movesHashKeysOfInstanceThatFailsForAllKeys() {
+        LoadBalancer balancer = balancer(3, ServicePolicy.builder().strategy("maglev"));
+        call(balancer, 100);
+        outcome = id -> id.equals("i0") ? Outcome.SERVER_ERROR : Outcome.SUCCESS;
+
+        assertThat(call(balancer, 2_000)).isLessThan(0.01);
+    }
+
+    @Test
+    void keepsHealthyInstanceInUseAfterOneErrorUnderPeakEwma() {
+        LoadBalancer balancer = balancer(3, ServicePolicy.builder().strategy("peak-ewma"));
+        millis = id -> 15 + random.below(10);
+        call(balancer, 300);
+
+        balancer.select(RequestContext.empty(), Fleet.of(3).get(0)).orElseThrow().complete(Outcome.SERVER_ERROR);
+
+        assertThat(call(balancer, 1_000)).isGreaterThan(0.2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"least-request", "peak-ewma"})
+    void sharesCallsByWeightWhileIdle(String strategy) {
+        LoadBalancer balancer = balancer(2, ServicePolicy.builder().strategy(strategy));
+        balancer.update(List.of(
+                Fleet.of(2).get(0).toBuilder().weight(10).build(),
+                Fleet.of(2).get(1).toBuilder().weight(100).build()));
+        millis = id -> 15 + random.below(10);
+
+        assertThat(call(balancer, 3_000)).isBetween(0.07, 0.12);
+    }
+
+    private LoadBalancer balancer(int instances, ServicePolicy.Builder policy) {
+        LoadBalancer balancer = LoadBalancer.builder(Fleet.SERVICE)
+                .policy(policy.build())
+                .clock(time)
+                .randomness(Randomness.seeded(1))
+                .listener(new LoadBalancerListener() {
+                    @Override
+                    public void onHealthChanged(InstanceHealthEvent event) {
+                        events.add(event);
+                    }
+                })
+                .build();
+        balancer.update(Fleet.of(instances));
+        return balancer;
+    }
+
+    private void callFor(LoadBalancer balancer, Duration duration) {
+        long end = time.nanoTime() + duration.toNanos();
+        while (time.nanoTime() - end < 0) {
+            call(balancer, 10);
+        }
+    }
+
+    /** Makes one call at a time, and returns the share of {@code i0}. */
+    private double call(LoadBalancer balancer, int calls) {
+        int odd = 0;
+        for (int i = 0; i < calls; i++) {
+            String key = "k" + random.below(5_000);
+            Selection selection = balancer.select(RequestContext.keyed(key));
+            String id = selection.instance().id();
+            time.advance(Duration.ofMillis(millis.applyAsInt(id)));
+            selection.complete(outcome.apply(id));
+            odd += id.equals("i0") ? 1 : 0;
+            if (i % 10 == 0) {
+                balancer.tick();
+            }
+        }
+        return (double) odd / calls;
+    }
+}
