@@ -4,9 +4,7 @@ import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.rollcall.RollcallBuilder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,27 +14,28 @@ import org.jspecify.annotations.Nullable;
 final class BuilderSettings {
     private BuilderSettings() {}
 
-    static void apply(Settings from, RollcallBuilder to) {
-        // Conditions have taken a misspelt true or false for false.
-        Stream.of("registration.enabled", "metrics.enabled", "loadbalancer.enabled", "report-load")
-                .forEach(key -> from.find(key, Boolean.class));
+    static void apply(RollcallProperties from, RollcallBuilder to) {
         registration(from, to);
-        from.apply("discovery", RollcallProperties.Discovery.class, discovery -> discovery(discovery, to));
-        from.apply("health-checks", RollcallProperties.HealthChecks.class, checks -> healthChecks(checks, to));
-        from.apply("http", RollcallProperties.Http.class, http -> http(http, to));
-        from.apply("circuit-breaker", RollcallProperties.CircuitBreaker.class, breaker -> circuitBreaker(breaker, to));
-        from.apply("probes", RollcallProperties.Probes.class, probes -> probes(probes, to));
+        discovery(from.discovery(), to);
+        healthChecks(from.healthChecks(), to);
+        http(from.http(), to);
+        Setting.apply("rollcall.circuit-breaker", from.circuitBreaker(), breaker -> circuitBreaker(breaker, to));
+        probes(from.probes(), to);
     }
 
-    private static void registration(Settings from, RollcallBuilder to) {
-        from.apply("heartbeat", Duration.class, to::heartbeat);
-        from.apply("drain-delay", Duration.class, to::drainDelay);
-        from.apply("outgoing-calls-timeout", Duration.class, to::outgoingCallsTimeout);
-        from.apply("fail-fast", Boolean.class, to::failFast);
-        from.apply("request-timeout", Duration.class, to::requestTimeout);
-        from.apply("network-interface", String.class, to::networkInterface);
-        from.apply("preferred-networks", String[].class, to::preferredNetworks);
-        from.apply("allowed-networks", String[].class, to::allowedNetworks);
+    private static void registration(RollcallProperties from, RollcallBuilder to) {
+        Setting.apply("rollcall.heartbeat", from.heartbeat(), to::heartbeat);
+        Setting.apply("rollcall.drain-delay", from.drainDelay(), to::drainDelay);
+        Setting.apply("rollcall.outgoing-calls-timeout", from.outgoingCallsTimeout(), to::outgoingCallsTimeout);
+        Setting.apply("rollcall.fail-fast", from.failFast(), to::failFast);
+        Setting.apply("rollcall.request-timeout", from.requestTimeout(), to::requestTimeout);
+        Setting.apply("rollcall.network-interface", from.networkInterface(), to::networkInterface);
+        Setting.apply(
+                "rollcall.preferred-networks",
+                from.preferredNetworks(),
+                networks -> networks.forEach(to::preferredNetworks));
+        Setting.apply(
+                "rollcall.allowed-networks", from.allowedNetworks(), networks -> networks.forEach(to::allowedNetworks));
     }
 
     private static void healthChecks(RollcallProperties.HealthChecks from, RollcallBuilder to) {
@@ -61,13 +60,18 @@ final class BuilderSettings {
     }
 
     private static void discovery(RollcallProperties.Discovery from, RollcallBuilder to) {
-        Setting.apply("rollcall.discovery.lookup-timeout", from.lookupTimeout(), to::lookupTimeout);
+        lookUp(from, to);
         Setting.apply("rollcall.discovery.ttl", from.ttl(), to::discoveryTtl);
         Setting.apply("rollcall.discovery.retain-lost-instances", from.retainLostInstances(), to::retainLostInstances);
         Setting.apply("rollcall.discovery.snapshot-directory", from.snapshotDirectory(), to::snapshotDirectory);
         Setting.apply("rollcall.discovery.snapshot-max-age", from.snapshotMaxAge(), to::snapshotMaxAge);
         Setting.apply("rollcall.discovery.own-service", from.ownService(), to::ownService);
         from.prefetch().forEach(service -> Setting.apply("rollcall.discovery.prefetch", service, to::prefetch));
+    }
+
+    /** Applies the lookup timeout, which is also needed before there are beans. */
+    static void lookUp(RollcallProperties.Discovery from, RollcallBuilder to) {
+        Setting.apply("rollcall.discovery.lookup-timeout", from.lookupTimeout(), to::lookupTimeout);
     }
 
     private static void circuitBreaker(RollcallProperties.CircuitBreaker from, RollcallBuilder to) {

@@ -4,7 +4,6 @@ import io.rollcall.Rollcall;
 import io.rollcall.RollcallBuilder;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.spring.internal.call.BalancedInstance;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.commons.logging.Log;
@@ -78,11 +77,11 @@ final class ConfigServerDiscovery implements EnvironmentPostProcessor, Ordered {
         @Override
         public List<ServiceInstance> apply(String service, Binder binder, BindHandler handler, Log log) {
             Binder known = environment.containsProperty(IMPORT) ? withFiles() : binder;
-            Settings settings = new Settings(known);
+            RollcallProperties properties = ShorthandBindHandler.bind(known);
             RuntimeException failure = null;
             List<ServiceInstance> found = List.of();
             try {
-                found = settings.get("enabled", true) ? registered(service, settings, known) : found;
+                found = properties.enabled() ? registered(service, properties, known) : found;
             } catch (RuntimeException e) {
                 failure = e;
             }
@@ -106,13 +105,13 @@ final class ConfigServerDiscovery implements EnvironmentPostProcessor, Ordered {
             return Binder.get(files);
         }
 
-        private static List<ServiceInstance> registered(String service, Settings settings, Binder known) {
+        private static List<ServiceInstance> registered(String service, RollcallProperties properties, Binder known) {
             RollcallBuilder builder = Rollcall.builder().closeOnShutdown(false);
             Binder other = new Binder(new MapConfigurationPropertySource(OtherSettings.in(known, new NoOpLog())));
-            for (Settings from : List.of(settings, new Settings(other))) {
+            for (RollcallProperties from : List.of(properties, ShorthandBindHandler.bind(other))) {
                 RegistryConnection.apply(from, new PropertySourcesPropertyResolver(null), null, builder);
             }
-            settings.apply("discovery.lookup-timeout", Duration.class, builder::lookupTimeout);
+            BuilderSettings.lookUp(properties.discovery(), builder);
             try (Rollcall rollcall = builder.build()) {
                 return rollcall.service(service).instances().stream()
                         .filter(instance -> instance.status() == InstanceStatus.UP)

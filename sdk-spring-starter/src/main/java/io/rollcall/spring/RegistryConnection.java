@@ -33,30 +33,30 @@ final class RegistryConnection {
      * @param source where credentials are read for each request
      * @param bundles the application's SSL bundles, if it has any
      */
-    static void apply(Settings from, PropertyResolver source, @Nullable SslBundles bundles, RollcallBuilder to) {
-        if (!from.get("dev-registry.enabled", false)) {
-            urls("registry", from, to::registry);
+    static void apply(
+            RollcallProperties from, PropertyResolver source, @Nullable SslBundles bundles, RollcallBuilder to) {
+        if (!Boolean.TRUE.equals(from.devRegistry().enabled())) {
+            urls("rollcall.registry", from.registry(), to::registry);
         }
-        urls("also-register-in", from, to::alsoRegisterIn);
-        urls("also-discover-from", from, to::alsoDiscoverFrom);
-        urls("fallback", from, to::fallback);
+        urls("rollcall.also-register-in", from.alsoRegisterIn(), to::alsoRegisterIn);
+        urls("rollcall.also-discover-from", from.alsoDiscoverFrom(), to::alsoDiscoverFrom);
+        urls("rollcall.fallback", from.fallback(), to::fallback);
         credentials(from, source, to);
-        from.apply("tls", RollcallProperties.Tls.class, tls -> tls(tls, bundles, to));
+        tls(from.tls(), bundles, to);
     }
 
     /** Spring has split the text at each comma, even within a URL. */
-    private static void urls(String key, Settings from, Consumer<String> to) {
-        List<String> parts = from.list(key);
-        if (!parts.isEmpty()) {
-            Setting.apply("rollcall." + key, String.join(",", parts), to);
+    private static void urls(String property, @Nullable List<String> parts, Consumer<String> to) {
+        if (parts != null && !parts.isEmpty()) {
+            Setting.apply(property, String.join(",", parts), to);
         }
     }
 
-    private static void credentials(Settings from, PropertyResolver source, RollcallBuilder to) {
-        from.apply("token", String.class, token -> to.token(present(source, TOKEN, token)));
-        from.apply("token-file", Path.class, to::tokenFile);
-        String user = from.find("username", String.class);
-        String password = from.find("password", String.class);
+    private static void credentials(RollcallProperties from, PropertyResolver source, RollcallBuilder to) {
+        Setting.apply(TOKEN, from.token(), token -> to.token(present(source, TOKEN, token)));
+        Setting.apply("rollcall.token-file", from.tokenFile(), to::tokenFile);
+        String user = from.username();
+        String password = from.password();
         if ((user == null) != (password == null)) {
             throw new InvalidSettingException(
                     user == null ? "rollcall.username" : "rollcall.password",

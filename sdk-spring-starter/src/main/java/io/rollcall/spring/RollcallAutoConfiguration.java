@@ -3,7 +3,6 @@ package io.rollcall.spring;
 import io.rollcall.Rollcall;
 import io.rollcall.RollcallBuilder;
 import io.rollcall.mock.MockRegistry;
-import java.util.LinkedHashMap;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -11,12 +10,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProp
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
-import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
-import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 import org.springframework.core.io.ResourceLoader;
 
@@ -36,7 +33,7 @@ import org.springframework.core.io.ResourceLoader;
  */
 @AutoConfiguration(after = SslAutoConfiguration.class)
 @ConditionalOnBooleanProperty(name = "rollcall.enabled", matchIfMissing = true)
-@Import(Settings.class)
+@Import(RollcallPropertiesConfiguration.class)
 public final class RollcallAutoConfiguration {
 
     /** Created by Spring. */
@@ -48,22 +45,21 @@ public final class RollcallAutoConfiguration {
     @ConditionalOnMissingBean
     Rollcall rollcall(
             Environment environment,
-            Settings settings,
+            RollcallProperties properties,
             RollcallPolicies policies,
             ObjectProvider<SslBundles> bundles,
             ObjectProvider<RollcallConnectionDetails> connections,
             ObjectProvider<DevRegistry> devRegistry) {
         RollcallBuilder builder = Rollcall.builder().closeOnShutdown(false);
-        BuilderSettings.apply(settings, builder);
+        BuilderSettings.apply(properties, builder);
         RollcallConnectionDetails connection = connections.getIfAvailable();
         if (connection != null) {
             RegistryConnection.apply(connection, builder);
             policies.applyTo(builder);
         } else {
-            RegistryConnection.apply(settings, environment, bundles.getIfUnique(), builder);
+            RegistryConnection.apply(properties, environment, bundles.getIfUnique(), builder);
             policies.applyTo(builder);
-            DevRegistry.apply(
-                    settings.find("dev-registry.enabled", Boolean.class), devRegistry.getIfAvailable(), builder);
+            DevRegistry.apply(properties.devRegistry().enabled(), devRegistry.getIfAvailable(), builder);
         }
         Rollcall rollcall = built(builder);
         policies.follow(rollcall);
@@ -72,21 +68,15 @@ public final class RollcallAutoConfiguration {
 
     @Bean(destroyMethod = "close")
     RollcallPolicies rollcallPolicies(
-            Settings settings, ResourceLoader resources, ObjectProvider<RollcallBuilderCustomizer> customizers) {
-        return new RollcallPolicies(settings, resources, customizers);
+            RollcallProperties properties,
+            ResourceLoader resources,
+            ObjectProvider<RollcallBuilderCustomizer> customizers) {
+        return new RollcallPolicies(properties, resources, customizers);
     }
 
     @Bean
     static UnknownKeys rollcallUnknownKeys(Environment environment) {
         return new UnknownKeys(environment);
-    }
-
-    /** Filled by Spring, if {@code /actuator/configprops} asks for it. */
-    @Bean(autowireCandidate = false)
-    @Lazy
-    @ConfigurationProperties("rollcall")
-    static ListedProperties rollcallListedProperties() {
-        return new ListedProperties();
     }
 
     private static Rollcall built(RollcallBuilder builder) {
@@ -110,17 +100,13 @@ public final class RollcallAutoConfiguration {
                                 + " Rollcall off with rollcall.enabled=false.");
     }
 
-    /** All set properties, as they are written. */
-    @SuppressWarnings("serial") // never serialized
-    static final class ListedProperties extends LinkedHashMap<String, Object> {}
-
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(MockRegistry.class)
     static class DevRegistryConfiguration {
 
         @Bean(destroyMethod = "close")
-        EmbeddedRegistry rollcallDevRegistry(Settings settings) {
-            return new EmbeddedRegistry(settings.get("dev-registry.port", 0));
+        EmbeddedRegistry rollcallDevRegistry(RollcallProperties properties) {
+            return new EmbeddedRegistry(properties.devRegistry().port());
         }
     }
 }

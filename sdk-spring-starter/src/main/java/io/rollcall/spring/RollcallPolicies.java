@@ -38,10 +38,12 @@ public final class RollcallPolicies implements AutoCloseable {
 
     /** @throws InvalidSettingException if the properties or the rule document are invalid */
     RollcallPolicies(
-            Settings settings, ResourceLoader resources, ObjectProvider<RollcallBuilderCustomizer> customizers) {
+            RollcallProperties properties,
+            ResourceLoader resources,
+            ObjectProvider<RollcallBuilderCustomizer> customizers) {
         this.resources = resources;
         this.customizers = customizers;
-        this.stated = StatedPolicies.of(settings);
+        this.stated = StatedPolicies.of(properties);
         this.rules = read(stated);
     }
 
@@ -73,7 +75,7 @@ public final class RollcallPolicies implements AutoCloseable {
      *
      * @throws InvalidSettingException if anything is refused; nothing changes then
      */
-    synchronized void change(Settings now) {
+    synchronized void change(RollcallProperties now) {
         StatedPolicies next = StatedPolicies.of(now);
         boolean sameRules = isReadAlike(stated, next);
         RuleDocument nextRules = sameRules ? rules : read(next);

@@ -14,8 +14,8 @@ import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Declares the properties {@code rollcall.*} for editors and for the check of unknown keys; {@link Settings} has their
- * values. Absent properties have the defaults of {@link io.rollcall.RollcallBuilder}.
+ * The properties {@code rollcall.*} as they were at startup, as a bean. Absent properties have the defaults of
+ * {@link io.rollcall.RollcallBuilder}.
  *
  * @param enabled Whether to set up Rollcall.
  * @param registry URLs of the endpoints of one registry; required, unless there is a registry for development.
@@ -69,7 +69,7 @@ public record RollcallProperties(
         @Nullable List<String> alsoRegisterIn,
         @Nullable List<String> alsoDiscoverFrom,
         @Nullable List<String> fallback,
-        DevRegistry devRegistry,
+        @DefaultValue DevRegistry devRegistry,
         @Nullable Duration heartbeat,
         @Nullable Duration drainDelay,
         @Nullable Duration outgoingCallsTimeout,
@@ -82,23 +82,29 @@ public record RollcallProperties(
         @Nullable Path tokenFile,
         @Nullable String username,
         @Nullable String password,
-        @Nullable Tls tls,
-        @Nullable Http http,
+        @DefaultValue Tls tls,
+        @DefaultValue Http http,
         @Nullable CircuitBreaker circuitBreaker,
-        @Nullable Propagation propagation,
-        @Nullable Lanes lanes,
-        @Nullable Probes probes,
+        @DefaultValue Propagation propagation,
+        @DefaultValue Lanes lanes,
+        @DefaultValue Probes probes,
         boolean reportLoad,
-        Server server,
-        Discovery discovery,
-        @Nullable LoadBalancer loadbalancer,
-        @Nullable Metrics metrics,
-        Registration registration,
-        @Nullable HealthChecks healthChecks,
+        @DefaultValue Server server,
+        @DefaultValue Discovery discovery,
+        @DefaultValue LoadBalancer loadbalancer,
+        @DefaultValue Metrics metrics,
+        @DefaultValue Registration registration,
+        @DefaultValue HealthChecks healthChecks,
         @DefaultValue Instance instance,
         @NestedConfigurationProperty @Nullable ServiceProperties defaults,
         @DefaultValue Map<String, ServiceProperties> services,
         @Nullable String rules) {
+
+    /** Returns no values, because the credentials and the URLs of registries can contain secrets. */
+    @Override
+    public String toString() {
+        return "RollcallProperties";
+    }
 
     /**
      * Registry for development, in this process: rollcall-mock-registry.
@@ -303,7 +309,6 @@ public record RollcallProperties(
             @Nullable String zone,
             @Nullable Integer weight,
             @DefaultValue Map<String, String> metadata) {
-        static final Instance UNSET = new Instance(null, null, null, null, null, null, null, null, null, Map.of());
 
         /** An empty zone is none: an older Kubernetes passes that for a label that pods do not have. */
         public Instance {

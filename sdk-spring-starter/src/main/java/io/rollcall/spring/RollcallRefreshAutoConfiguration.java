@@ -23,11 +23,11 @@ final class RollcallRefreshAutoConfiguration {
     @Bean
     SettingsRefresh rollcallSettingsRefresh(
             Environment environment,
-            Settings settings,
+            RollcallProperties properties,
             RollcallPolicies policies,
             ObjectProvider<OwnInstance> own,
             ObjectProvider<RollcallRegistration> registration) {
         return new SettingsRefresh(
-                environment, settings, policies, own.getIfAvailable(), registration.getIfAvailable());
+                environment, properties, policies, own.getIfAvailable(), registration.getIfAvailable());
     }
 }

@@ -4,6 +4,7 @@ import io.rollcall.Rollcall;
 import io.rollcall.model.InstanceStatus;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +45,7 @@ import org.springframework.util.ClassUtils;
             "spring.cloud.service-registry.auto-registration.enabled"
         },
         matchIfMissing = true)
-@Import(Settings.class)
+@Import(RollcallPropertiesConfiguration.class)
 public final class RollcallRegistrationAutoConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(RollcallRegistrationAutoConfiguration.class);
     private static final String PHASE_TIMEOUT = "spring.lifecycle.timeout-per-shutdown-phase";
@@ -58,17 +59,18 @@ public final class RollcallRegistrationAutoConfiguration {
     @Bean
     RollcallRegistration rollcallRegistration(
             Rollcall rollcall,
-            Settings settings,
+            RollcallProperties properties,
             OwnInstance own,
             ObjectProvider<RegistrationListener> listeners,
             ObjectProvider<RegistrationOptionsCustomizer> customizers,
             ApplicationContext context) {
         Environment environment = context.getEnvironment();
-        checkDrainDelay(settings.get("drain-delay", DEFAULT_DRAIN_DELAY), environment);
-        checkHealthIndicators(settings.list("registration.health-indicators"));
+        checkDrainDelay(Objects.requireNonNullElse(properties.drainDelay(), DEFAULT_DRAIN_DELAY), environment);
+        checkHealthIndicators(properties.registration().healthIndicators());
         OtherSettings.warnOfTwoInstances(
-                Stream.of("registry", "also-register-in")
-                        .flatMap(key -> settings.list(key).stream())
+                Stream.of(properties.registry(), properties.alsoRegisterIn())
+                        .filter(Objects::nonNull)
+                        .flatMap(List::stream)
                         .toList(),
                 Binder.get(environment));
         return new RollcallRegistration(
@@ -76,20 +78,18 @@ public final class RollcallRegistrationAutoConfiguration {
                 own,
                 listeners,
                 customizers,
-                settings.get("registration.follow-readiness", true)
-                        ? Readiness.initialStatus(context)
-                        : InstanceStatus.UP);
+                properties.registration().followReadiness() ? Readiness.initialStatus(context) : InstanceStatus.UP);
     }
 
     @Bean
     OwnInstance rollcallOwnInstance(
-            Settings settings,
+            RollcallProperties properties,
             Environment environment,
             ObjectProvider<ListeningPorts> ports,
             ObjectProvider<BuildProperties> build,
             ObjectProvider<GitProperties> git) {
         return new OwnInstance(
-                settings.get("instance", RollcallProperties.Instance.UNSET),
+                properties.instance(),
                 environment.getProperty("spring.application.name"),
                 ports.getIfAvailable(() -> ListeningPorts.NONE),
                 BuildMetadata.of(build.getIfUnique(), git.getIfUnique()));
@@ -99,9 +99,9 @@ public final class RollcallRegistrationAutoConfiguration {
     @Bean
     @ConditionalOnBean(RollcallPolicies.class)
     RollcallBuilderCustomizer rollcallZonesCustomizer(
-            RollcallPolicies policies, Settings settings, ObjectProvider<OwnInstance> own) {
+            RollcallPolicies policies, RollcallProperties properties, ObjectProvider<OwnInstance> own) {
         StatedPolicies stated = policies.stated();
-        if (!stated.keepsZones() || settings.find("discovery.own-service", String.class) != null) {
+        if (!stated.keepsZones() || properties.discovery().ownService() != null) {
             return builder -> {};
         }
         if (stated.caller().zone() == null) {

@@ -7,9 +7,9 @@ import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 
 /**
- * What Spring does not find itself when it processes an application ahead of time: the records of
- * {@link RollcallProperties}, which no bean has, and the files of {@link OtherSettings}. Backends and strategies are
- * found by service files, which native images include.
+ * What Spring does not find itself when it processes an application ahead of time: the accessors of
+ * {@link RollcallProperties}, which {@link RuleTree} and {@link Differences} call, and the files of
+ * {@link OtherSettings}. Backends and strategies are found by service files, which native images include.
  */
 final class RollcallRuntimeHints implements RuntimeHintsRegistrar {
 

@@ -2,13 +2,11 @@ package io.rollcall.spring;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.core.env.Environment;
@@ -22,29 +20,34 @@ import org.springframework.core.env.Environment;
  */
 final class SettingsRefresh implements ApplicationListener<EnvironmentChangeEvent> {
     private static final Logger LOG = LoggerFactory.getLogger(SettingsRefresh.class);
-    private static final Pattern REFRESHED =
-            Pattern.compile("rollcall\\.(defaults|services|rules|instance\\.(version|env|zone|weight|metadata))\\b.*");
+    private static final String PREFIX = "rollcall";
+    private static final List<String> REFRESHED = List.of(
+            "rollcall.defaults",
+            "rollcall.services",
+            "rollcall.rules",
+            "rollcall.instance.version",
+            "rollcall.instance.env",
+            "rollcall.instance.zone",
+            "rollcall.instance.weight",
+            "rollcall.instance.metadata");
 
     private final Environment environment;
     private final RollcallPolicies policies;
     private final @Nullable OwnInstance own;
     private final @Nullable RollcallRegistration registration;
-    private final Map<String, String> first;
-    private Map<String, String> current;
+    private final RollcallProperties first;
+    private RollcallProperties current;
 
-    /**
-     * @param settings those of the start
-     * @param own null, as {@code registration}, if this application is not registered
-     */
+    /** @param own null, as {@code registration}, if this application is not registered */
     SettingsRefresh(
             Environment environment,
-            Settings settings,
+            RollcallProperties current,
             RollcallPolicies policies,
             @Nullable OwnInstance own,
             @Nullable RollcallRegistration registration) {
         this.environment = environment;
-        this.first = settings.values();
-        this.current = first;
+        this.first = current;
+        this.current = current;
         this.policies = policies;
         this.own = own;
         this.registration = registration;
@@ -54,10 +57,10 @@ final class SettingsRefresh implements ApplicationListener<EnvironmentChangeEven
     @Override
     public synchronized void onApplicationEvent(EnvironmentChangeEvent event) {
         try {
-            Settings settings = new Settings(environment);
-            Map<String, String> now = settings.values();
-            if (!now.equals(current)) {
-                refresh(settings, now);
+            RollcallProperties now = ShorthandBindHandler.bind(Binder.get(environment));
+            List<String> changed = Differences.between(current, now, PREFIX);
+            if (!changed.isEmpty()) {
+                refresh(now, changed);
             }
         } catch (BindException | InvalidSettingException e) {
             LOG.error("Changed properties were refused, the previous ones stay in force. {}", reason(e), e);
@@ -70,21 +73,19 @@ final class SettingsRefresh implements ApplicationListener<EnvironmentChangeEven
                 : e.getMessage();
     }
 
-    private void refresh(Settings settings, Map<String, String> now) {
-        RollcallProperties.Instance instance = settings.get("instance", RollcallProperties.Instance.UNSET);
+    private void refresh(RollcallProperties now, List<String> changed) {
         if (own != null) {
-            own.check(instance);
+            own.check(now.instance());
         }
-        policies.change(settings);
+        policies.change(now);
         if (own != null) {
             Map<String, String> before = own.metadata();
-            own.change(instance);
+            own.change(now.instance());
             update(before, own.metadata());
         }
-        List<String> restart = Stream.concat(current.keySet().stream(), now.keySet().stream())
-                .distinct()
-                .filter(key -> !Objects.equals(current.get(key), now.get(key)))
-                .filter(key -> !REFRESHED.matcher(key).matches() && !isRenewed(key, now))
+        List<String> restart = changed.stream()
+                .filter(name -> REFRESHED.stream().noneMatch(known -> isAtOrBelow(name, known)))
+                .filter(name -> !isRenewed(name, now))
                 .toList();
         current = now;
         if (!restart.isEmpty()) {
@@ -93,8 +94,14 @@ final class SettingsRefresh implements ApplicationListener<EnvironmentChangeEven
     }
 
     /** Whether the next request to the registry has the new value, as with credentials that replace others. */
-    private boolean isRenewed(String key, Map<String, String> now) {
-        return key.matches("rollcall\\.(token|username|password)") && first.containsKey(key) && now.containsKey(key);
+    private boolean isRenewed(String name, RollcallProperties now) {
+        return name.equals("rollcall.token")
+                ? first.token() != null && now.token() != null
+                : name.matches("rollcall\\.(username|password)") && first.username() != null && now.username() != null;
+    }
+
+    private static boolean isAtOrBelow(String name, String known) {
+        return name.equals(known) || name.startsWith(known + ".");
     }
 
     /** Metadata that was set in other ways stays. */

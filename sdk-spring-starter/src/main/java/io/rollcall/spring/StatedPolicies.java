@@ -31,29 +31,24 @@ record StatedPolicies(
     private static final String SERVICES = "rollcall.services.";
 
     /** @throws InvalidSettingException if a value is refused */
-    static StatedPolicies of(Settings settings) {
-        RollcallProperties.Instance own = settings.get("instance", RollcallProperties.Instance.UNSET);
-        CallerIdentity caller = new CallerIdentity(own.zone(), own.id());
-        ServicePolicy base = ServicePolicy.builder()
-                .laneHeader(settings.find("lanes.header", String.class))
-                .build();
-        RuleTree tree = new RuleTree(settings);
-        Map<String, Object> defaults = tree.policy(ConfigurationPropertyName.of(DEFAULTS));
+    static StatedPolicies of(RollcallProperties properties) {
+        CallerIdentity caller = new CallerIdentity(
+                properties.instance().zone(), properties.instance().id());
+        ServicePolicy base =
+                ServicePolicy.builder().laneHeader(properties.lanes().header()).build();
+        Map<String, Object> defaults = properties.defaults() == null ? Map.of() : RuleTree.of(properties.defaults());
         ServicePolicy others = policy(DEFAULTS, defaults, caller, base);
         Map<String, ServicePolicy> named = new LinkedHashMap<>();
         boolean keepsZones = isAuto(defaults);
-        for (Map.Entry<String, ConfigurationPropertyName> service :
-                tree.services().entrySet()) {
-            Map<String, Object> keys = tree.policy(service.getValue());
-            if (!keys.isEmpty()) {
-                String property = SERVICES + service.getKey();
-                Setting.apply(property, service.getKey(), ServiceInstance::named);
-                named.put(service.getKey(), policy(property, keys, caller, others));
-                keepsZones |= isAuto(keys);
-            }
+        for (Map.Entry<String, ServiceProperties> service :
+                properties.services().entrySet()) {
+            Map<String, Object> keys = RuleTree.of(service.getValue());
+            String property = SERVICES + service.getKey();
+            Setting.apply(property, service.getKey(), ServiceInstance::named);
+            named.put(service.getKey(), policy(property, keys, caller, others));
+            keepsZones |= isAuto(keys);
         }
-        return new StatedPolicies(
-                new ServicePolicies(others, named), caller, settings.find("rules", String.class), keepsZones);
+        return new StatedPolicies(new ServicePolicies(others, named), caller, properties.rules(), keepsZones);
     }
 
     private static boolean isAuto(Map<String, Object> keys) {

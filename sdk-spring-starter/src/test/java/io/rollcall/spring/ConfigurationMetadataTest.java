@@ -9,10 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -20,8 +17,6 @@ import org.springframework.boot.actuate.context.properties.ConfigurationProperti
 import org.springframework.boot.actuate.endpoint.Show;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.context.ConfigurationPropertiesAutoConfiguration;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
@@ -83,42 +78,6 @@ class ConfigurationMetadataTest {
                 .allSatisfy(key -> assertThat(table).containsAnyOf("| `" + key + "` |", "| `" + key + ".<key>` |"));
     }
 
-    /** {@code settings.get("server.max-limit", 1_000_000)}. */
-    @Test
-    void editorsShowTheDefaultsThatTheCodeHas() throws IOException {
-        Pattern read = Pattern.compile("\\.get\\(\"([a-z.-]+)\", (true|false|[0-9_]+)\\)");
-        Map<String, String> inCode = new TreeMap<>();
-        try (Stream<Path> sources = Files.walk(Path.of("src/main/java"))) {
-            for (Path source : sources.filter(Files::isRegularFile).toList()) {
-                read.matcher(Files.readString(source))
-                        .results()
-                        .forEach(found -> inCode.put(
-                                "rollcall." + found.group(1), found.group(2).replace("_", "")));
-            }
-        }
-
-        assertThat(inCode)
-                .containsKeys("rollcall.enabled", "rollcall.server.max-limit")
-                .allSatisfy((key, value) -> {
-                    JsonNode property = properties().stream()
-                            .filter(each -> name(each).equals(key))
-                            .findFirst()
-                            .orElseThrow();
-                    if (property.has("defaultValue")) {
-                        assertThat(property.path("defaultValue").asString())
-                                .as(key)
-                                .isEqualTo(value);
-                    }
-                });
-    }
-
-    @Test
-    void anInstanceWithoutPropertiesHasTheDefaultsOfItsKeys() {
-        assertThat(new Binder(new MapConfigurationPropertySource(Map.of("rollcall.instance.zone", "")))
-                        .bindOrCreate("rollcall.instance", RollcallProperties.Instance.class))
-                .isEqualTo(RollcallProperties.Instance.UNSET);
-    }
-
     @Test
     void actuatorListsThePropertiesThatAreSet() {
         new ApplicationContextRunner()
@@ -139,10 +98,10 @@ class ConfigurationMetadataTest {
                             .flatExtracting(all -> all.getBeans().values())
                             .singleElement()
                             .satisfies(listed -> assertThat(listed.getProperties())
-                                    .containsEntry("registry", "http://localhost:9")
-                                    .containsEntry("drainDelay", "2s")
+                                    .containsEntry("registry", List.of("http://localhost:9"))
+                                    .containsEntry("drainDelay", "PT2S")
                                     .containsEntry(
-                                            "services", Map.of("users", Map.of("retry", Map.of("attempts", "2")))));
+                                            "services", Map.of("users", Map.of("retry", Map.of("attempts", 2)))));
                 });
     }
 

@@ -13,7 +13,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -63,14 +62,6 @@ class RollcallAutoConfigurationTest {
 
         app.withBean("mine", Rollcall.class, () -> own)
                 .run(context -> assertThat(context).getBean(Rollcall.class).isSameAs(own));
-    }
-
-    /** The bean with all properties for Actuator is a map, too. */
-    @Test
-    void theOnlyMapOfTheApplicationIsInjected() {
-        connected
-                .withBean("codes", HashMap.class, HashMap::new)
-                .run(context -> assertThat(context.getBean(HashMap.class)).isSameAs(context.getBean("codes")));
     }
 
     @Test

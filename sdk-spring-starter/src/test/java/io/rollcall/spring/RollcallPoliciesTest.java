@@ -12,6 +12,7 @@ import io.rollcall.loadbalancer.strategy.Strategy;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.mock.env.MockEnvironment;
 
@@ -54,7 +55,8 @@ class RollcallPoliciesTest {
         }
     }
 
-    private static Settings properties(String weight) {
-        return new Settings(new MockEnvironment().withProperty("rollcall.instance.weight", weight));
+    private static RollcallProperties properties(String weight) {
+        return ShorthandBindHandler.bind(
+                Binder.get(new MockEnvironment().withProperty("rollcall.instance.weight", weight)));
     }
 }

@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.core.env.PropertySource;
@@ -280,6 +281,7 @@ class StatedPoliciesTest {
 
     private static ServicePolicies policies(StandardEnvironment environment) {
         ConfigurationPropertySources.attach(environment);
-        return StatedPolicies.of(new Settings(environment)).policies();
+        return StatedPolicies.of(ShorthandBindHandler.bind(Binder.get(environment)))
+                .policies();
     }
 }

@@ -22,7 +22,9 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnClass(ConditionalOnAvailableEndpoint.class)
 @ConditionalOnSingleCandidate(Rollcall.class)
 final class RollcallEndpointAutoConfiguration {
-    private static final Pattern SECRETS = Pattern.compile("^rollcall[._](token=|password=|[^=]*=.*//[^/]*@)");
+    /** Matches {@code key=value} for the credentials, and for URLs with user information or a token. */
+    private static final Pattern SECRETS =
+            Pattern.compile("(?is)^rollcall[._](token=|password=|[^=]*=.*(//[^/]*@|[?&]token=))");
 
     @Bean
     @ConditionalOnMissingBean

@@ -2,7 +2,7 @@ package io.rollcall.spring.cloud;
 
 import io.rollcall.Rollcall;
 import io.rollcall.spring.InvalidSettingException;
-import io.rollcall.spring.Settings;
+import io.rollcall.spring.RollcallProperties;
 import java.time.Duration;
 import org.springframework.cloud.client.actuator.HasFeatures;
 import org.springframework.cloud.client.actuator.NamedFeature;
@@ -16,13 +16,15 @@ import org.springframework.context.annotation.Configuration;
 class CatalogConfiguration {
 
     @Bean
-    CloudCatalog rollcallCatalog(Rollcall rollcall, Settings settings) {
-        return new CloudCatalog(rollcall, !interval(settings).isZero());
+    CloudCatalog rollcallCatalog(Rollcall rollcall, RollcallProperties properties) {
+        return new CloudCatalog(
+                rollcall, !properties.discovery().catalogInterval().isZero());
     }
 
     @Bean
-    CatalogWatch rollcallCatalogWatch(CloudCatalog catalog, ApplicationEventPublisher events, Settings settings) {
-        Duration interval = interval(settings);
+    CatalogWatch rollcallCatalogWatch(
+            CloudCatalog catalog, ApplicationEventPublisher events, RollcallProperties properties) {
+        Duration interval = properties.discovery().catalogInterval();
         if (interval.isNegative()) {
             throw new InvalidSettingException(
                     "rollcall.discovery.catalog-interval",
@@ -30,10 +32,6 @@ class CatalogConfiguration {
                     "Correct rollcall.discovery.catalog-interval; 0s turns it off.");
         }
         return new CatalogWatch(catalog, events, interval);
-    }
-
-    private static Duration interval(Settings settings) {
-        return settings.get("discovery.catalog-interval", Duration.ofSeconds(10));
     }
 
     @Bean

@@ -2,7 +2,8 @@ package io.rollcall.spring.cloud;
 
 import io.rollcall.Rollcall;
 import io.rollcall.spring.RollcallAutoConfiguration;
-import io.rollcall.spring.Settings;
+import io.rollcall.spring.RollcallProperties;
+import io.rollcall.spring.RollcallPropertiesConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -47,7 +48,7 @@ import reactor.core.publisher.Flux;
 @ConditionalOnSingleCandidate(Rollcall.class)
 @ConditionalOnDiscoveryEnabled
 @ConditionalOnBooleanProperty(name = "rollcall.discovery.enabled", matchIfMissing = true)
-@Import(Settings.class)
+@Import(RollcallPropertiesConfiguration.class)
 public final class RollcallDiscoveryClientAutoConfiguration {
 
     /** Created by Spring. */
@@ -60,8 +61,8 @@ public final class RollcallDiscoveryClientAutoConfiguration {
 
         @Bean
         @ConditionalOnMissingBean
-        RollcallDiscoveryClient rollcallDiscoveryClient(CloudCatalog catalog, Settings settings) {
-            return new RollcallDiscoveryClient(catalog, settings.get("discovery.order", 0));
+        RollcallDiscoveryClient rollcallDiscoveryClient(CloudCatalog catalog, RollcallProperties properties) {
+            return new RollcallDiscoveryClient(catalog, properties.discovery().order());
         }
 
         @Configuration(proxyBeanMethods = false)
@@ -84,8 +85,10 @@ public final class RollcallDiscoveryClientAutoConfiguration {
 
         @Bean
         @ConditionalOnMissingBean
-        RollcallReactiveDiscoveryClient rollcallReactiveDiscoveryClient(CloudCatalog catalog, Settings settings) {
-            return new RollcallReactiveDiscoveryClient(catalog, settings.get("discovery.order", 0));
+        RollcallReactiveDiscoveryClient rollcallReactiveDiscoveryClient(
+                CloudCatalog catalog, RollcallProperties properties) {
+            return new RollcallReactiveDiscoveryClient(
+                    catalog, properties.discovery().order());
         }
 
         /** Spring Cloud adds the health of blocking clients alone. */

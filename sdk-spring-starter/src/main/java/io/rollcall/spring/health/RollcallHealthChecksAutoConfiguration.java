@@ -1,8 +1,8 @@
 package io.rollcall.spring.health;
 
+import io.rollcall.spring.RollcallProperties;
 import io.rollcall.spring.RollcallRegistration;
 import io.rollcall.spring.RollcallRegistrationAutoConfiguration;
-import io.rollcall.spring.Settings;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -32,8 +32,8 @@ public final class RollcallHealthChecksAutoConfiguration {
     RollcallHealthChecksAutoConfiguration() {}
 
     @Bean
-    IndicatorChecks rollcallIndicatorChecks(Settings settings, ObjectProvider<Indicators> indicators) {
-        return new IndicatorChecks(settings.list("registration.health-indicators"), indicators);
+    IndicatorChecks rollcallIndicatorChecks(RollcallProperties properties, ObjectProvider<Indicators> indicators) {
+        return new IndicatorChecks(properties.registration().healthIndicators(), indicators);
     }
 
     @Bean

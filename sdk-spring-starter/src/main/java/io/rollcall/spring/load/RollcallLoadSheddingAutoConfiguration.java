@@ -4,7 +4,8 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.rollcall.metrics.LoadShedderMetrics;
 import io.rollcall.server.LoadShedder;
 import io.rollcall.spring.InvalidSettingException;
-import io.rollcall.spring.Settings;
+import io.rollcall.spring.RollcallProperties;
+import io.rollcall.spring.RollcallPropertiesConfiguration;
 import io.rollcall.time.TimeSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,7 @@ import org.springframework.web.server.WebFilter;
 @AutoConfiguration
 @ConditionalOnBooleanProperty("rollcall.server.shed-load")
 @ConditionalOnBooleanProperty(name = "rollcall.enabled", matchIfMissing = true)
-@Import(Settings.class)
+@Import(RollcallPropertiesConfiguration.class)
 public final class RollcallLoadSheddingAutoConfiguration {
     /** After the filter that measures requests, so that refusals are among them. */
     static final int ORDER = Ordered.HIGHEST_PRECEDENCE + 2;
@@ -41,8 +42,8 @@ public final class RollcallLoadSheddingAutoConfiguration {
     /** Tells the limit, for logs of the application's own. */
     @Bean
     @ConditionalOnMissingBean
-    LoadShedder rollcallLoadShedder(Settings settings) {
-        int maxLimit = settings.get("server.max-limit", 1_000_000);
+    LoadShedder rollcallLoadShedder(RollcallProperties properties) {
+        int maxLimit = properties.server().maxLimit();
         if (maxLimit < 1) {
             throw new InvalidSettingException(
                     "rollcall.server.max-limit", maxLimit + " (expected: >= 1)", "Correct rollcall.server.max-limit.");
@@ -51,14 +52,13 @@ public final class RollcallLoadSheddingAutoConfiguration {
     }
 
     @Bean
-    ShedderGate rollcallShedderGate(LoadShedder shedder, Settings settings, Environment environment) {
-        List<String> neverRefused =
-                new ArrayList<>(settings.list("server.never-refused", "/livez", "/readyz", "/healthz", "/health"));
+    ShedderGate rollcallShedderGate(LoadShedder shedder, RollcallProperties properties, Environment environment) {
+        List<String> neverRefused = new ArrayList<>(properties.server().neverRefused());
         String actuator = path(environment, "management.endpoints.web.base-path", "/actuator");
         if (!actuator.isEmpty()) { // Otherwise it is everywhere, and has a port of its own.
             neverRefused.add(path(environment, "spring.mvc.servlet.path", "") + actuator);
         }
-        return new ShedderGate(shedder, List.copyOf(neverRefused), settings.get("report-load", false));
+        return new ShedderGate(shedder, List.copyOf(neverRefused), properties.reportLoad());
     }
 
     private static String path(Environment environment, String property, String byDefault) {

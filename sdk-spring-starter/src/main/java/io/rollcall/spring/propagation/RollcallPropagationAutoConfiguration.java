@@ -1,9 +1,9 @@
 package io.rollcall.spring.propagation;
 
-import io.rollcall.call.Deadline;
 import io.rollcall.server.Priority;
 import io.rollcall.spring.RollcallBuilderCustomizer;
-import io.rollcall.spring.Settings;
+import io.rollcall.spring.RollcallProperties;
+import io.rollcall.spring.RollcallPropertiesConfiguration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,20 +27,20 @@ import org.springframework.web.server.WebFilter;
  */
 @AutoConfiguration
 @ConditionalOnBooleanProperty(name = "rollcall.enabled", matchIfMissing = true)
-@Import(Settings.class)
+@Import(RollcallPropertiesConfiguration.class)
 public final class RollcallPropagationAutoConfiguration {
 
     /** Created by Spring. */
     RollcallPropagationAutoConfiguration() {}
 
     @Bean
-    PropagatedNames rollcallPropagatedNames(Settings settings) {
-        List<String> names = new ArrayList<>(settings.list("propagation.headers"));
-        String lane = settings.find("lanes.header", String.class);
+    PropagatedNames rollcallPropagatedNames(RollcallProperties properties) {
+        List<String> names = new ArrayList<>(properties.propagation().headers());
+        String lane = properties.lanes().header();
         if (lane != null) {
             names.add(lane);
         }
-        if (settings.get("server.shed-load", false)) {
+        if (properties.server().shedLoad()) {
             names.add(Priority.HEADER);
         }
         return new PropagatedNames(names);
@@ -55,8 +55,8 @@ public final class RollcallPropagationAutoConfiguration {
         };
     }
 
-    private static @Nullable String deadline(Settings settings) {
-        return settings.get("server.deadlines", true) ? settings.get("server.deadline-header", Deadline.HEADER) : null;
+    private static @Nullable String deadline(RollcallProperties.Server server) {
+        return server.deadlines() ? server.deadlineHeader() : null;
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -65,9 +65,10 @@ public final class RollcallPropagationAutoConfiguration {
     static class Servlets {
 
         @Bean
-        FilterRegistrationBean<CallerFilter> rollcallCallerFilter(Settings settings, PropagatedNames names) {
+        FilterRegistrationBean<CallerFilter> rollcallCallerFilter(
+                RollcallProperties properties, PropagatedNames names) {
             FilterRegistrationBean<CallerFilter> registration =
-                    new FilterRegistrationBean<>(new CallerFilter(deadline(settings), names));
+                    new FilterRegistrationBean<>(new CallerFilter(deadline(properties.server()), names));
             registration.setOrder(Ordered.HIGHEST_PRECEDENCE);
             registration.setAsyncSupported(true);
             return registration;
@@ -80,8 +81,8 @@ public final class RollcallPropagationAutoConfiguration {
     static class WebFlux {
 
         @Bean
-        CallerWebFilter rollcallCallerWebFilter(Settings settings, PropagatedNames names) {
-            return new CallerWebFilter(deadline(settings), names);
+        CallerWebFilter rollcallCallerWebFilter(RollcallProperties properties, PropagatedNames names) {
+            return new CallerWebFilter(deadline(properties.server()), names);
         }
     }
 }

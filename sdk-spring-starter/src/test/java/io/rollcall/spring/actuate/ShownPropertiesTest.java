@@ -23,7 +23,9 @@ class ShownPropertiesTest {
                         RollcallAutoConfiguration.class,
                         RollcallEndpointAutoConfiguration.class))
                 .withPropertyValues(
-                        "rollcall.registry=http://localhost:9",
+                        "rollcall.dev-registry.enabled=true",
+                        "rollcall.registry[0]=http://localhost:9",
+                        "rollcall.registry[1]=consul://localhost:9?dc=a&token=very-secret",
                         "rollcall.also-discover-from=http://shop:very-secret@localhost:9",
                         "rollcall.username=shop",
                         "rollcall.password=very-secret")
@@ -42,10 +44,11 @@ class ShownPropertiesTest {
                                     .values())
                             .flatExtracting(all -> all.getBeans().values())
                             .singleElement()
-                            .satisfies(
-                                    listed -> assertThat(listed.getProperties().toString())
-                                            .contains("username=shop", "registry=http://localhost:9", "password=******")
-                                            .doesNotContain("very-secret"));
+                            .satisfies(listed -> assertThat(
+                                            listed.getProperties().toString())
+                                    .contains(
+                                            "username=shop", "registry=[http://localhost:9, ******]", "password=******")
+                                    .doesNotContain("very-secret"));
                     assertThat(environment.environment("rollcall").getPropertySources())
                             .flatExtracting(source -> source.getProperties().entrySet())
                             .extracting(property -> property.getKey() + "="

@@ -1,0 +1,24 @@
+package io.rollcall.spring;
+
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/**
+ * Declares the bean {@link RollcallProperties}. The auto-configurations that need the bean import this class.
+ *
+ * @since 0.1
+ */
+@Configuration(proxyBeanMethods = false)
+@EnableConfigurationProperties(RollcallProperties.class)
+public final class RollcallPropertiesConfiguration {
+
+    /** Created by Spring. */
+    RollcallPropertiesConfiguration() {}
+
+    @Bean
+    static ConfigurationPropertiesBindHandlerAdvisor rollcallShorthands() {
+        return ShorthandBindHandler::new;
+    }
+}
