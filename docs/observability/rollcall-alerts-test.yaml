@@ -154,23 +154,25 @@ tests:
           - exp_labels: {severity: critical, job: orders, instance: "a:1", service: user-service}
             exp_annotations:
               summary: "a:1 calls ejected instances of user-service too"
-              description: "Too few are left without them. The service, or the network to it, is failing."
+              description: "The other instances are overloaded, or there are none. Fix the failing instances, or add capacity."
 
-  - name: many ejections, and a few
+  - name: an instance that stays degraded, and one that recovers
     interval: 15s
     input_series:
-      - series: rollcall_loadbalancer_ejections_total{job="orders", instance="a:1", service="user-service"}
-        values: 0+1x40
-      - series: rollcall_loadbalancer_ejections_total{job="bills", instance="b:1", service="user-service"}
-        values: 0x20 2x20
+      - series: rollcall_loadbalancer_degraded{job="orders", instance="a:1", service="user-service", instance_id="u-3"}
+        values: 1x60
+      - series: rollcall_loadbalancer_degraded{job="orders", instance="a:2", service="user-service", instance_id="u-3"}
+        values: 1x60
+      - series: rollcall_loadbalancer_degraded{job="orders", instance="a:1", service="user-service", instance_id="u-4"}
+        values: 1x12 stale
     alert_rule_test:
-      - alertname: RollcallManyEjections
-        eval_time: 10m
+      - alertname: RollcallInstanceDegraded
+        eval_time: 12m
         exp_alerts:
-          - exp_labels: {severity: warning, job: orders, service: user-service}
+          - exp_labels: {severity: warning, job: orders, service: user-service, instance_id: u-3}
             exp_annotations:
-              summary: "orders takes instances of user-service out again and again"
-              description: "40 ejections for each caller in 10 minutes. rollcall_loadbalancer_ejected names them."
+              summary: "orders avoids u-3 of user-service"
+              description: "It fails, is slow or rejects every request for 2 callers. Their explain() says why."
 
   - name: retries that come near their budget, and others that do not
     interval: 15s

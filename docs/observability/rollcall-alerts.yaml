@@ -88,15 +88,16 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} calls ejected instances of {{ $labels.service }} too"
-          description: "Too few are left without them. The service, or the network to it, is failing."
+          description: "The other instances are overloaded, or there are none. Fix the failing instances, or add capacity."
 
-      - alert: RollcallManyEjections
-        expr: avg by (job, service) (increase(rollcall_loadbalancer_ejections_total[10m])) > 5
+      - alert: RollcallInstanceDegraded
+        expr: count by (job, service, instance_id) (max_over_time(rollcall_loadbalancer_degraded[2m]))
+        for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.job }} takes instances of {{ $labels.service }} out again and again"
-          description: "{{ $value | humanize }} ejections for each caller in 10 minutes. rollcall_loadbalancer_ejected names them."
+          summary: "{{ $labels.job }} avoids {{ $labels.instance_id }} of {{ $labels.service }}"
+          description: "It fails, is slow or rejects every request for {{ $value }} callers. Their explain() says why."
 
       - alert: RollcallRetriesNearBudget
         expr: |

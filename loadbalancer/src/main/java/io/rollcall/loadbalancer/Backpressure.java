@@ -28,6 +28,7 @@ final class Backpressure {
     private final double[] latestSeconds = new double[4];
     private int next;
     private double refused;
+    private double suspectSeconds;
     private volatile boolean active;
     private double usualSeconds;
     private double tolerance = 1;
@@ -45,6 +46,11 @@ final class Backpressure {
                 latestSeconds[Math.floorMod(next++, latestSeconds.length)] = nanos / 1e9;
             }
         }
+    }
+
+    /** Notes a successful response of a suspect. */
+    void noteSuspect(long nanos) {
+        suspectSeconds += (nanos / 1e9 - suspectSeconds) / 8;
     }
 
     /** Returns the share that each suspect keeps at least, 0 to 1. */
@@ -82,7 +88,8 @@ final class Backpressure {
         minShare = clamp(Math.rint((integral + PROPORTIONAL_GAIN * excess) / STEP) * STEP);
         tolerance = Math.min(2, tolerance + (minShare > 0 ? seconds / DOUBLING_SECONDS : 0));
         double steady = steadyLatency(latency, seconds);
-        if (steady > 1.2 * target) {
+        boolean suspectsAreFaster = suspectsServe && suspectSeconds < steady / 2;
+        if (steady > 1.2 * target && !suspectsAreFaster) {
             usualSeconds = steady;
             integral = 0;
         }

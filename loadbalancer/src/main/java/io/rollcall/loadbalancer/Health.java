@@ -45,6 +45,10 @@ final class Health {
     private int succeededKey;
     private long succeededAt;
 
+    boolean isClean() {
+        return halvings == 0 && failing.isClean() && slow.isClean() && rejecting.isClean();
+    }
+
     void noteLatency(long nanos, long now) {
         if (samples == 0) {
             warmSince = now;

@@ -39,9 +39,9 @@ import java.util.StringJoiner;
  * <p><em>Concurrency:</em> any thread calls {@link #note}; the rest runs under the balancer's lock.
  */
 final class HealthScores {
-    /** Scores decay by so many bits for each call per instance, within limits per second: few calls, few trials. */
+    /** Scores decay by this many bits per call and instance, so that a caller with few calls makes few trials. */
     private static final double DECAY_PER_CALL = 0.06;
-
+    /** The fastest decay in bits per second. The slowest follows from the longest ejection. */
     private static final double MAX_DECAY = 0.25;
     /** Concurrent calls that end within this time count as one. */
     private static final double OVERLAP_NANOS = 150e6;
@@ -105,16 +105,19 @@ final class HealthScores {
     void noteLatency(Plan plan, CandidateStats stats, Outcome outcome, long nanos, long now) {
         Health health = stats.health();
         boolean succeeded = outcome == Outcome.SUCCESS;
-        if (succeeded) {
-            health.noteLatency(nanos, now);
-        }
         if (health.halvings == 0 && (succeeded || outcome == Outcome.OVERLOADED || outcome == Outcome.TIMEOUT)) {
             backpressure.note(nanos, outcome == Outcome.OVERLOADED);
+        } else if (succeeded) {
+            backpressure.noteSuspect(nanos);
         }
         double expected = health.expectedNanos;
         double limit = SLOW * expected + SLOW_MARGIN_NANOS;
         boolean slow = nanos > limit;
-        if (expected == 0 || !plan.avoidsSlowInstances() || !(succeeded || (slow && outcome == Outcome.CANCELLED))) {
+        if (!succeeded && !(outcome == Outcome.CANCELLED && slow && expected > 0)) {
+            return; // A cancelled call only shows that its response would have taken longer.
+        }
+        health.noteLatency(nanos, now);
+        if (expected == 0 || !plan.avoidsSlowInstances()) {
             return;
         }
         if (slow && now - health.respondedQuicklyAt < nanos - limit) {
@@ -205,28 +208,26 @@ final class HealthScores {
                 Math.min(MAX_DECAY, DECAY_PER_CALL * callsPerInstance),
                 (Score.MAX - Score.RETURNS) * 1e9 / detection.maxEjection().toNanos());
         double decay = decayPerSecond * seconds;
-        List<Health> scored = new ArrayList<>();
-        List<Health> serving = new ArrayList<>();
-        List<Health> responding = new ArrayList<>();
-        int ejected = 0;
+        List<TrackedCandidate> scored = new ArrayList<>();
+        int clean = 0;
         for (TrackedCandidate candidate : inputs.all()) {
-            Health health = candidate.stats().health();
-            Ejection ejection = candidate.stats().ejection();
-            scored.add(health);
-            ejected += ejection != null && ejection.cause() == Cause.FAILING ? 1 : 0;
-            if (candidate.takesTraffic() && (ejection == null || ejection.cause() == Cause.FAILING)) {
-                serving.add(health);
-                if (errorHalvings(health) == 0) {
-                    responding.add(health); // An instance that serves nothing is never slow.
-                }
+            if (candidate.isEjected() || !candidate.stats().health().isClean()) {
+                scored.add(candidate);
+            } else if (candidate.takesTraffic()) {
+                clean++;
             }
         }
-        failures.decay(scored, serving, detection.isOn() ? decay : Score.MAX);
-        rejections.decay(scored, serving, detection.isOn() && !hashes ? decay / 4 : Score.MAX);
-        slowness.decay(scored, responding, Plan.avoidsSlowInstances(inputs.policy()) ? decay : Score.MAX);
-        int room = Math.max(1, (int) (serving.size() * detection.maxEjected())) - ejected;
+        List<TrackedCandidate> serving =
+                TrackedCandidate.filter(scored, c -> c.takesTraffic() && (!c.isEjected() || isEjectedForFailing(c)));
+        // An instance that serves nothing is never slow, and so it is no measure for the others.
+        List<TrackedCandidate> responding = TrackedCandidate.filter(serving, c -> errorHalvings(c.stats().health()) == 0);
+        failures.decay(scored, serving, clean, detection.isOn() ? decay : Score.MAX);
+        rejections.decay(scored, serving, clean, detection.isOn() && !hashes ? decay / 4 : Score.MAX);
+        slowness.decay(scored, responding, clean, Plan.avoidsSlowInstances(inputs.policy()) ? decay : Score.MAX);
+        long room = Math.max(1, (int) ((serving.size() + clean) * detection.maxEjected()))
+                - serving.stream().filter(TrackedCandidate::isEjected).count();
         boolean changed = false;
-        for (TrackedCandidate candidate : inputs.all()) {
+        for (TrackedCandidate candidate : scored) {
             CandidateStats stats = candidate.stats();
             Ejection ejection = stats.ejection();
             double bits = stats.health().failing.bits();
@@ -234,7 +235,7 @@ final class HealthScores {
                 long nanos = (long) ((bits - Score.RETURNS) / decayPerSecond * 1e9);
                 eject(candidate, Cause.FAILING, failures.describe(stats.health()), nanos, now);
                 room--;
-            } else if (ejection != null && ejection.cause() == Cause.FAILING && (bits < Score.RETURNS || room < 0)) {
+            } else if (isEjectedForFailing(candidate) && (bits < Score.RETURNS || room < 0)) {
                 returns(candidate);
                 room++;
             } else if (ejection != null && ejection.cause() == Cause.CLIENT && ejection.isDue(now)) {
@@ -243,6 +244,11 @@ final class HealthScores {
             changed |= setShare(candidate, hashes) || candidate.isEjected() != (ejection != null);
         }
         return changed;
+    }
+
+    private static boolean isEjectedForFailing(TrackedCandidate candidate) {
+        Ejection ejection = candidate.stats().ejection();
+        return ejection != null && ejection.cause() == Cause.FAILING;
     }
 
     private boolean setShare(TrackedCandidate candidate, boolean hashes) {

@@ -91,20 +91,22 @@ final class Symptom {
     /**
      * Lowers all scores by {@code bits}, or by more, so that the best of {@code peers} has none. No score stays above
      * what the instance's bad calls prove at the peers' present rate, which may have risen since they were counted.
+     *
+     * @param clean the number of further peers, which have no bad calls
      */
-    void decay(List<Health> all, List<Health> peers, double bits) {
-        double best = peers.isEmpty() ? 0 : Score.MAX;
+    void decay(List<TrackedCandidate> all, List<TrackedCandidate> peers, int clean, double bits) {
+        double best = clean > 0 || peers.isEmpty() ? 0 : Score.MAX;
         long bad = 0;
-        for (Health peer : peers) {
-            Score score = scoreOf.apply(peer);
+        for (TrackedCandidate peer : peers) {
+            Score score = scoreOf.apply(peer.stats().health());
             best = Math.min(best, score.bits());
             bad += score.badOfLast(RECENT_CALLS);
         }
-        averageBad = (double) bad / Math.max(1, peers.size());
+        averageBad = (double) bad / Math.max(1, peers.size() + clean);
         double rate = peerRate();
         double perBadCall = rate > RARE ? -log2(rate) : Score.MAX;
-        for (Health health : all) {
-            Score score = scoreOf.apply(health);
+        for (TrackedCandidate candidate : all) {
+            Score score = scoreOf.apply(candidate.stats().health());
             score.lower(Math.max(best, bits), score.badOfLast(Integer.SIZE) * perBadCall);
         }
     }

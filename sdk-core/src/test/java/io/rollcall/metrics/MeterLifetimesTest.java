@@ -20,6 +20,7 @@ import io.rollcall.event.ServiceRefreshedEvent;
 import io.rollcall.event.WatchChangedEvent;
 import io.rollcall.event.WatchFailedEvent;
 import io.rollcall.loadbalancer.event.InstanceEjectedEvent;
+import io.rollcall.loadbalancer.event.InstanceHealthEvent;
 import io.rollcall.loadbalancer.event.InstanceReturnedEvent;
 import io.rollcall.loadbalancer.event.PanicEvent;
 import io.rollcall.loadbalancer.event.PlanCompiledEvent;
@@ -52,6 +53,15 @@ class MeterLifetimesTest {
     private final VirtualScheduler time = new VirtualScheduler();
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final RollcallMetrics metrics = RollcallMetrics.in(meters);
+
+    @Test
+    void removesGaugeOfDegradedInstanceWhenItRecovers() {
+        metrics.onHealthChanged(new InstanceHealthEvent(ONE, true, "slow"));
+        assertThat(meters.find("rollcall.loadbalancer.degraded").gauges()).hasSize(1);
+
+        metrics.onHealthChanged(new InstanceHealthEvent(ONE, false, "recovered"));
+        assertThat(meters.find("rollcall.loadbalancer.degraded").gauges()).isEmpty();
+    }
 
     @Test
     @DisplayName("F29 the gauge of an ejected instance is removed when it returns, and when it disappears")
@@ -191,6 +201,7 @@ class MeterLifetimesTest {
         metrics.onSelected(one);
         metrics.onFinished(one, Outcome.SUCCESS);
         metrics.onEjected(new InstanceEjectedEvent(one, "failures", Duration.ofMillis(1)));
+        metrics.onHealthChanged(new InstanceHealthEvent(one, true, "slow"));
         metrics.onPanic(new PanicEvent(service, "any", 1, 3));
         metrics.onPlanCompiled(new PlanCompiledEvent(service, "random", 1, 3, null));
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * called. A value that the consumer refuses with an {@link IllegalArgumentException} is a problem, too. Not threadsafe.
  */
 record Value(Tree tree, String path, Problems problems) {
-    private static final Pattern INTEGER = Pattern.compile("[-+]?\\d{1,9}");
+    private static final Pattern INTEGER = Pattern.compile("[-+]?(0|[1-9]\\d{0,8})");
     private static final Pattern NUMBER = Pattern.compile("[-+]?\\d{1,9}(\\.\\d{1,15})?");
     private static final Pattern PERCENT = Pattern.compile("\\d{1,3}(\\.\\d{1,9})?%");
 

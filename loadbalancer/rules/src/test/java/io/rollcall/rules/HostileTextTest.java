@@ -65,7 +65,7 @@ class HostileTextTest {
     @Test
     void valuesAreShownShortAndPrintable() {
         assertThat(refusal("services: {a: {drainingAsLastResort: \"\\e[2J" + "x".repeat(500) + "\"}}"))
-                .contains("\"?[2J" + "x".repeat(60) + "…\" (expected: a share");
+                .contains("\"?[2J" + "x".repeat(60) + "…\" (expected: true or false");
     }
 
     @Test

@@ -59,10 +59,10 @@ class OutcomesTest {
     @ParameterizedTest
     @CsvSource({
         "INVALID_ARGUMENT, SUCCESS",
-        "NOT_FOUND, SUCCESS",
+        "NOT_FOUND, REJECTED",
         "ALREADY_EXISTS, SUCCESS",
-        "PERMISSION_DENIED, SUCCESS",
-        "UNAUTHENTICATED, SUCCESS",
+        "PERMISSION_DENIED, REJECTED",
+        "UNAUTHENTICATED, REJECTED",
         "FAILED_PRECONDITION, SUCCESS",
         "ABORTED, SUCCESS",
         "OUT_OF_RANGE, SUCCESS",

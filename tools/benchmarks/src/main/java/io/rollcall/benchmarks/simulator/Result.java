@@ -10,7 +10,7 @@ record Result(
         long seed,
         String strategy,
         @JsonUnwrapped Figure figure) {
-    private static final String FORMAT = "%-8s %-28s %-32s %12s  %-22s %s%n";
+    private static final String FORMAT = "%-8s %-28s %-60s %12s  %-22s %s%n";
 
     static String head() {
         return String.format(Locale.ROOT, FORMAT, "scenario", "strategy", "metric", "value", "gate", "");

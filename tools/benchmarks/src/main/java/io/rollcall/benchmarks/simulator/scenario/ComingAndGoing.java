@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * S7: an instance joins, another fails everything, is ejected, heals and returns. Both come back through a slow start
- * of 30 seconds: their share rises to fair and never above it.
+ * S7: an instance joins, another fails everything, is ejected, heals and returns. The newcomer has a slow start
+ * of 30 seconds, and the other one follows its health score. Their share rises to fair and never above it.
  */
 final class ComingAndGoing {
     private static final int SERVERS = 10;
@@ -21,7 +21,7 @@ final class ComingAndGoing {
     private static final Duration JOINS = Duration.ofSeconds(20);
     private static final Duration FAILS = Duration.ofSeconds(80);
     private static final Duration HEALS = Duration.ofSeconds(90);
-    /** Ejections last 30 s from when each client noticed. */
+    /** Some time after the ejections have ended. */
     private static final Duration RETURNS = Duration.ofSeconds(111);
 
     private static final Duration LENGTH = Duration.ofSeconds(180);
@@ -54,7 +54,7 @@ final class ComingAndGoing {
                                 .must(joining.gate()),
                         Figure.of("newcomer: 30 s later, of fair", joining.from(JOINS.plusSeconds(35)))
                                 .must(Gate.atLeast(0.8)),
-                        Figure.of("ejected: share while out, of fair", returning.from(HEALS))
+                        Figure.of("ejected: share while out, of fair", returning.from(FAILS.plus(STEP)))
                                 .must(Gate.atMost(0.01)),
                         Figure.of("returning: most in 5 s, of fair", returning.most(HEALS, LENGTH))
                                 .must(returning.gate()),

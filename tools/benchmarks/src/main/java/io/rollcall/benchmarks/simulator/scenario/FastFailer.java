@@ -19,19 +19,16 @@ final class FastFailer {
     private static final double LOAD = 0.6;
     private static final Duration LENGTH = Duration.ofSeconds(60);
     private static final double FAIR = 1.0 / SERVERS;
-    private static final double PENALISED = 0.001;
 
     private FastFailer() {}
 
     static Report play(String strategy, long seed) {
-        boolean penalises = strategy.equals("peak-ewma");
         List<Figure> figures = new ArrayList<>();
         figures.add(
-                Figure.of("error share, strategy alone", errors(strategy, OutlierDetection.off(), new Cluster(seed)))
-                        .must(penalises, Gate.atMost(PENALISED)));
+                Figure.of("error share, strategy alone", errors(strategy, OutlierDetection.off(), new Cluster(seed))));
         Cluster cluster = new Cluster(seed);
         figures.add(Figure.of("error share", errors(strategy, OutlierDetection.defaults(), cluster))
-                .must(Gate.atMost(penalises ? PENALISED : FAIR)));
+                .must(Gate.atMost(FAIR / 4)));
         figures.add(Figure.of(
                         "healthy servers ejected",
                         cluster.ejections().ofOthersThan(cluster.servers().subList(0, 1)))

@@ -1,6 +1,7 @@
 package io.rollcall.benchmarks.simulator.scenario;
 
 import io.rollcall.benchmarks.simulator.engine.Cluster;
+import io.rollcall.benchmarks.simulator.matrix.FaultMatrix;
 import io.rollcall.loadbalancer.strategy.Strategies;
 import java.util.List;
 
@@ -70,6 +71,11 @@ public final class Scenarios {
                         "burst: twice the load for 30 s, which is more than the servers can carry",
                         List.of("round-robin", "least-request", "peak-ewma", Burst.WITHOUT_SHEDDING),
                         true,
-                        Burst::play));
+                        Burst::play),
+                new Scenario(
+                        "M18",
+                        "fault matrix: the default policy with many fleet sizes, call rates and faults",
+                        List.of("least-request", "peak-ewma", "round-robin", FaultMatrix.WITHOUT_SCORES, Cluster.ORACLE),
+                        FaultMatrix::play));
     }
 }

@@ -1,0 +1,67 @@
+package io.rollcall.benchmarks.simulator.matrix;
+
+import java.util.function.Predicate;
+
+/** What goes wrong in a fleet. The affected servers are the first ones. */
+@FunctionalInterface
+interface Fault {
+    Fault NONE = (request, response) -> {};
+
+    /** Changes the {@code response} of a healthy server. */
+    void apply(Request request, Response response);
+
+    /**
+     * @param seconds the time since the fault began
+     * @param otherPath whether the request is for the second of two paths
+     * @param owner the server to which the request's key belongs, or -1
+     * @param dice a random number from 0 to 1
+     */
+    record Request(int server, double seconds, boolean otherPath, int owner, double dice) {}
+
+    /** The status, and the time until the response: the usual time multiplied by the factor, plus the delay. */
+    final class Response {
+        int status = 200;
+        double factor = 1;
+        double delaySeconds;
+    }
+
+    static Fault status(int servers, int status) {
+        return status(servers, status, 1);
+    }
+
+    static Fault status(int servers, int status, double share) {
+        return (request, response) -> {
+            if (request.server < servers && request.dice < share) {
+                response.status = status;
+            }
+        };
+    }
+
+    static Fault delay(int servers, double seconds) {
+        return (request, response) -> response.delaySeconds = request.server < servers ? seconds : 0;
+    }
+
+    static Fault hang(int servers) {
+        return delay(servers, 1_000);
+    }
+
+    static Fault slower(int servers, double factor) {
+        return (request, response) -> response.factor = request.server < servers ? factor : 1;
+    }
+
+    /** Returns this fault, limited to requests that meet {@code condition}. */
+    default Fault when(Predicate<Request> condition) {
+        return (request, response) -> {
+            if (condition.test(request)) {
+                apply(request, response);
+            }
+        };
+    }
+
+    default Fault and(Fault other) {
+        return (request, response) -> {
+            apply(request, response);
+            other.apply(request, response);
+        };
+    }
+}

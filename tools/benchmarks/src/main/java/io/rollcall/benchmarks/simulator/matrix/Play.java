@@ -1,0 +1,201 @@
+package io.rollcall.benchmarks.simulator.matrix;
+
+import io.rollcall.benchmarks.simulator.engine.Cluster;
+import io.rollcall.benchmarks.simulator.engine.Simulation;
+import io.rollcall.loadbalancer.LoadBalancer;
+import io.rollcall.loadbalancer.Selection;
+import io.rollcall.loadbalancer.policy.OutlierDetection;
+import io.rollcall.loadbalancer.policy.RetryPolicy;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.model.Outcome;
+import io.rollcall.model.RequestContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+
+/** One situation, played by real balancers with the retry rules of the HTTP clients. Confined to one thread. */
+final class Play {
+    private static final double TICK_SECONDS = 0.25;
+    private static final int CHART_SECONDS = 60;
+
+    private final Situation situation;
+    private final Simulation simulation;
+    private final SplittableRandom random;
+    private final double faultStart;
+    private final FaultyFleet fleet;
+    private final List<LoadBalancer> callers = new ArrayList<>();
+    private final int[] owners;
+    private final DoubleStream.Builder successes = DoubleStream.builder();
+    private final int[] callsBySecond = new int[CHART_SECONDS];
+    private final int[] failuresBySecond = new int[CHART_SECONDS];
+    private final double[] millis;
+    private int calls;
+    private int attempts;
+    private int watched;
+
+    /** Plays {@code situation} to its end. */
+    Play(Situation situation, String strategy, long seed) {
+        this.situation = situation;
+        this.simulation = new Simulation(seed);
+        this.random = simulation.random();
+        this.faultStart = situation.rate > 5 && (situation.workers > 0 || situation.rate > 30) ? 10 : 60;
+        this.fleet = new FaultyFleet(situation, simulation, faultStart);
+        for (int caller = 0; caller < situation.callers; caller++) {
+            addCaller(strategy, caller);
+        }
+        this.owners = IntStream.range(0, situation.keys)
+                .map(key -> FaultyFleet.indexOf(callers.get(0).choose(RequestContext.keyed("k" + key))))
+                .toArray();
+        for (int i = 0; i < situation.restarts; i++) {
+            int server = i;
+            fleet.after(faultStart + 60 * server, () -> {
+                fleet.restart(server);
+                callers.forEach(caller -> caller.update(fleet.instances()));
+            });
+        }
+        for (int burst = 0; situation.bursts && burst < situation.until / 10; burst++) {
+            for (int i = 0; i < 20; i++) {
+                fleet.after(faultStart + 10 * burst + 0.01 * i, () -> new Call(0, true).start());
+            }
+        }
+        simulation.run();
+        this.millis = successes.build().sorted().toArray();
+    }
+
+    private void addCaller(String strategy, int caller) {
+        ServicePolicy.Builder policy = ServicePolicy.builder();
+        switch (strategy) {
+            case Cluster.ORACLE -> policy.strategy(fleet.oracle()).outlierDetection(OutlierDetection.off());
+            case FaultMatrix.WITHOUT_SCORES -> policy.outlierDetection(OutlierDetection.off());
+            default -> policy.strategy(Objects.requireNonNullElse(situation.strategy, strategy));
+        }
+        if (situation.policy != null) {
+            situation.policy.accept(policy, caller);
+        }
+        LoadBalancer balancer = LoadBalancer.builder("service")
+                .policy(policy.build())
+                .clock(simulation)
+                .randomness(simulation.randomness())
+                .build();
+        balancer.update(fleet.instances());
+        callers.add(balancer);
+        fleet.after(random.nextDouble() * TICK_SECONDS, () -> tick(balancer));
+        fleet.after(random.nextDouble() / situation.rate, () -> arrive(caller));
+        for (int i = 0; i < situation.streams; i++) {
+            fleet.after(faultStart / 2, () -> {
+                Selection stream = balancer.select(RequestContext.empty());
+                fleet.after(situation.workSeconds, () -> stream.responded(Outcome.SUCCESS));
+            });
+        }
+    }
+
+    double figure(Situation.Metric metric) {
+        return switch (metric) {
+            case FAILED -> 100.0 * (calls - millis.length) / calls;
+            case MEAN -> DoubleStream.of(millis).average().orElse(0);
+            case P99 -> millis.length == 0 ? 0 : millis[(int) (millis.length * 0.99)];
+            case SHARE -> 100.0 * watched / attempts;
+        };
+    }
+
+    /** Returns the share of failed calls in each of the first seconds of the fault. */
+    List<Double> failuresOverTime() {
+        return IntStream.range(0, CHART_SECONDS)
+                .mapToObj(second -> (double) failuresBySecond[second] / Math.max(1, callsBySecond[second]))
+                .toList();
+    }
+
+    /** Returns the time since the fault began. */
+    private double seconds() {
+        return simulation.nanoTime() / 1e9 - faultStart;
+    }
+
+    private void tick(LoadBalancer balancer) {
+        balancer.tick();
+        if (seconds() < situation.until) {
+            fleet.after(TICK_SECONDS, () -> tick(balancer));
+        }
+    }
+
+    private void arrive(int caller) {
+        if (seconds() < situation.until) {
+            new Call(caller, random.nextDouble() < situation.otherPath).start();
+            if (!situation.oneAtATime) {
+                fleet.after(-Math.log(1 - random.nextDouble()) / situation.rate, () -> arrive(caller));
+            }
+        }
+    }
+
+    /** A call with all its attempts. */
+    private final class Call {
+        private final int caller;
+        private final LoadBalancer balancer;
+        private final boolean otherPath;
+        private final double start = seconds();
+        private final boolean measured;
+        private final int key;
+        private final int owner;
+
+        Call(int caller, boolean otherPath) {
+            this.caller = caller;
+            this.balancer = callers.get(caller);
+            this.otherPath = otherPath;
+            this.measured = start >= situation.from && (!otherPath || situation.measuresOtherPath);
+            this.key = otherPath || owners.length == 0 ? 0 : random.nextInt(owners.length); // The other path is hot.
+            this.owner = owners.length == 0 ? -1 : owners[key];
+        }
+
+        void start() {
+            var request = RequestContext.of(RequestContext.METHOD, situation.idempotent ? "GET" : "POST")
+                    .and(RequestContext.PATH, otherPath ? FaultyFleet.OTHER_PATH : "/orders/7");
+            balancer.retryBudget().called();
+            send(balancer.select(owner < 0 ? request : request.key("k" + key)));
+        }
+
+        private void send(Selection attempt) {
+            int server = FaultyFleet.indexOf(attempt.instance());
+            if (measured) {
+                boolean leftZone = !("z" + caller % 3).equals(attempt.instance().zone());
+                attempts++;
+                watched += (owner >= 0 ? server != owner : situation.zones ? leftZone : server == 0) ? 1 : 0;
+            }
+            fleet.handle(server, otherPath, owner, status -> ended(attempt, status));
+        }
+
+        private void ended(Selection attempt, int status) {
+            attempt.complete(status == FaultyFleet.TIMED_OUT ? Outcome.TIMEOUT : Outcome.ofStatus(status));
+            RetryPolicy retry = balancer.policy().retry();
+            boolean retries = situation.idempotent
+                    && retry.statuses().contains(status)
+                    && attempt.attempt() < retry.attempts()
+                    && !attempt.isFailingEverywhere()
+                    && balancer.retryBudget().acquire(false);
+            Optional<Selection> next = retries ? attempt.next() : Optional.empty();
+            if (next.isPresent()) {
+                fleet.after(retry.backoffBase().toNanos() / 1e9 * attempt.attempt(), () -> send(next.get()));
+                return;
+            }
+            if (situation.oneAtATime) {
+                fleet.after(1 / situation.rate, () -> arrive(caller));
+            }
+            if (measured) {
+                record(status == 200);
+            }
+        }
+
+        private void record(boolean succeeded) {
+            calls++;
+            if (succeeded) {
+                successes.add(1e3 * (seconds() - start));
+            }
+            if (start < CHART_SECONDS) {
+                callsBySecond[(int) start]++;
+                failuresBySecond[(int) start] += succeeded ? 0 : 1;
+            }
+        }
+    }
+}

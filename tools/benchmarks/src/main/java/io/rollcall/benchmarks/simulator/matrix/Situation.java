@@ -1,0 +1,142 @@
+package io.rollcall.benchmarks.simulator.matrix;
+
+import io.rollcall.benchmarks.simulator.scenario.Gate;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** One row of the matrix: a fleet, its callers, a fault that begins after a time without one, and the goals. */
+final class Situation {
+    /** Latencies are those of successful calls. */
+    enum Metric {
+        FAILED("failed %"),
+        MEAN("mean ms"),
+        P99("p99 ms"),
+        /** Of the first server; with zones or keys, of the attempts that leave their zone or their key's server. */
+        SHARE("share %");
+
+        final String label;
+
+        Metric(String label) {
+            this.label = label;
+        }
+    }
+
+    final String name;
+    final int servers;
+    /** Calls per second of each caller. */
+    final double rate;
+
+    final Fault fault;
+    final Map<Metric, Gate> goals = new EnumMap<>(Metric.class);
+    int callers;
+    /** The requests that a server works on at once; 0 for any number. */
+    int workers;
+    /** The waiting requests from which a server responds with 503. */
+    int maxQueue = Integer.MAX_VALUE;
+    /** The calls between these times, in seconds since the fault began, are measured. */
+    double from;
+
+    double until = 300;
+    /** The median time of a request. */
+    double workSeconds = 0.02;
+    /** The share of calls to a second path, which takes {@link #otherFactor} times as long. */
+    double otherPath;
+
+    double otherFactor = 1;
+    boolean measuresOtherPath = true;
+    /** Whether 20 calls to the second path arrive together every 10 seconds. */
+    boolean bursts;
+    /** The servers that restart, one each minute. */
+    int restarts;
+
+    int keys;
+    int streams;
+    boolean idempotent;
+    boolean oneAtATime;
+    boolean zones;
+    int firstWeight = 100;
+    /** The strategy, if the situation is about one. */
+    @Nullable
+    String strategy;
+    /** Changes the policy of the caller with the given index. */
+    @Nullable
+    ObjIntConsumer<ServicePolicy.Builder> policy;
+
+    /** Callers with few calls are many, so that chance matters little. */
+    Situation(String name, int servers, double rate, Fault fault) {
+        this.name = String.format(Locale.ROOT, "%s (%d, %.0f/s)", name, servers, rate);
+        this.servers = servers;
+        this.rate = rate;
+        this.fault = fault;
+        this.callers = rate <= 3 ? 20 : rate <= 30 ? 4 : 1;
+    }
+
+    Situation with(Consumer<Situation> change) {
+        change.accept(this);
+        return this;
+    }
+
+    /** Gives the servers real queues. */
+    Situation queues(int callerCount, int workerCount) {
+        callers = callerCount;
+        workers = workerCount;
+        until = 120;
+        return this;
+    }
+
+    Situation paths(double share, double factor) {
+        otherPath = share;
+        otherFactor = factor;
+        return this;
+    }
+
+    /** Sends this share of the calls to a second path, and leaves them out of the figures. */
+    Situation unmeasuredPath(double share) {
+        measuresOtherPath = false;
+        return paths(share, 1);
+    }
+
+    Situation between(double fromSeconds, double untilSeconds) {
+        from = fromSeconds;
+        until = untilSeconds;
+        return this;
+    }
+
+    Situation policy(ObjIntConsumer<ServicePolicy.Builder> change) {
+        policy = change;
+        return this;
+    }
+
+    Situation strategy(String strategyName) {
+        strategy = strategyName;
+        keys = strategyName.equals("ring-hash") ? 5_000 : 0;
+        return this;
+    }
+
+    /** Uses GET, which is retried, instead of POST. */
+    Situation get() {
+        idempotent = true;
+        return this;
+    }
+
+    Situation failed(double maxPercent) {
+        return with(it -> goals.put(Metric.FAILED, Gate.atMost(maxPercent)));
+    }
+
+    Situation mean(double maxMillis) {
+        return with(it -> goals.put(Metric.MEAN, Gate.atMost(maxMillis)));
+    }
+
+    Situation p99(double maxMillis) {
+        return with(it -> goals.put(Metric.P99, Gate.atMost(maxMillis)));
+    }
+
+    Situation share(double minPercent, double maxPercent) {
+        return with(it -> goals.put(Metric.SHARE, Gate.between(minPercent, maxPercent)));
+    }
+}

@@ -1,0 +1,18 @@
+package io.rollcall.benchmarks.simulator.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.benchmarks.simulator.matrix.FaultMatrix;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("process") // It simulates for seconds.
+class FaultMatrixTest {
+
+    @Test
+    void defaultPolicyMeetsEveryGoal() {
+        assertThat(FaultMatrix.play("least-request", 1).figures())
+                .hasSizeGreaterThanOrEqualTo(55)
+                .allMatch(figure -> figure.gate() != null && figure.passes());
+    }
+}
