@@ -8,7 +8,7 @@ rollcall:
   lanes.header: x-lane # a request that names a preview goes there
   services:
     user-service:
-      retry.total-timeout: 2s # the user-service knows it, and stops in time
+      timeout: 2s # the user-service knows it, and stops in time
       routes:
         - split: # a canary: one call in five goes to the new version
             - {weight: 80, to: {version: 1.x}}

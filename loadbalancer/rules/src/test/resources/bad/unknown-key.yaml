@@ -1,4 +1,4 @@
 services:
   user-service:
     stategy: random
-#! 3:5: services.user-service.stategy: unknown key (expected: one of [drainingAsLastResort, hashKey, hedging, instancesPerCaller, laneHeader, loadWeights, locality, outlierDetection, panicThreshold, prefer, require, retry, routes, slowStart, strategy]; did you mean strategy?)
+#! 3:5: services.user-service.stategy: unknown key (expected: one of [attemptTimeout, bulkhead, drainingAsLastResort, hashKey, hedging, instancesPerCaller, laneHeader, loadWeights, locality, outlierDetection, panicThreshold, prefer, require, retry, routes, slowStart, strategy, timeout]; did you mean strategy?)

@@ -53,14 +53,15 @@ services:
     loadWeights: named_metrics.queue
     locality: {zone: eu-1a, minInstances: 3, fallback: [eu-1b, eu-1c]}
     instancesPerCaller: {size: 20, caller: order-7}
+    timeout: 2s
+    attemptTimeout: 300ms
+    bulkhead: {maxConcurrentCalls: 50, maxQueuedCalls: 0}
     retry:
       attempts: 4
       budget: 0.1
       minPerSecond: 5
       onStatus: [429, 503]
       onTimeout: false
-      perAttemptTimeout: 300ms
-      totalTimeout: 2s
       backoff: {base: 40ms, max: 1s}
       maxRetryAfter: 500ms
     hedging: {percentile: 0.95}

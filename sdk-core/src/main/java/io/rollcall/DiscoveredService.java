@@ -145,9 +145,10 @@ public final class DiscoveredService {
      *
      * @param sender makes each attempt, on this thread
      * @return the reply of the last attempt
-     * @throws io.rollcall.http.ServiceCallException if no instance may take the request, if all attempts failed, or if
-     *     nothing is known of the service yet because the registry could not be reached
-     * @throws IOException what {@code sender} threw, if that is never retried; so are its unchecked exceptions
+     * @throws io.rollcall.http.ServiceCallException if the call gets no response, except after a timeout
+     * @throws IOException after a timeout: a {@link java.net.SocketTimeoutException}, or the client's own timeout
+     *     exception. {@link io.rollcall.http.ServiceCallException#find} returns the details. Exceptions of the sender's
+     *     own code, which may be unchecked, are thrown unchanged.
      */
     public <R extends @Nullable Object> R call(CallRequest request, AttemptSender<R> sender) throws IOException {
         DelegatedCall call = new DelegatedCall(current().balancer(), request, calls);
@@ -231,6 +232,16 @@ public final class DiscoveredService {
      */
     public Subscription onChange(Consumer<ServiceChangedEvent> subscriber) {
         return current().subscribe(subscriber);
+    }
+
+    /** Returns how many calls hold a place in the service's {@link io.rollcall.loadbalancer.policy.Bulkhead}. */
+    public int runningCalls() {
+        return calls.bulkheads().running(name);
+    }
+
+    /** Returns how many calls wait in the queue of the service's {@link io.rollcall.loadbalancer.policy.Bulkhead}. */
+    public int queuedCalls() {
+        return calls.bulkheads().queued(name);
     }
 
     /** The policy in force. */

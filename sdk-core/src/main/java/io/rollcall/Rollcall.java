@@ -323,11 +323,11 @@ public final class Rollcall implements AutoCloseable {
      * No proxy is used. The response's request has the instance as its tag of type {@link ServiceInstance}. A request
      * with such a tag goes to that instance first, as long as the registry knows it.
      *
-     * <p>The service's {@link io.rollcall.loadbalancer.policy.RetryPolicy} and
-     * {@link io.rollcall.loadbalancer.policy.Hedging} decide how many attempts a call has, for how long, and when it is
-     * hedged. A request is sent again only if that is safe; a one-shot body is never sent twice. A call without a
-     * response fails with a {@link io.rollcall.http.ServiceCallException}; if responses caused the retries, the last
-     * one is returned. A call is in flight until its response's body is closed.
+     * <p>The service's {@link ServicePolicy} sets the timeouts, retries and hedging. A request is retried only if that
+     * is safe. If responses caused the retries, the last response is returned. A call without a response fails with a
+     * {@link io.rollcall.http.ServiceCallException}, or after a timeout with a {@link java.net.SocketTimeoutException}
+     * that is caused by one. The connect timeout is 2 s. The read and write timeouts are 10 s, unless the policy has a
+     * longer timeout. A call is in flight until its response's body is closed.
      *
      * @throws IllegalStateException if this is closed
      * @throws IncompatibleLibraryException if the application has an older OkHttp than 5.4
@@ -340,8 +340,8 @@ public final class Rollcall implements AutoCloseable {
      * A client that balances as {@link #httpClient()} does and otherwise equals {@code base}: it shares its threads,
      * interceptors and TLS. Interceptors of {@code base} run once for each call; those added to the returned client run
      * once for each attempt. The caller remains responsible for closing {@code base}. OkHttp's limits are for single
-     * hosts, so the returned client has a connection pool and a dispatcher for fleets: 256 idle connections, and 1,024
-     * asynchronous calls at a time.
+     * hosts, so the returned client has Rollcall's connection pool, and each service's
+     * {@link io.rollcall.loadbalancer.policy.Bulkhead} limits its asynchronous calls.
      *
      * @throws IllegalArgumentException if {@code base} has a socket factory of its own
      * @throws IncompatibleLibraryException if the application has an older OkHttp than 5.4
@@ -359,8 +359,8 @@ public final class Rollcall implements AutoCloseable {
 
     /**
      * The balanced client as the JDK's {@link HttpClient}, for code written against that: calls go through
-     * {@link #httpClient()}. docs/calls.md lists which settings of the JDK's API have no effect, because the OkHttp
-     * client decides them.
+     * {@link #httpClient()}. There is no read timeout, as in the JDK. docs/calls.md lists which settings of the JDK's
+     * API have no effect, because the OkHttp client decides them.
      *
      * @throws IllegalStateException if this is closed
      */
@@ -415,6 +415,11 @@ public final class Rollcall implements AutoCloseable {
         @Override
         public LoadBalancer find(String service) {
             return service(service).current().balancer();
+        }
+
+        @Override
+        public ServicePolicy policy(String service) {
+            return balancers.policy(service);
         }
 
         @Override

@@ -67,6 +67,12 @@ final class ServiceBalancers implements RollcallListener {
         return balancer;
     }
 
+    /** Returns the active policy of {@code service}, without creating a balancer. */
+    ServicePolicy policy(String service) {
+        LoadBalancer balancer = all.get(service);
+        return balancer == null ? policies.of(service) : balancer.policy();
+    }
+
     /** Applies policies; balancers with an unchanged policy are left alone. */
     void setPolicies(ServicePolicies now) {
         ServicePolicies before = policies;

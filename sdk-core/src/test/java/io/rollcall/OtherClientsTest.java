@@ -78,8 +78,9 @@ class OtherClientsTest {
         CallRequest toBroken = chosen("u-2");
 
         assertThatThrownBy(() -> users.call(toBroken, attempt -> client.send(to(attempt), BodyHandlers.ofString())))
-                .isInstanceOf(IOException.class)
-                .isNotInstanceOf(ServiceCallException.class);
+                .isInstanceOfSatisfying(
+                        ServiceCallException.class,
+                        e -> assertThat(e.mayHaveBeenProcessed()).isTrue());
         assertThat(well.requests()).isEmpty();
     }
 

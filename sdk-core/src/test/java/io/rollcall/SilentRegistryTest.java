@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.net.http.HttpRequest;
@@ -46,7 +47,7 @@ class SilentRegistryTest {
                 .registry("http://127.0.0.1:" + registry.getLocalPort())
                 .requestTimeout(NEVER)
                 .lookupTimeout(NEVER)
-                .service("bounded", policy -> policy.retry(retry -> retry.totalTimeout(LIMIT)))
+                .service("bounded", policy -> policy.timeout(LIMIT))
                 .build();
     }
 
@@ -94,23 +95,27 @@ class SilentRegistryTest {
     @Test
     void soDoesThePolicy() {
         assertThatThrownBy(() -> rollcall.httpClient().newCall(to("bounded")).execute())
-                .isInstanceOf(ServiceCallException.class)
-                .hasMessageContainingAll("Nothing is known of bounded yet", "no response began within PT0.3S");
+                .isInstanceOf(SocketTimeoutException.class)
+                .hasCauseInstanceOf(ServiceCallException.class)
+                .hasMessageContainingAll("Nothing is known of bounded yet", "the timeout of PT0.3S");
         assertThatThrownBy(() -> call(rollcall, "bounded"))
-                .isInstanceOf(ServiceCallException.class)
-                .hasMessageContainingAll("Nothing is known of bounded yet", "no response began within PT0.3S");
+                .isInstanceOf(SocketTimeoutException.class)
+                .hasCauseInstanceOf(ServiceCallException.class)
+                .hasMessageContainingAll("Nothing is known of bounded yet", "the timeout of PT0.3S");
     }
 
     @Test
     void soDoesTheDeadlineOfTheRequestBeingServed() {
         try (Deadline.Scope served = Deadline.in(LIMIT).open()) {
             assertThatThrownBy(() -> rollcall.httpClient().newCall(to("orders")).execute())
-                    .isInstanceOf(ServiceCallException.class)
-                    .hasMessageContaining("the caller of the request being served");
+                    .isInstanceOf(SocketTimeoutException.class)
+                    .hasCauseInstanceOf(ServiceCallException.class)
+                    .hasMessageContaining("the deadline of the request being served");
             assertThatThrownBy(() -> rollcall.service("orders").choose()).isInstanceOf(RegistryException.class);
             assertThatThrownBy(() -> call(rollcall, "orders"))
-                    .isInstanceOf(ServiceCallException.class)
-                    .hasMessageContaining("the caller of the request being served");
+                    .isInstanceOf(SocketTimeoutException.class)
+                    .hasCauseInstanceOf(ServiceCallException.class)
+                    .hasMessageContaining("the deadline of the request being served");
         }
     }
 

@@ -14,7 +14,6 @@ spec:
       route:
         - destination: {host: user-service, port: {number: 8080}}
       retries:     {retryOn: 5xx}
-#! 8:7: VirtualService/users.spec.http[0].timeout: not supported: time limits are the HTTP client's; set them there and remove it
 #! 9:7: VirtualService/users.spec.http[0].fault: not supported: a route only chooses instances; remove it
 #! 10:7: VirtualService/users.spec.http[0].mirror: not supported: a route only chooses instances; remove it
 #! 12:11: VirtualService/users.spec.http[0].match[0].authority: not supported: only the request's method, uri, headers and query can be matched

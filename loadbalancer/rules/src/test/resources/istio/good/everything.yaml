@@ -55,12 +55,14 @@ spec:
         - headers: {x-group: {prefix: beta-}}
       route:
         - destination: {host: user-service, subset: stable}
+      timeout: 9s
       retries: {attempts: 4, perTryTimeout: 2s, backoff: 30ms}
     - match:
         - uri: {exact: /health}
       route:
         - {destination: {host: user-service, subset: stable}, weight: 1}
         - {destination: {host: user-service}, weight: 3}
+      timeout: 9s
       retries: {attempts: 4, perTryTimeout: 2s, backoff: 30ms}
 ---
 {"apiVersion": "networking.istio.io/v1", "kind": "DestinationRule", "metadata": {"name": "orders"},

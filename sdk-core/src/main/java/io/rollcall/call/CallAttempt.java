@@ -26,9 +26,9 @@ public interface CallAttempt extends AutoCloseable {
     Map<String, String> headers();
 
     /**
-     * How long it may take from now until the response begins, from the retry policy's {@code perAttemptTimeout} and
-     * the rest of its {@code totalTimeout}; null if only the client's own limits apply. A client that blocks must
-     * observe it; others are cancelled.
+     * Returns how long the attempt may wait for the response headers, or null if there is no limit. This is the
+     * policy's {@code attemptTimeout}, the rest of its {@code timeout}, or the time until the current {@link Deadline},
+     * whichever is shortest. A blocking sender must set it on its client. {@code callAsync} enforces it by itself.
      */
     @Nullable
     Duration timeout();
@@ -61,7 +61,8 @@ public interface CallAttempt extends AutoCloseable {
     void transferred(long bytes);
 
     /**
-     * There is no response, or its body broke off. Ends the attempt.
+     * Reports that there is no response, or that its body broke off, and ends the attempt. Rollcall trusts this report.
+     * Use {@link AttemptFailure#NOT_SENT} only if you know that nothing was sent, also before a redirect.
      *
      * @param cause the client's exception; if the call fails, its exception includes this one
      */

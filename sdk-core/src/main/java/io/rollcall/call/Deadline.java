@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Threads do not inherit it. Immutable.
+ * <p>Threads do not inherit a deadline. If the application hands it to work that continues after the response, the
+ * server must call {@link #responseCompleted}. Rollcall's Spring filters and its gRPC interceptor do that. Threadsafe.
  *
  * @since 0.1
  */
@@ -42,6 +43,7 @@ public final class Deadline {
     private final TimeSource time;
     private final long startNanos;
     private final @Nullable Duration allowed;
+    private volatile boolean lifted;
 
     private Deadline(TimeSource time, long startNanos, @Nullable Duration allowed) {
         this.time = time;
@@ -91,7 +93,7 @@ public final class Deadline {
 
     /** How long the caller still waits, zero if it has left; null if that is not known. */
     public @Nullable Duration left() {
-        if (allowed == null) {
+        if (allowed == null || lifted) {
             return null;
         }
         Duration left = allowed.minusNanos(time.nanoTime() - startNanos);
@@ -102,6 +104,19 @@ public final class Deadline {
     public boolean isPassed() {
         Duration left = left();
         return left != null && left.isZero();
+    }
+
+    /**
+     * Lifts this deadline, because the response to its request is complete. Calls that start afterwards, for example in
+     * a background task, are no longer limited by it. Running calls keep their limit. If the request failed after the
+     * deadline had passed, the deadline stays, so that abandoned work still stops.
+     *
+     * @param failed whether the request ended with a server error or was cancelled
+     */
+    public void responseCompleted(boolean failed) {
+        if (allowed != null && !(failed && isPassed())) {
+            lifted = true;
+        }
     }
 
     /** Binds this deadline to this thread until the scope is closed, which restores the previous one. */

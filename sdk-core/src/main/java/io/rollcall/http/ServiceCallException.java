@@ -1,38 +1,160 @@
 package io.rollcall.http;
 
+import io.rollcall.model.Outcome;
+import io.rollcall.model.ServiceInstance;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A balanced call failed as a whole: the service has no eligible instance, or every attempt failed. Catch it to tell
- * "the service is unavailable" from a failure of one exchange, which keeps its own {@link IOException}. The message
- * lists the instances tried, each with its failure, and why there was no further attempt; the cause is the last
- * failure, and earlier failures are suppressed exceptions.
+ * Describes a balanced call that got no response: why, which attempts were made, and whether a server may have
+ * processed the request. Every call without a response has one, unless the caller cancelled the call or the caller's
+ * own code threw an exception.
+ *
+ * <p>Each client still throws the exception that its API promises, such as a {@link java.net.SocketTimeoutException} or
+ * Spring's {@code ResourceAccessException}. Use {@link #find} to get this exception from it:
  *
  * <pre>{@code
- * try (Response response = rollcall.httpClient().newCall(request).execute()) {
+ * try (Response response = rollcall.httpClient().newCall(payment).execute()) {
  *     return parse(response);
- * } catch (ServiceCallException e) {
- *     log.warn("{} is unavailable: {}", e.service(), e.getMessage());
- *     return cached();
+ * } catch (IOException e) {
+ *     boolean safeToRetry = ServiceCallException.find(e).filter(call -> !call.mayHaveBeenProcessed()).isPresent();
+ *     return safeToRetry ? retryLater(payment) : reconcile(payment);
  * }
  * }</pre>
+ *
+ * <p>The cause is usually the last attempt's exception. The exceptions of earlier attempts are suppressed.
  *
  * @since 0.1
  */
 public final class ServiceCallException extends IOException {
-    private static final long serialVersionUID = 1L;
+    private static final long serialVersionUID = 2L;
 
     private final String service;
+    private final Reason reason;
+    private final transient @Nullable List<Attempt> attempts;
+    private final boolean mayHaveBeenProcessed;
 
-    /** A failed call to {@code service}. */
-    public ServiceCallException(String service, String message, @Nullable Throwable cause) {
-        super(message, cause);
-        this.service = service;
+    /**
+     * Why a call got no response. After several attempts, the last one decides. Later versions may add constants.
+     *
+     * @since 0.1
+     */
+    public enum Reason {
+        /** The service has no instance that may receive the request. */
+        NO_INSTANCE,
+
+        /** The first lookup of the service failed, so its instances are unknown. */
+        REGISTRY_UNAVAILABLE,
+
+        /** The circuit breakers of all eligible instances are open. */
+        CIRCUIT_OPEN,
+
+        /** The service's {@link io.rollcall.loadbalancer.policy.Bulkhead} and its queue are full. */
+        BULKHEAD_FULL,
+
+        /** No connection was established, or its TLS handshake failed. This includes the target of a redirect. */
+        CONNECT_FAILED,
+
+        /** The connection was closed or reset before the response headers arrived. */
+        CONNECTION_LOST,
+
+        /** The instance rejected the request without a response, as with HTTP/2's {@code REFUSED_STREAM}. */
+        REJECTED,
+
+        /** The instance's response violated the protocol. */
+        PROTOCOL_ERROR,
+
+        /** A timeout of the service's policy or of the HTTP client expired. */
+        TIMEOUT,
+
+        /** The {@linkplain io.rollcall.call.Deadline deadline} of the request that this process is serving passed. */
+        DEADLINE_EXCEEDED,
+
+        /** The {@link io.rollcall.Rollcall} that made the call was closed. */
+        CLOSED
     }
 
-    /** The service that was called. */
+    /**
+     * One attempt of a failed call. Immutable.
+     *
+     * @param instance the instance that was called
+     * @param outcome how the attempt ended
+     * @param duration the time until the response headers arrived, or until the attempt failed
+     * @since 0.1
+     */
+    public record Attempt(ServiceInstance instance, Outcome outcome, Duration duration) {}
+
+    /**
+     * Creates an exception. Applications need this constructor only for tests.
+     *
+     * @param attempts the attempts in the order in which they started; the list is copied
+     */
+    public ServiceCallException(
+            String service,
+            Reason reason,
+            List<Attempt> attempts,
+            boolean mayHaveBeenProcessed,
+            String message,
+            @Nullable Throwable cause) {
+        super(message, cause);
+        this.service = service;
+        this.reason = reason;
+        this.attempts = List.copyOf(attempts);
+        this.mayHaveBeenProcessed = mayHaveBeenProcessed;
+    }
+
+    /**
+     * Returns the outermost {@code ServiceCallException} among {@code thrown}, its causes and their suppressed
+     * exceptions. Returns empty if there is none, for example after a cancelled call. In that case, assume that the
+     * request may have been processed.
+     */
+    public static Optional<ServiceCallException> find(Throwable thrown) {
+        Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        Queue<Throwable> open = new ArrayDeque<>(List.of(thrown));
+        while (!open.isEmpty()) {
+            Throwable next = open.remove();
+            if (next instanceof ServiceCallException found) {
+                return Optional.of(found);
+            }
+            if (seen.add(next)) {
+                Optional.ofNullable(next.getCause()).ifPresent(open::add);
+                Collections.addAll(open, next.getSuppressed());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the name of the service that was called. */
     public String service() {
         return service;
+    }
+
+    /** Returns why the call got no response. */
+    public Reason reason() {
+        return reason;
+    }
+
+    /**
+     * Returns the call's attempts in the order in which they started, including hedges and attempts that were
+     * redirected. The list is unmodifiable. It is empty if no instance was called, and after deserialization.
+     */
+    public List<Attempt> attempts() {
+        return attempts == null ? List.of() : attempts;
+    }
+
+    /**
+     * Returns whether any server may have processed the request, in any attempt or before a redirect. If this is false,
+     * the application can safely retry even a request that is not idempotent.
+     */
+    public boolean mayHaveBeenProcessed() {
+        return mayHaveBeenProcessed;
     }
 }

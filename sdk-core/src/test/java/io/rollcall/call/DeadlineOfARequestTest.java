@@ -6,6 +6,7 @@ import io.rollcall.testing.VirtualScheduler;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -49,5 +50,18 @@ class DeadlineOfARequestTest {
             assertThat(Deadline.current()).isSameAs(outer);
         }
         assertThat(Deadline.current()).isSameAs(Deadline.none());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500, false, false", "500, true, false", "1500, false, false", "1500, true, true"})
+    void completedResponseLiftsDeadlineUnlessRequestFailedLate(long tookMillis, boolean failed, boolean stays) {
+        VirtualScheduler clock = new VirtualScheduler();
+        Deadline deadline = Deadline.in(Duration.ofSeconds(1), clock);
+        clock.advance(Duration.ofMillis(tookMillis));
+
+        deadline.responseCompleted(failed);
+        clock.advance(Duration.ofMinutes(1));
+
+        assertThat(deadline.isPassed()).isEqualTo(stays);
     }
 }

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * @param loadWeights Metric by whose reports instances get calls, such as application_utilization. Default: off.
  * @param locality How calls stay in the caller's zone: auto, or zone and options. Default: off.
  * @param instancesPerCaller How many instances of a large fleet this caller uses. Default: all.
+ * @param timeout Time until the response headers arrive, over all attempts. Default: no limit.
+ * @param attemptTimeout Time until the response headers of one attempt arrive. Default: no limit.
+ * @param bulkhead How many calls may run and wait concurrently.
  * @param retry How often calls are retried; "off" disables retries.
  * @param hedging When a request is also sent to a second instance. Default: off.
  * @since 0.1
@@ -43,6 +46,9 @@ public record ServiceProperties(
         @Nullable String loadWeights,
         @Nullable Locality locality,
         @Nullable InstancesPerCaller instancesPerCaller,
+        @Nullable Duration timeout,
+        @Nullable Duration attemptTimeout,
+        @Nullable Bulkhead bulkhead,
         @Nullable Retry retry,
         @Nullable Hedging hedging) {
 
@@ -170,6 +176,16 @@ public record ServiceProperties(
             @Nullable Integer size, @Nullable String caller) {}
 
     /**
+     * How many calls may run and wait concurrently.
+     *
+     * @param maxConcurrentCalls Maximum number of running calls. Default: only asynchronous calls that need a thread
+     *     are limited.
+     * @param maxQueuedCalls Maximum number of waiting calls. Default: no limit while the queue moves.
+     */
+    public record Bulkhead(
+            @Nullable Integer maxConcurrentCalls, @Nullable Integer maxQueuedCalls) {}
+
+    /**
      * How often calls are retried.
      *
      * @param enabled Whether calls are retried. Default: true.
@@ -178,10 +194,10 @@ public record ServiceProperties(
      * @param minPerSecond Retries allowed each second regardless of the budget. Default: 10.
      * @param onStatus Response statuses after which a repeatable request is retried. Default: 429,502,503,504.
      * @param onTimeout Whether a repeatable request is retried after a timeout. Default: true.
-     * @param perAttemptTimeout Time until the response of one attempt begins. Default: no limit.
-     * @param totalTimeout Time until a response begins, over all attempts. Default: no limit.
      * @param backoff Backoff before retries after a status.
      * @param maxRetryAfter Longest Retry-After to wait for. Default: 1s.
+     * @param perAttemptTimeout Replaced by attempt-timeout. Startup fails if it is set.
+     * @param totalTimeout Replaced by timeout. Startup fails if it is set.
      */
     public record Retry(
             @Nullable Boolean enabled,
@@ -190,10 +206,10 @@ public record ServiceProperties(
             @Nullable Integer minPerSecond,
             @Nullable List<Integer> onStatus,
             @Nullable Boolean onTimeout,
-            @Nullable Duration perAttemptTimeout,
-            @Nullable Duration totalTimeout,
             @Nullable Backoff backoff,
-            @Nullable Duration maxRetryAfter) {}
+            @Nullable Duration maxRetryAfter,
+            @Nullable Duration perAttemptTimeout,
+            @Nullable Duration totalTimeout) {}
 
     /**
      * Backoff before retries after a status.

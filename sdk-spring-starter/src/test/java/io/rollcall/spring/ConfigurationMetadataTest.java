@@ -107,7 +107,7 @@ class ConfigurationMetadataTest {
 
     private static List<JsonNode> properties() {
         return StreamSupport.stream(metadata.path("properties").spliterator(), false)
-                .filter(property -> name(property).startsWith("rollcall."))
+                .filter(property -> name(property).startsWith("rollcall.") && !property.has("deprecation"))
                 .toList();
     }
 

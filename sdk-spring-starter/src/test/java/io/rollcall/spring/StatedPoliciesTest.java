@@ -61,7 +61,10 @@ class StatedPoliciesTest {
                 load-weights: named_metrics.queue
                 locality: {zone: eu-1a, min-instances: 3, fallback: [eu-1b, eu-1c]}
                 instances-per-caller: {size: 20, caller: me}
-                retry: {attempts: 4, budget: 0.1, min-per-second: 5, on-status: [502, 503], on-timeout: false, per-attempt-timeout: 1s, total-timeout: 3s, backoff: {base: 10ms, max: 50ms}, max-retry-after: 2s}
+                timeout: 3s
+                attempt-timeout: 1s
+                bulkhead: {max-concurrent-calls: 50, max-queued-calls: 10}
+                retry: {attempts: 4, budget: 0.1, min-per-second: 5, on-status: [502, 503], on-timeout: false, backoff: {base: 10ms, max: 50ms}, max-retry-after: 2s}
                 hedging: {percentile: 0.95}
               order-service:
                 strategy: ring-hash
@@ -91,8 +94,9 @@ class StatedPoliciesTest {
                 "min-per-second",
                 "on-status",
                 "on-timeout",
-                "per-attempt-timeout",
-                "total-timeout",
+                "attempt-timeout",
+                "max-concurrent-calls",
+                "max-queued-calls",
                 "max-retry-after")) {
             inRules = inRules.replace(key + ":", camelCase(key) + ":");
         }
@@ -105,7 +109,7 @@ class StatedPoliciesTest {
         ServicePolicy users = policies.of("user-service");
         assertThat(users.routes()).hasSize(3);
         assertThat(users.outlierDetection().maxEjected()).isEqualTo(0.3);
-        assertThat(users.retry().totalTimeout()).isEqualTo(Duration.ofSeconds(3));
+        assertThat(users.timeout()).isEqualTo(Duration.ofSeconds(3));
     }
 
     /** So that a new key of the rules cannot be forgotten here. */

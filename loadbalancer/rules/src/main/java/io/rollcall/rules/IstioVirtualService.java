@@ -1,14 +1,17 @@
 package io.rollcall.rules;
 
 import io.rollcall.loadbalancer.policy.RetryPolicy;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.route.Destination;
 import io.rollcall.loadbalancer.route.RequestMatch;
 import io.rollcall.loadbalancer.route.Route;
 import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.rules.internal.Suggestion;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
@@ -60,7 +63,8 @@ record IstioVirtualService(IstioHosts hosts, BiFunction<String, Value, IstioServ
         if (!service.kinds().add("VirtualService")) {
             hosts.problem("a second VirtualService for " + service.name() + " (expected: one; merge them)");
         }
-        Set<RetryPolicy> retries = new HashSet<>();
+        Set<Retries> retries = new HashSet<>();
+        Set<Optional<Duration>> timeouts = new HashSet<>();
         List<Route> routes = new ArrayList<>();
         spec.need(
                 "http",
@@ -70,19 +74,22 @@ record IstioVirtualService(IstioHosts hosts, BiFunction<String, Value, IstioServ
                             if (retries.add(retries(fields)) && retries.size() > 1) {
                                 fields.problemAt("retries", "differ (expected: the same in all routes of a service)");
                             }
+                            if (timeouts.add(timeout(fields)) && timeouts.size() > 1) {
+                                fields.problemAt("timeout", "differs (expected: the same in all routes of a service)");
+                            }
                             route(fields, service, routes);
                         })));
         routes.forEach(service.policy()::route);
         if (routes.stream().allMatch(route -> route.condition() != null)) {
             service.policy().route(NO_INSTANCE);
         }
-        retries.forEach(service.policy()::retry);
+        retries.forEach(each -> service.policy().retry(each.policy()).attemptTimeout(each.perTryTimeout()));
+        timeouts.forEach(timeout -> timeout.ifPresent(service.policy()::timeout));
     }
 
     private void route(Fields http, IstioService service, List<Route> routes) {
         UNSUPPORTED.forEach(key -> http.refuse(key, "a route only chooses instances; remove it"));
-        http.refuse("timeout", "time limits are the HTTP client's; set them there and remove it")
-                .read("name", value -> value.text(name -> {}));
+        http.read("name", value -> value.text(name -> {}));
         int before = http.owner().problems().count();
         @Nullable RequestMatch[] condition = {null};
         http.read("match", value -> condition[0] = IstioMatch.read(value));
@@ -148,8 +155,17 @@ record IstioVirtualService(IstioHosts hosts, BiFunction<String, Value, IstioServ
         }
     }
 
+    private static Optional<Duration> timeout(Fields http) {
+        ServicePolicy.Builder checked = ServicePolicy.builder();
+        http.read("timeout", value -> value.duration(checked::timeout));
+        return Optional.ofNullable(checked.build().timeout());
+    }
+
+    private record Retries(RetryPolicy policy, @Nullable Duration perTryTimeout) {}
+
     /** Istio sets them for each route, Rollcall for each service. Istio counts the retries, Rollcall the attempts. */
-    private static RetryPolicy retries(Fields http) {
+    private static Retries retries(Fields http) {
+        ServicePolicy.Builder checked = ServicePolicy.builder();
         RetryPolicy.Builder retry = RetryPolicy.builder();
         http.read(
                 "retries",
@@ -157,10 +173,10 @@ record IstioVirtualService(IstioHosts hosts, BiFunction<String, Value, IstioServ
                         .refuse("retryRemoteLocalities", UNSUPPORTED_RETRIES)
                         .refuse("retryIgnorePreviousHosts", "it is always so; remove it")
                         .need("attempts", v -> v.integer(0, MAX_RETRIES, n -> retry.attempts(n + 1)))
-                        .read("perTryTimeout", v -> v.duration(retry::perAttemptTimeout))
+                        .read("perTryTimeout", v -> v.duration(checked::attemptTimeout))
                         .read(
                                 "backoff",
                                 v -> v.duration(base -> retry.backoff(base, RetryReader.longestAfter(base))))));
-        return retry.build();
+        return new Retries(retry.build(), checked.build().attemptTimeout());
     }
 }

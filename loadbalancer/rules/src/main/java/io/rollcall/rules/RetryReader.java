@@ -27,8 +27,8 @@ final class RetryReader {
                         .read("minPerSecond", v -> v.integer(0, MAX_PER_SECOND, retry::minPerSecond))
                         .read("onStatus", v -> statuses(v, retry))
                         .read("onTimeout", v -> v.flag(retry::onTimeout))
-                        .read("perAttemptTimeout", v -> v.duration(retry::perAttemptTimeout))
-                        .read("totalTimeout", v -> v.duration(retry::totalTimeout))
+                        .refuse("perAttemptTimeout", "use attemptTimeout, next to retry")
+                        .refuse("totalTimeout", "use timeout, next to retry")
                         .read("backoff", v -> backoff(v, retry))
                         .read("maxRetryAfter", v -> v.duration(retry::maxRetryAfter))));
     }

@@ -1,5 +1,6 @@
 package io.rollcall.rules;
 
+import io.rollcall.loadbalancer.policy.Bulkhead;
 import io.rollcall.loadbalancer.policy.InstancesPerCaller;
 import io.rollcall.loadbalancer.policy.Locality;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
@@ -15,6 +16,7 @@ record ServiceReader(CallerIdentity caller) {
     private static final int MAX_SUBSETS = 100;
     private static final int MAX_ZONES = 100;
     private static final int MAX_INSTANCES = 1_000_000;
+    private static final int MAX_CALLS = 1_000_000;
 
     /** {@code base} with the changes in {@code service}; incomplete if there is a problem. */
     ServicePolicy read(Value service, ServicePolicy base) {
@@ -32,9 +34,23 @@ record ServiceReader(CallerIdentity caller) {
                 .read("loadWeights", v -> HealthReader.loadWeights(v, policy))
                 .read("locality", v -> locality(v, policy))
                 .read("instancesPerCaller", v -> instancesPerCaller(v, policy))
+                .read("timeout", v -> v.duration(policy::timeout))
+                .read("attemptTimeout", v -> v.duration(policy::attemptTimeout))
+                .read("bulkhead", v -> policy.bulkhead(bulkhead(v, base.bulkhead())))
                 .read("retry", v -> RetryReader.retry(v, policy))
                 .read("hedging", v -> RetryReader.hedging(v, policy)));
         return policy.build();
+    }
+
+    private static Bulkhead bulkhead(Value value, Bulkhead base) {
+        Bulkhead[] limits = {base};
+        value.fields(fields -> fields.read(
+                        "maxConcurrentCalls",
+                        v -> v.integer(1, MAX_CALLS, calls -> limits[0] = limits[0].withMaxConcurrentCalls(calls)))
+                .read(
+                        "maxQueuedCalls",
+                        v -> v.integer(0, MAX_CALLS, calls -> limits[0] = limits[0].withMaxQueuedCalls(calls))));
+        return limits[0];
     }
 
     private static List<Subset> subsets(Value value) {

@@ -51,7 +51,9 @@ class DocumentsOverPoliciesTest {
                 "require",
                 Map.of("version", "2.x", "label", "null"),
                 "retry",
-                Map.of("attempts", "4", "onStatus", List.of(503), "totalTimeout", "PT2S"));
+                Map.of("attempts", "4", "onStatus", List.of(503)),
+                "timeout",
+                "PT2S");
 
         ServicePolicy users =
                 RuleDocument.policy(service, "settings", CallerIdentity.unknown(), ServicePolicy.defaults());

@@ -60,10 +60,11 @@ class IstioDocumentTest {
                         .fallback("eu-1b")
                         .build());
         assertThat(policy.panicThreshold()).isEqualTo(0.4);
+        assertThat(policy.timeout()).isEqualTo(Duration.ofSeconds(9));
+        assertThat(policy.attemptTimeout()).isEqualTo(Duration.ofSeconds(2));
         assertThat(policy.retry())
                 .isEqualTo(RetryPolicy.builder()
                         .attempts(5)
-                        .perAttemptTimeout(Duration.ofSeconds(2))
                         .backoff(Duration.ofMillis(30), Duration.ofMillis(300))
                         .build());
         assertThat(policy.outlierDetection())

@@ -3,6 +3,7 @@ package io.rollcall.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.loadbalancer.policy.Bulkhead;
 import io.rollcall.loadbalancer.policy.Hedging;
 import io.rollcall.loadbalancer.policy.InstancesPerCaller;
 import io.rollcall.loadbalancer.policy.LoadWeights;
@@ -128,6 +129,10 @@ class RuleDocumentTest {
                         .build());
         assertThat(policy.instancesPerCaller()).isEqualTo(InstancesPerCaller.of(20, "order-7"));
         assertThat(policy.hedging().percentile()).isEqualTo(0.95);
+        assertThat(policy.timeout()).isEqualTo(Duration.ofSeconds(2));
+        assertThat(policy.attemptTimeout()).isEqualTo(Duration.ofMillis(300));
+        assertThat(policy.bulkhead())
+                .isEqualTo(Bulkhead.defaults().withMaxConcurrentCalls(50).withMaxQueuedCalls(0));
         assertThat(policy.retry())
                 .usingRecursiveComparison()
                 .isEqualTo(RetryPolicy.builder()
@@ -136,8 +141,6 @@ class RuleDocumentTest {
                         .minPerSecond(5)
                         .onStatus(429, 503)
                         .onTimeout(false)
-                        .perAttemptTimeout(Duration.ofMillis(300))
-                        .totalTimeout(Duration.ofSeconds(2))
                         .backoff(Duration.ofMillis(40), Duration.ofSeconds(1))
                         .maxRetryAfter(Duration.ofMillis(500))
                         .build());

@@ -4,15 +4,14 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
- * How often a call is retried on another instance, and how long its attempts may take. The budget limits the retries of
- * all calls to the service to a share of these calls, or to a few per second if that is more, so that retries never
- * multiply the load of a struggling service. The client only retries a request if that is safe.
+ * How often a call is retried on another instance. The budget limits the retries of all calls to the service to a share
+ * of these calls, or to a few per second if that is more, so that retries never multiply the load of a struggling
+ * service. The client only retries a request if that is safe.
  *
  * <pre>{@code
- * ServicePolicy.builder().retry(r -> r.attempts(3).budget(0.2).perAttemptTimeout(Duration.ofSeconds(1)))
+ * ServicePolicy.builder().retry(r -> r.attempts(3).budget(0.2))
  * }</pre>
  *
  * <p>Immutable and threadsafe. Create it with {@link #builder}, which stays compatible with later versions; the
@@ -23,10 +22,6 @@ import org.jspecify.annotations.Nullable;
  * @param minPerSecond retries per second that are always allowed
  * @param statuses the statuses after which a call is retried. Unmodifiable
  * @param onTimeout whether a repeatable request is retried after a timeout
- * @param perAttemptTimeout how long an attempt may take until its response begins, or null if only the client's own
- *     limits apply
- * @param totalTimeout how long all attempts and the waits between them may take until a response begins, or null for no
- *     limit
  * @param backoffBase the backoff before the first retry after a status; it doubles with each further retry
  * @param backoffMax the longest backoff before a retry after a status
  * @param maxRetryAfter the longest {@code Retry-After} to wait for
@@ -38,8 +33,6 @@ public record RetryPolicy(
         int minPerSecond,
         Set<Integer> statuses,
         boolean onTimeout,
-        @Nullable Duration perAttemptTimeout,
-        @Nullable Duration totalTimeout,
         Duration backoffBase,
         Duration backoffMax,
         Duration maxRetryAfter) {
@@ -87,8 +80,6 @@ public record RetryPolicy(
         private int minPerSecond = 10;
         private Set<Integer> statuses = Set.of(429, 502, 503, 504);
         private boolean onTimeout = true;
-        private @Nullable Duration perAttemptTimeout;
-        private @Nullable Duration totalTimeout;
         private Duration backoffBase = Duration.ofMillis(25);
         private Duration backoffMax = Duration.ofMillis(250);
         private Duration maxRetryAfter = Duration.ofSeconds(1);
@@ -101,8 +92,6 @@ public record RetryPolicy(
             this.minPerSecond = from.minPerSecond;
             this.statuses = from.statuses;
             this.onTimeout = from.onTimeout;
-            this.perAttemptTimeout = from.perAttemptTimeout;
-            this.totalTimeout = from.totalTimeout;
             this.backoffBase = from.backoffBase;
             this.backoffMax = from.backoffMax;
             this.maxRetryAfter = from.maxRetryAfter;
@@ -154,28 +143,6 @@ public record RetryPolicy(
         }
 
         /**
-         * How long one attempt may take until its response begins, including connecting. Default: null, only the
-         * client's own timeouts for connecting, writing and reading.
-         *
-         * @throws IllegalArgumentException if it is not positive
-         */
-        public Builder perAttemptTimeout(@Nullable Duration timeout) {
-            this.perAttemptTimeout = timeout == null ? null : PolicyChecks.positive("perAttemptTimeout", timeout);
-            return this;
-        }
-
-        /**
-         * How long all attempts and the waits between them may take until a response begins. Default: null, only the
-         * client's own timeout for a call.
-         *
-         * @throws IllegalArgumentException if it is not positive
-         */
-        public Builder totalTimeout(@Nullable Duration timeout) {
-            this.totalTimeout = timeout == null ? null : PolicyChecks.positive("totalTimeout", timeout);
-            return this;
-        }
-
-        /**
          * The backoff before a retry after a status: {@code base}, doubled with each further retry up to {@code max},
          * with a random factor of 0.5 to 1. Default: 25 ms, 250 ms. After failed connections there is no backoff.
          *
@@ -202,16 +169,7 @@ public record RetryPolicy(
         /** The policy. */
         public RetryPolicy build() {
             return new RetryPolicy(
-                    attempts,
-                    budget,
-                    minPerSecond,
-                    statuses,
-                    onTimeout,
-                    perAttemptTimeout,
-                    totalTimeout,
-                    backoffBase,
-                    backoffMax,
-                    maxRetryAfter);
+                    attempts, budget, minPerSecond, statuses, onTimeout, backoffBase, backoffMax, maxRetryAfter);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.loadbalancer.strategy.Strategies;
 import io.rollcall.loadbalancer.strategy.Strategy;
 import io.rollcall.model.RequestContext;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *         .route(Route.when(attribute("x-canary").is("true")).to(version("2.x")))
  *         .require(env("prod"))
  *         .outlierDetection(o -> o.consecutiveFailures(5).maxEjected(0.1))
+ *         .timeout(Duration.ofSeconds(2))
  *         .retry(r -> r.attempts(3).budget(0.2))
  *         .build();
  * ServicePolicy patient = policy.toBuilder().retry(r -> r.attempts(5)).build();
@@ -45,6 +47,9 @@ import org.jspecify.annotations.Nullable;
  * @param loadWeights whether instances get calls by the load that they report
  * @param locality how calls stay in the caller's zone
  * @param instancesPerCaller how many of the instances this caller uses
+ * @param timeout how long a call may take until the response headers arrive, or null for no limit
+ * @param attemptTimeout how long one attempt may take until the response headers arrive, or null for no limit
+ * @param bulkhead how many calls may run and wait concurrently
  * @param retry how often a call is retried
  * @param hedging when a request is also sent to a second instance
  * @since 0.1
@@ -63,6 +68,9 @@ public record ServicePolicy(
         LoadWeights loadWeights,
         Locality locality,
         InstancesPerCaller instancesPerCaller,
+        @Nullable Duration timeout,
+        @Nullable Duration attemptTimeout,
+        Bulkhead bulkhead,
         RetryPolicy retry,
         Hedging hedging) {
     private static final ServicePolicy DEFAULTS = builder().build();
@@ -112,6 +120,9 @@ public record ServicePolicy(
         values.put("loadWeights", loadWeights);
         values.put("locality", locality);
         values.put("instancesPerCaller", instancesPerCaller);
+        values.put("timeout", timeout);
+        values.put("attemptTimeout", attemptTimeout);
+        values.put("bulkhead", bulkhead);
         values.put("retry", retry);
         values.put("hedging", hedging);
         return values;
@@ -136,6 +147,9 @@ public record ServicePolicy(
         private LoadWeights loadWeights = LoadWeights.off();
         private Locality locality = Locality.off();
         private InstancesPerCaller instancesPerCaller = InstancesPerCaller.off();
+        private @Nullable Duration timeout;
+        private @Nullable Duration attemptTimeout;
+        private Bulkhead bulkhead = Bulkhead.defaults();
         private RetryPolicy retry = RetryPolicy.defaults();
         private Hedging hedging = Hedging.off();
 
@@ -155,6 +169,9 @@ public record ServicePolicy(
             this.loadWeights = from.loadWeights;
             this.locality = from.locality;
             this.instancesPerCaller = from.instancesPerCaller;
+            this.timeout = from.timeout;
+            this.attemptTimeout = from.attemptTimeout;
+            this.bulkhead = from.bulkhead;
             this.retry = from.retry;
             this.hedging = from.hedging;
         }
@@ -308,6 +325,36 @@ public record ServicePolicy(
             return this;
         }
 
+        /**
+         * Sets how long a call may take until the response headers arrive. The time runs from the start of the call,
+         * and includes queueing, the first lookup, all attempts and the backoff between them. It does not include
+         * reading the response body. Default: null, so that only the HTTP client's own timeouts apply.
+         *
+         * @throws IllegalArgumentException if the timeout is not positive, or longer than 365 days
+         */
+        public Builder timeout(@Nullable Duration timeout) {
+            this.timeout = timeout == null ? null : PolicyChecks.positive("timeout", timeout);
+            return this;
+        }
+
+        /**
+         * Sets how long one attempt may take until the response headers arrive, including the time to connect. After
+         * that, an idempotent request is retried on another instance. Default: null, so that one attempt may use the
+         * whole {@linkplain #timeout timeout}.
+         *
+         * @throws IllegalArgumentException if the timeout is not positive, or longer than 365 days
+         */
+        public Builder attemptTimeout(@Nullable Duration timeout) {
+            this.attemptTimeout = timeout == null ? null : PolicyChecks.positive("attemptTimeout", timeout);
+            return this;
+        }
+
+        /** Sets how many calls to the service may run and wait concurrently. Default: {@link Bulkhead#defaults()}. */
+        public Builder bulkhead(Bulkhead bulkhead) {
+            this.bulkhead = bulkhead;
+            return this;
+        }
+
         /** How often a call is retried. Default: {@link RetryPolicy#defaults()}. */
         public Builder retry(RetryPolicy retry) {
             this.retry = retry;
@@ -341,6 +388,9 @@ public record ServicePolicy(
                     loadWeights,
                     locality,
                     instancesPerCaller,
+                    timeout,
+                    attemptTimeout,
+                    bulkhead,
                     retry,
                     hedging);
         }

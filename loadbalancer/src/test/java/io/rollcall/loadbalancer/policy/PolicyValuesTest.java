@@ -34,6 +34,9 @@ class PolicyValuesTest {
                 .locality(l -> l.zone("a").fallback("b"))
                 .instancesPerCaller(InstancesPerCaller.of(20, "me"))
                 .retry(r -> r.attempts(4).budget(0.4))
+                .timeout(Duration.ofSeconds(70))
+                .attemptTimeout(Duration.ofSeconds(7))
+                .bulkhead(Bulkhead.defaults().withMaxConcurrentCalls(7))
                 .hedging(Hedging.atPercentile(0.9));
     }
 
@@ -54,8 +57,8 @@ class PolicyValuesTest {
     void noDurationIsLongerThanAYear() {
         Duration endless = ChronoUnit.FOREVER.getDuration();
         List<Consumer<Duration>> setters = List.of(
-                RetryPolicy.builder()::totalTimeout,
-                RetryPolicy.builder()::perAttemptTimeout,
+                ServicePolicy.builder()::timeout,
+                ServicePolicy.builder()::attemptTimeout,
                 RetryPolicy.builder()::maxRetryAfter,
                 max -> RetryPolicy.builder().backoff(Duration.ofMillis(1), max),
                 Hedging::after,
@@ -137,8 +140,6 @@ class PolicyValuesTest {
                 .minPerSecond(7)
                 .onStatus(500)
                 .onTimeout(false)
-                .perAttemptTimeout(Duration.ofSeconds(7))
-                .totalTimeout(Duration.ofSeconds(70))
                 .backoff(Duration.ofMillis(7), Duration.ofMillis(70))
                 .maxRetryAfter(Duration.ofSeconds(7))
                 .build();
@@ -193,16 +194,28 @@ class PolicyValuesTest {
 
     @Test
     void aTimeoutCanBeTakenBack() {
-        RetryPolicy bounded = RetryPolicy.builder()
-                .perAttemptTimeout(Duration.ofSeconds(1))
-                .totalTimeout(Duration.ofSeconds(2))
+        ServicePolicy bounded = ServicePolicy.builder()
+                .attemptTimeout(Duration.ofSeconds(1))
+                .timeout(Duration.ofSeconds(2))
                 .build();
 
-        assertThat(bounded.toBuilder()
-                        .perAttemptTimeout(null)
-                        .totalTimeout(null)
-                        .build())
-                .isEqualTo(RetryPolicy.defaults());
+        assertThat(bounded.toBuilder().attemptTimeout(null).timeout(null).build())
+                .isEqualTo(ServicePolicy.defaults());
+    }
+
+    @Test
+    void disablingRetriesKeepsTheTimeouts() {
+        ServicePolicy policy =
+                ServicePolicy.builder()
+                        .timeout(Duration.ofSeconds(2))
+                        .attemptTimeout(Duration.ofSeconds(1))
+                        .build()
+                        .toBuilder()
+                        .retry(RetryPolicy.off())
+                        .build();
+
+        assertThat(policy.timeout()).isEqualTo(Duration.ofSeconds(2));
+        assertThat(policy.attemptTimeout()).isEqualTo(Duration.ofSeconds(1));
     }
 
     @Test

@@ -78,7 +78,9 @@ public final class RollcallGrpc {
     public static <B extends ManagedChannelBuilder<?>> B balance(B builder, Rollcall rollcall) {
         builder.setNameResolverArg(ServiceResolverProvider.ROLLCALL, rollcall);
         builder.defaultLoadBalancingPolicy(POLICY);
-        builder.intercept(CallInterceptor.INSTANCE);
+        CallInterceptor interceptor = new CallInterceptor(rollcall);
+        builder.setNameResolverArg(CallInterceptor.KEY, interceptor);
+        builder.intercept(interceptor);
         return builder;
     }
 

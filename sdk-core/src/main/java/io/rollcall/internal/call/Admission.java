@@ -2,11 +2,13 @@ package io.rollcall.internal.call;
 
 import io.rollcall.call.CallRequest;
 import io.rollcall.http.ServiceCallException;
+import io.rollcall.http.ServiceCallException.Reason;
 import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.NoInstanceException;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.ServiceInstance;
+import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,20 +27,20 @@ public final class Admission {
     }
 
     /** The instance for the first attempt. Nothing is sent for a caller that has left. */
-    public Selection first() throws ServiceCallException {
-        if (call.bounds().limit().isOver()) {
-            throw call.failures().end(call.bounds().limit().reason());
+    public Selection first() throws IOException {
+        if (call.bounds().isMissed()) {
+            throw call.timedOut(null);
         }
         LoadBalancer balancer = call.balancer();
         Selection selection;
         try {
             selection = select(balancer, call.request());
         } catch (NoInstanceException e) {
-            throw new ServiceCallException(balancer.service(), String.valueOf(e.getMessage()), e);
+            throw call.failure(Reason.NO_INSTANCE, String.valueOf(e.getMessage()), e);
         }
         Selection admitted = firstAdmitted(selection);
         if (admitted == null) {
-            throw new ServiceCallException(balancer.service(), noneAdmitted(), null);
+            throw noneAdmitted();
         }
         return admitted;
     }
@@ -49,21 +51,16 @@ public final class Admission {
         return selection.orElseGet(() -> balancer.select(request.context()));
     }
 
-    private String noneAdmitted() {
-        LoadBalancer balancer = call.balancer();
-        CallRequest request = call.request();
-        String service = balancer.service();
-        String breakers = "The circuit breakers of all instances of " + service + " that may take " + request
-                + " are open. They let calls through again after a while.";
-        if (!request.isSecure()) {
-            return breakers;
+    private ServiceCallException noneAdmitted() {
+        boolean anySecure = call.balancer().snapshot().instances().stream().anyMatch(ServiceInstance::secure);
+        if (!call.request().isSecure() || (anySecure && isBreaking())) {
+            return call.failure(Reason.CIRCUIT_OPEN, "the circuit breakers of all eligible instances are open", null);
         }
-        boolean secure = balancer.snapshot().instances().stream().anyMatch(ServiceInstance::secure);
-        return secure && isBreaking()
-                ? breakers
-                : "The call " + request + " asks for https, but no instance of " + service
-                        + " is registered as secure. Call http://" + service
-                        + "/, or register the instances with secure(true).";
+        return call.failure(
+                Reason.NO_INSTANCE,
+                "the request is for https, but no eligible instance is registered as secure. Next: call http://"
+                        + call.balancer().service() + "/, or register the instances with secure(true)",
+                null);
     }
 
     /** An instance that neither {@code tried} nor an earlier selection used, or null if there is none. */

@@ -4,15 +4,20 @@ import io.rollcall.call.ObservedAttempt;
 import io.rollcall.event.CallAttemptEvent;
 import io.rollcall.event.CallAttemptEvent.Kind;
 import io.rollcall.http.LoadHeaders;
+import io.rollcall.http.ServiceCallException;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.model.Outcome;
+import io.rollcall.model.ServiceInstance;
+import java.io.EOFException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reports how one attempt ended: to the balancer, to the instance's circuit breaker, to the latencies that hedges go
- * by, to the observers, and to the listener. Report one outcome for each attempt. Immutable.
+ * by, to the observers, and to the listener. Report one outcome for each attempt. The report is also the attempt's
+ * entry in the {@link CallHistory}. Threadsafe.
  */
 public final class AttemptReport {
     private final CallState call;
@@ -20,17 +25,65 @@ public final class AttemptReport {
     private final Kind kind;
     private final ObservedAttempt observed;
     private final long startNanos;
+    private volatile long endNanos;
+    private volatile @Nullable AttemptResult result;
 
     AttemptReport(CallState call, Selection selection, Kind kind, ObservedAttempt observed) {
         this.call = call;
         this.selection = selection;
         this.kind = kind;
         this.observed = observed;
-        this.startNanos = call.isTimed() ? call.calls().runtime().time().nanoTime() : 0;
+        this.startNanos = call.calls().runtime().time().nanoTime();
     }
 
     public Selection selection() {
         return selection;
+    }
+
+    /** Records the attempt's response or failure for the call's history. */
+    public void finished(AttemptResult attempt) {
+        endNanos = call.calls().runtime().time().nanoTime();
+        result = attempt;
+    }
+
+    boolean belongsTo(CallState other) {
+        return call == other;
+    }
+
+    /** Returns the attempt's result, or null while the attempt is running. */
+    @Nullable
+    AttemptResult result() {
+        return result;
+    }
+
+    @Nullable
+    Throwable failure() {
+        AttemptResult known = result;
+        return known == null || known.hasResponse() ? null : known.failure();
+    }
+
+    boolean mayHaveBeenProcessed() {
+        AttemptResult known = result;
+        return known == null || known.mayHaveBeenProcessed();
+    }
+
+    /** @param unfinished the outcome to report if the attempt is still running */
+    ServiceCallException.Attempt summary(Outcome unfinished) {
+        AttemptResult known = result;
+        if (known == null) {
+            return new ServiceCallException.Attempt(selection.instance(), unfinished, Duration.ofNanos(tookNanos()));
+        }
+        return new ServiceCallException.Attempt(
+                selection.instance(), outcome(known), Duration.ofNanos(endNanos - startNanos));
+    }
+
+    private static Outcome outcome(AttemptResult attempt) {
+        if (attempt.hasResponse()) {
+            return attempt.outcome();
+        }
+        return attempt.isUnconnected() && UnmadeConnection.isRefusal(attempt.failure())
+                ? Outcome.CONNECTION_REFUSED
+                : ConnectionFailures.outcome(attempt.kindOfFailure());
     }
 
     /**
@@ -117,5 +170,28 @@ public final class AttemptReport {
 
     private long tookNanos() {
         return call.calls().runtime().time().nanoTime() - startNanos;
+    }
+
+    /** Returns the instance and what happened, for messages. */
+    @Override
+    public String toString() {
+        AttemptResult known = result;
+        ServiceInstance instance = selection.instance();
+        String what = known == null
+                ? "no response yet"
+                : known.hasResponse() ? "status " + known.status() : rootMessage(known.failure());
+        return instance.id() + " " + instance.authority() + ": " + what;
+    }
+
+    /** Returns the message of the deepest cause that is still informative. */
+    private static String rootMessage(Throwable failure) {
+        Throwable root = failure;
+        for (Throwable cause : UnmadeConnection.causes(failure).skip(1).toList()) {
+            if (root instanceof SocketTimeoutException || cause.getMessage() == null || cause instanceof EOFException) {
+                break;
+            }
+            root = cause;
+        }
+        return root.getMessage() == null ? root.getClass().getSimpleName() : root.getMessage();
     }
 }

@@ -48,6 +48,11 @@ public interface AttemptResult {
      */
     boolean isSent();
 
+    /** Returns whether the instance may have processed the request. */
+    default boolean mayHaveBeenProcessed() {
+        return isSent() && (hasResponse() ? !isRefused() : kindOfFailure() != AttemptFailure.REFUSED);
+    }
+
     /** The kind of failure of an attempt without a response. */
     AttemptFailure kindOfFailure();
 

@@ -12,6 +12,7 @@ import java.util.concurrent.Executor;
  * @param probes how unreachable instances are probed
  * @param openResponses the responses whose body is not complete
  * @param outgoing the calls that run now
+ * @param bulkheads limit the concurrent calls to each service
  */
 public record CallEnvironment(
         SdkRuntime runtime,
@@ -19,11 +20,18 @@ public record CallEnvironment(
         CallConfig config,
         Probes probes,
         OpenResponses openResponses,
-        OutgoingCalls outgoing) {
+        OutgoingCalls outgoing,
+        Bulkheads bulkheads) {
     /** The state before the first call. */
     public static CallEnvironment of(SdkRuntime runtime, Executor background, CallConfig config) {
         OpenResponses responses = new OpenResponses();
         return new CallEnvironment(
-                runtime, background, config, new Probes(config.networks()), responses, new OutgoingCalls(responses));
+                runtime,
+                background,
+                config,
+                new Probes(config.networks()),
+                responses,
+                new OutgoingCalls(responses),
+                new Bulkheads(runtime.time()));
     }
 }

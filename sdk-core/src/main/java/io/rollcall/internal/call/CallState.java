@@ -1,16 +1,25 @@
 package io.rollcall.internal.call;
 
+import io.rollcall.call.AttemptFailure;
 import io.rollcall.call.CallRequest;
 import io.rollcall.call.Deadline;
 import io.rollcall.call.ObservedAttempt;
 import io.rollcall.call.ObservedCall;
 import io.rollcall.event.CallAttemptEvent.Kind;
+import io.rollcall.http.ServiceCallException;
+import io.rollcall.http.ServiceCallException.Reason;
 import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.model.Outcome;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -29,26 +38,26 @@ public final class CallState {
     private final CallRequest request;
     private final CallEnvironment calls;
     private final CallBounds bounds;
+    private final CallHistory history;
     private final @Nullable ObservedCall observed;
     private final ServicePolicy policy;
     private final Admission admission;
     private final boolean timed;
     private volatile int attempts;
     private volatile @Nullable Selection last;
-    /** Made for the first failure, under this object's monitor. */
-    private @Nullable FailureHistory failures;
-
     /** @param observed receives the attempts and the end, or null */
     public CallState(
             LoadBalancer balancer,
             CallRequest request,
             CallEnvironment calls,
             CallBounds bounds,
+            CallHistory history,
             @Nullable ObservedCall observed) {
         this.balancer = balancer;
         this.request = request;
         this.calls = calls;
         this.bounds = bounds;
+        this.history = history;
         this.observed = observed;
         this.policy = balancer.policy();
         this.admission = new Admission(this);
@@ -73,13 +82,82 @@ public final class CallState {
         return admission;
     }
 
-    public synchronized FailureHistory failures() {
-        FailureHistory known = failures;
-        if (known == null) {
-            known = new FailureHistory(balancer.service(), request);
-            failures = known;
+    /** Creates the exception for this call, which fails now because of {@code why}. */
+    public ServiceCallException failure(Reason reason, String why, @Nullable Throwable cause) {
+        return history.failure(balancer.service(), reason, summary(why), cause);
+    }
+
+    /** Creates the exception for this call, which has reached its timeout or deadline. */
+    public IOException timedOut(@Nullable Throwable cause) {
+        TimeLimit limit = bounds.limit();
+        return CallHistory.asTimeout(failure(limit.reason(), limit.describe(), cause));
+    }
+
+    /**
+     * Creates the exception for this call, whose {@code last} attempt got no response. After a timeout, it is a
+     * {@link SocketTimeoutException} that is caused by the {@link ServiceCallException}.
+     *
+     * @param why why there is no further attempt
+     */
+    public IOException failure(AttemptResult last, String why) {
+        ServiceCallException failure = failure(reason(last), why, last.failure());
+        return isTimeout(last) ? CallHistory.asTimeout(failure) : failure;
+    }
+
+    /**
+     * Attaches this call's exception to the exception of the {@code last} attempt, as a suppressed one. Returns false
+     * if that exception accepts none, like Netty's timeouts.
+     */
+    boolean attachFailure(AttemptResult last, String why) {
+        Throwable carrier = last.failure();
+        ServiceCallException failure = history.failure(balancer.service(), reason(last), summary(why), null, carrier);
+        carrier.addSuppressed(failure);
+        return List.of(carrier.getSuppressed()).contains(failure);
+    }
+
+    private String summary(String why) {
+        return request + " got no response from " + balancer.service() + ": " + why;
+    }
+
+    private boolean isTimeout(AttemptResult last) {
+        return bounds.isMissed() || ConnectionFailures.isTimeout(last);
+    }
+
+    private Reason reason(AttemptResult last) {
+        if (bounds.isMissed()) {
+            return bounds.limit().reason();
         }
-        return known;
+        // A connection failure counts as BROKEN if it may have followed a redirect.
+        AttemptFailure failure = last.kindOfFailure();
+        boolean unconnected =
+                failure == AttemptFailure.BROKEN && ConnectionFailures.of(last.failure()) == AttemptFailure.NOT_SENT;
+        return unconnected ? Reason.CONNECT_FAILED : ConnectionFailures.reason(failure);
+    }
+
+    /** Returns the results of the attempts so far, without those before a redirect. */
+    List<AttemptResult> results() {
+        return history.attempts().stream()
+                .filter(attempt -> attempt.belongsTo(this))
+                .map(AttemptReport::result)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /**
+     * Returns the {@code Retry-After} that the call's response should have instead of its own, because {@code last} is
+     * overloaded and another instance asked for a shorter delay. Returns null to keep the response's own value.
+     */
+    public @Nullable String shorterRetryAfter(AttemptResult last) {
+        if (!last.hasResponse() || last.outcome() != Outcome.OVERLOADED) {
+            return null;
+        }
+        Duration own = last.retryAfter();
+        return results().stream()
+                .map(AttemptResult::retryAfter)
+                .filter(delay -> delay != null && (own == null || delay.compareTo(own) < 0))
+                .min(Comparator.naturalOrder())
+                .map(delay -> Long.toString(delay.plusMillis(999).toSeconds()))
+                .orElse(null);
     }
 
     public CallEnvironment calls() {
@@ -115,7 +193,9 @@ public final class CallState {
         }
         ObservedAttempt attempt =
                 observed == null ? ObservedAttempt.IGNORED : observed.attempted(selection.instance(), kind, headers);
-        return new AttemptReport(this, selection, kind, attempt);
+        AttemptReport report = new AttemptReport(this, selection, kind, attempt);
+        history.add(report);
+        return report;
     }
 
     /** The headers that tell the instance how long the attempt that begins now may take. */

@@ -3,6 +3,7 @@ package io.rollcall.internal.call;
 import static java.util.Map.entry;
 
 import io.rollcall.call.AttemptFailure;
+import io.rollcall.http.ServiceCallException.Reason;
 import io.rollcall.model.Outcome;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -30,6 +31,7 @@ public final class ConnectionFailures {
             entry("org.apache.hc.core5.http.ProtocolException", AttemptFailure.INVALID),
             entry("io.netty.handler.timeout.ReadTimeoutException", AttemptFailure.TIMED_OUT),
             entry("io.netty.handler.timeout.WriteTimeoutException", AttemptFailure.TIMED_OUT),
+            entry("org.springframework.cloud.gateway.support.TimeoutException", AttemptFailure.TIMED_OUT),
             // The client's own pool had no free connection.
             entry("reactor.pool.PoolAcquireTimeoutException", AttemptFailure.CALLER),
             entry("reactor.netty.internal.shaded.reactor.pool.PoolAcquireTimeoutException", AttemptFailure.CALLER));
@@ -70,6 +72,22 @@ public final class ConnectionFailures {
             case TIMED_OUT -> Outcome.TIMEOUT;
             case CALLER -> Outcome.CANCELLED;
         };
+    }
+
+    /** Returns the reason of a call that ends with {@code failure}, which is not the caller's own. */
+    public static Reason reason(AttemptFailure failure) {
+        return switch (failure) {
+            case NOT_SENT -> Reason.CONNECT_FAILED;
+            case REFUSED -> Reason.REJECTED;
+            case BROKEN, CALLER -> Reason.CONNECTION_LOST;
+            case TIMED_OUT -> Reason.TIMEOUT;
+            case INVALID -> Reason.PROTOCOL_ERROR;
+        };
+    }
+
+    /** Returns whether {@code attempt} timed out, either while it connected or while it waited for the response. */
+    static boolean isTimeout(AttemptResult attempt) {
+        return attempt.kindOfFailure() == AttemptFailure.TIMED_OUT || UnmadeConnection.isTimedOut(attempt.failure());
     }
 
     private static @Nullable AttemptFailure byType(Throwable e) {

@@ -3,12 +3,14 @@ package io.rollcall.internal.call;
 import io.rollcall.call.AttemptFailure;
 import io.rollcall.call.CallAttempt;
 import io.rollcall.http.RefusedRequest;
+import io.rollcall.internal.call.UnmadeConnection.Target;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.ServiceInstance;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -40,6 +42,10 @@ final class DelegatedAttempt implements CallAttempt, AttemptResult {
     private volatile OpenResponses.@Nullable Entry unread;
     private volatile boolean closed;
     private volatile boolean kept;
+
+    /** Whether the failure is taken for the instance's without proof. */
+    private volatile boolean unverified;
+
     private volatile @Nullable Throwable thrown;
 
     /** A result: either a status, or a failure and its cause. */
@@ -61,6 +67,7 @@ final class DelegatedAttempt implements CallAttempt, AttemptResult {
     private boolean settle(Result first) {
         boolean isFirst = result.compareAndSet(null, first);
         if (isFirst) {
+            report.finished(this);
             call.calls().outgoing().answered();
         }
         return isFirst;
@@ -111,7 +118,7 @@ final class DelegatedAttempt implements CallAttempt, AttemptResult {
 
     @Override
     public @Nullable String shorterRetryAfter() {
-        return call.attempts() < 2 ? null : call.failures().shorterWait(this);
+        return call.shorterRetryAfter(this);
     }
 
     @Override
@@ -130,8 +137,62 @@ final class DelegatedAttempt implements CallAttempt, AttemptResult {
         close();
     }
 
+    /**
+     * Classifies an exception that the sender threw without reporting it. The returned future completes when the
+     * attempt has its result.
+     *
+     * <p>A client that follows redirects throws the same exception whether the instance or the redirect's target cannot
+     * be reached, and in the second case the request has been processed. So a connection failure proves that nothing
+     * was sent only if the exception names no other address, and a probe of the instance fails, too. A request that is
+     * safe to retry skips the probe if the exception names the instance, or if the probe could take long.
+     */
+    CompletableFuture<?> threw(Throwable cause) {
+        thrown = cause;
+        AttemptFailure failure = ConnectionFailures.of(cause);
+        if (failure != AttemptFailure.NOT_SENT || result.get() != null) {
+            failed(failure, cause);
+            return CompletableFuture.completedFuture(null);
+        }
+        Target target = UnmadeConnection.target(cause, instance());
+        if (target == Target.OTHER) {
+            failedAfterSending(cause);
+        } else if (RetryDecision.isRepeatable(call.request())
+                && (target == Target.INSTANCE || !UnmadeConnection.isRefusal(cause))) {
+            unverified = target == Target.UNKNOWN;
+            failed(failure, cause);
+        } else {
+            return report.health().connects(probe(), call.calls().background()).thenAccept(connects -> {
+                if (connects) {
+                    failedAfterSending(cause);
+                } else {
+                    failed(failure, cause);
+                }
+            });
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /** Records a connection failure without evidence that nothing was sent. Does nothing if there is a result. */
+    void failedAfterSending(Throwable cause) {
+        if (!settle(new Result(0, null, false, AttemptFailure.BROKEN, cause))) {
+            return;
+        }
+        // A probe that connects does not clear an instance whose handshakes fail, or which accepts connections slowly.
+        if (!UnmadeConnection.isAboutOther(cause, instance())
+                && (UnmadeConnection.isHandshake(cause) || UnmadeConnection.isTimedOut(cause))) {
+            report.ended(Outcome.CONNECTION_ERROR, cause);
+        } else {
+            report.endedUnlessItConnects(probe(), cause);
+        }
+        close();
+    }
+
+    private Probe probe() {
+        return Probe.of(instance(), call.calls().config().networks());
+    }
+
     private void end(AttemptFailure failure, Throwable cause) {
-        Probe probe = Probe.of(instance(), call.calls().config().networks());
+        Probe probe = probe();
         if (failure == AttemptFailure.TIMED_OUT
                 && call.bounds().limit().isTooShort()
                 && call.bounds().isMissed()) {
@@ -211,6 +272,11 @@ final class DelegatedAttempt implements CallAttempt, AttemptResult {
     @Override
     public boolean isSent() {
         return result().failure() != AttemptFailure.NOT_SENT;
+    }
+
+    @Override
+    public boolean mayHaveBeenProcessed() {
+        return unverified || AttemptResult.super.mayHaveBeenProcessed();
     }
 
     @Override

@@ -5,19 +5,22 @@ import io.rollcall.call.CallObserver;
 import io.rollcall.call.CallRequest;
 import io.rollcall.call.ObservedCall;
 import io.rollcall.event.CallAttemptEvent.Kind;
-import io.rollcall.http.ServiceCallException;
+import io.rollcall.http.ServiceCallException.Reason;
 import io.rollcall.internal.Pause;
 import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.internal.http.Interruptions;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,31 +38,40 @@ public final class DelegatedCall {
     private final PolicyBounds bounds;
 
     public DelegatedCall(LoadBalancer balancer, CallRequest request, CallEnvironment calls) {
-        this.bounds =
-                new PolicyBounds(balancer.policy().retry(), calls.runtime().time());
+        this.bounds = new PolicyBounds(balancer.policy(), calls.runtime().time());
         CallObserver observer = calls.config().observer();
         ObservedCall observed = observer == null ? null : observer.caller().begin(balancer.service(), request, null);
-        this.call = new CallState(balancer, request, calls, bounds, observed);
+        this.call = new CallState(balancer, request, calls, bounds, new CallHistory(), observed);
     }
 
     /**
      * Makes attempts until one has the reply.
      *
-     * @throws ServiceCallException if no instance may take the request, or all attempts failed
-     * @throws IOException what the last attempt threw, if its kind of failure is never retried
+     * @throws IOException as {@link io.rollcall.DiscoveredService#call} describes
      */
-    @SuppressWarnings("NullAway") // a reply may be null
     public <R extends @Nullable Object> R execute(AttemptSender<R> sender) throws IOException {
+        try (Bulkheads.Ticket ticket = enterBulkhead()) {
+            await(ticket.admitted());
+            checkAdmitted(ticket);
+            return attempts(sender);
+        }
+    }
+
+    @SuppressWarnings("NullAway") // a reply may be null
+    private <R extends @Nullable Object> R attempts(AttemptSender<R> sender) throws IOException {
         DelegatedAttempt attempt = first();
         while (true) {
             R reply = null;
-            Throwable thrown = null;
             try {
                 reply = sender.send(attempt);
             } catch (Throwable e) {
-                thrown = e;
+                try {
+                    await(attempt.threw(e));
+                } finally {
+                    attempt.failedAfterSending(e); // Only if the wait for the probe was cut short.
+                }
             }
-            RetryDecision decision = next(attempt, thrown);
+            RetryDecision decision = next(attempt);
             Selection next = decision.next();
             if (next == null) {
                 check(failure(attempt, decision.reason()));
@@ -71,13 +83,49 @@ public final class DelegatedCall {
         }
     }
 
-    DelegatedAttempt first() throws ServiceCallException {
+    /** Waits until {@code event} completes, or until the call's time is over. */
+    private void await(CompletableFuture<?> event) throws IOException {
+        if (event.isDone()) {
+            return;
+        }
+        Duration left = timeLeft();
+        try {
+            event.get(left == null ? Long.MAX_VALUE : left.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException | ExecutionException e) {
+            LOG.trace("The call continues without the event that it waited for.", e);
+        } catch (InterruptedException e) {
+            cancelled();
+            Interruptions.check(e);
+        }
+    }
+
+    Bulkheads.Ticket enterBulkhead() {
+        return call.calls()
+                .bulkheads()
+                .enter(call.balancer().service(), call.policy().bulkhead());
+    }
+
+    /** Fails the call if the bulkhead rejected it, or if it timed out in the queue. */
+    void checkAdmitted(Bulkheads.Ticket ticket) throws IOException {
+        if (!ticket.isAdmitted()) {
+            throw failed(
+                    ticket.isRejected()
+                            ? call.failure(Reason.BULKHEAD_FULL, Bulkheads.FULL, null)
+                            : call.timedOut(null));
+        }
+    }
+
+    private IOException failed(IOException failure) {
+        call.failed(failure);
+        return failure;
+    }
+
+    DelegatedAttempt first() throws IOException {
         call.balancer().retryBudget().called();
         try {
             return begin(call.admission().first(), Kind.FIRST);
-        } catch (ServiceCallException e) {
-            call.failed(e);
-            throw e;
+        } catch (IOException e) {
+            throw failed(e);
         }
     }
 
@@ -96,41 +144,41 @@ public final class DelegatedCall {
         if (failure instanceof Error error) {
             throw error;
         }
-        throw failure instanceof IOException declared
-                ? declared
-                : new ServiceCallException(call.balancer().service(), String.valueOf(failure.getMessage()), failure);
+        throw failure instanceof IOException declared ? declared : new IOException(failure);
     }
 
-    /** What follows {@code ended}, whose client replied or threw: another attempt, or the end of the call. */
-    RetryDecision next(DelegatedAttempt ended, @Nullable Throwable thrown) {
-        if (thrown == null) {
-            ended.replied();
-        } else {
-            ended.failed(ConnectionFailures.of(thrown), thrown);
-        }
+    /** Decides what follows {@code ended}, whose sender has returned or thrown: a retry, or the end of the call. */
+    RetryDecision next(DelegatedAttempt ended) {
+        ended.replied();
         RetryDecision decision = RetryDecision.after(ended, call);
         if (decision.next() == null) {
             call.ended(ended);
             ended.release();
         } else {
-            call.failures().add(ended);
             ended.close();
         }
         return decision;
     }
 
-    /** Why the call has no reply after {@code last}, or null if it has one. */
+    /**
+     * Returns the call's exception after its {@code last} attempt, or null if the call has a reply. A client's own kind
+     * of timeout is thrown again, so that the application's catch blocks still match.
+     */
     @Nullable
     Throwable failure(DelegatedAttempt last, @Nullable String reason) {
         Throwable thrown = last.thrown();
         if (thrown == null || reason == null) {
-            return thrown == null ? null : call.failures().last(thrown);
+            return thrown;
         }
-        call.failures().add(last);
-        return call.failures().end(reason);
+        Throwable cause = last.failure();
+        boolean isClientsTimeout = ConnectionFailures.isTimeout(last)
+                && cause.getClass() != SocketTimeoutException.class
+                && (cause instanceof IOException || cause instanceof RuntimeException);
+        return isClientsTimeout && call.attachFailure(last, reason) ? cause : call.failure(last, reason);
     }
 
     private void pause(Duration delay, Selection next) throws IOException {
+        outgoing().begun();
         try {
             if (!delay.isZero()) {
                 Pause.by(call.calls().runtime().scheduler()).waitFor(delay);
@@ -138,30 +186,43 @@ public final class DelegatedCall {
         } catch (InterruptedException e) {
             cancel(next);
             Interruptions.check(e);
+        } finally {
+            outgoing().answered();
         }
+    }
+
+    OutgoingCalls outgoing() {
+        return call.calls().outgoing();
     }
 
     /** The attempt on {@code next} will not be made. */
     void cancel(Selection next) {
         call.admission().release(next);
+        cancelled();
+    }
+
+    void cancelled() {
         call.failed(new CancellationException("The call was cancelled."));
     }
 
-    /** The exception of a call to a service of which nothing is known yet. */
-    public ServiceCallException unknown(Throwable lookup) {
-        String service = call.balancer().service();
+    /** Returns the exception of a call that Rollcall stops because it is closed. */
+    IOException closed() {
+        return failed(call.failure(Reason.CLOSED, OutgoingCalls.CLOSED, null));
+    }
+
+    /** Returns the exception of a call whose service's first lookup failed, or took too long. */
+    public IOException unknown(Throwable lookup) {
         RegistryException cause = lookup instanceof RegistryException known
                 ? known
                 : new RegistryException(
                         RegistryException.Kind.TIMEOUT,
-                        "Nothing is known of " + service + " yet: " + lookup.getMessage(),
+                        "Nothing is known of " + call.balancer().service() + " yet: " + lookup.getMessage(),
                         lookup);
-        ServiceCallException e = new ServiceCallException(
-                service,
-                cause.getMessage() + (bounds.isMissed() ? " (" + bounds.limit().reason() + ")" : ""),
-                cause);
-        call.failed(e);
-        return e;
+        return failed(
+                bounds.isMissed()
+                        ? CallHistory.asTimeout(call.failure(
+                                bounds.limit().reason(), bounds.limit().describe() + ". " + cause.getMessage(), cause))
+                        : call.failure(Reason.REGISTRY_UNAVAILABLE, String.valueOf(cause.getMessage()), cause));
     }
 
     /** The time left for the whole call, or null without a limit. */
@@ -182,12 +243,11 @@ public final class DelegatedCall {
                     .scheduler()
                     .schedule(() -> background(task), delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException closed) {
-            task.run();
-            return CompletableFuture.completedFuture(null);
+            return CompletableFuture.completedFuture(null); // PendingCall notices that Rollcall is closed.
         }
     }
 
-    private void background(Runnable task) {
+    void background(Runnable task) {
         try {
             call.calls().background().execute(task);
         } catch (RejectedExecutionException closed) {

@@ -3,12 +3,12 @@ package io.rollcall.internal.call;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker.State;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
-import io.rollcall.http.ServiceCallException;
 import io.rollcall.internal.registry.guard.MonotonicClock;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.time.TimeSource;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -82,8 +82,8 @@ final class InstanceHealth {
         }
     }
 
-    private static ServiceCallException status(Selection selection, Outcome outcome) {
-        return new ServiceCallException(selection.instance().service(), "The response was a " + outcome + ".", null);
+    private static IOException status(Selection selection, Outcome outcome) {
+        return new IOException("The response of " + selection.instance().id() + " was a " + outcome + ".");
     }
 
     void responded() {

@@ -1,5 +1,7 @@
 package io.rollcall.internal.call;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -9,9 +11,14 @@ import java.util.concurrent.atomic.LongAdder;
  * <p><em>Concurrency:</em> threadsafe; counting takes no lock.
  */
 public final class OutgoingCalls {
+    /** Says why a call failed, for messages. */
+    public static final String CLOSED = "Rollcall is closed";
+
     private final LongAdder begun = new LongAdder();
     private final LongAdder answered = new LongAdder();
     private final OpenResponses responses;
+    private final Set<PendingCall<?>> pending = ConcurrentHashMap.newKeySet();
+    private volatile boolean closed;
 
     public OutgoingCalls(OpenResponses responses) {
         this.responses = responses;
@@ -25,6 +32,24 @@ public final class OutgoingCalls {
     /** The response of a call begins, or there will be none. */
     public void answered() {
         answered.increment();
+    }
+
+    void add(PendingCall<?> call) {
+        pending.add(call);
+    }
+
+    void remove(PendingCall<?> call) {
+        pending.remove(call);
+    }
+
+    /** Fails all calls of {@code callAsync} that are not complete. */
+    public void close() {
+        closed = true;
+        pending.forEach(PendingCall::abort);
+    }
+
+    public boolean isClosed() {
+        return closed;
     }
 
     /** How many calls have begun since the start. */

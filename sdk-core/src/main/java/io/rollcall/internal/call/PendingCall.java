@@ -2,8 +2,8 @@ package io.rollcall.internal.call;
 
 import io.rollcall.call.AttemptSender;
 import io.rollcall.event.CallAttemptEvent.Kind;
-import io.rollcall.http.ServiceCallException;
 import io.rollcall.loadbalancer.Selection;
+import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Objects;
@@ -26,51 +26,100 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
     /** What this waits for: a look-up, a reply, or the next attempt. */
     private volatile CompletableFuture<?> running = new CompletableFuture<>();
 
+    private volatile boolean aborted;
+
     public PendingCall(DelegatedCall call, AttemptSender<? extends CompletionStage<R>> sender) {
         this.call = call;
         this.sender = sender;
     }
 
-    /** Makes attempts once {@code lookup} completes, the first one of the service; at once if it is null. */
+    /** Makes attempts once the service's first {@code lookup} completes, or immediately if that is null. */
     public PendingCall<R> start(@Nullable CompletionStage<?> lookup) {
-        whenComplete((reply, failure) -> running.cancel(true));
-        if (lookup == null) {
-            begin(null);
+        Bulkheads.Ticket ticket = call.enterBulkhead();
+        call.outgoing().add(this);
+        whenComplete((reply, failure) -> {
+            running.cancel(true);
+            ticket.close();
+            call.outgoing().remove(this);
+        });
+        if (ticket.admitted().isDone()) {
+            lookUp(ticket, lookup);
         } else {
-            await(lookup, call.timeLeft(), (snapshot, failure) -> begin(failure));
+            // On another thread, because each call that completes immediately would admit the next one recursively.
+            await(
+                    ticket.admitted().thenRunAsync(() -> {}, call::background),
+                    call.timeLeft(),
+                    (admitted, failure) -> lookUp(ticket, lookup));
         }
         return this;
     }
 
-    private void begin(@Nullable Throwable failedLookup) {
+    /** Fails this call because Rollcall is closed. */
+    void abort() {
+        aborted = true;
+        completeExceptionally(call.closed());
+    }
+
+    private void lookUp(Bulkheads.Ticket ticket, @Nullable CompletionStage<?> lookup) {
+        if (lookup == null || !ticket.isAdmitted()) {
+            begin(ticket, null);
+        } else {
+            await(lookup, call.timeLeft(), (snapshot, failure) -> begin(ticket, failure));
+        }
+    }
+
+    private void begin(Bulkheads.Ticket ticket, @Nullable Throwable failedLookup) {
+        if (isDone()) {
+            call.cancelled();
+            return;
+        }
         try {
+            call.checkAdmitted(ticket);
             if (failedLookup != null) {
                 throw call.unknown(failedLookup);
             }
             send(call.first());
-        } catch (ServiceCallException e) {
+        } catch (IOException e) {
             completeExceptionally(e);
         }
     }
 
     private void send(DelegatedAttempt attempt) {
+        if (aborted) { // The exception may already say that nothing was processed.
+            attempt.close();
+            return;
+        }
         CompletionStage<R> reply;
         try {
             reply = Objects.requireNonNull(sender.send(attempt), "the sender's stage");
         } catch (Throwable e) {
             reply = CompletableFuture.failedFuture(e);
         }
-        boolean atOnce = reply.toCompletableFuture().isDone();
-        Duration limit = attempt.timeout();
-        await(
-                reply,
-                limit == null || call.isUpgrade() ? null : limit,
-                (value, failure) -> ended(attempt, value, failure, atOnce));
+        boolean immediate = reply.toCompletableFuture().isDone();
+        await(reply, call.isUpgrade() ? null : attempt.timeout(), (value, failure) -> {
+            if (failure == null) {
+                ended(attempt, value, immediate);
+            } else {
+                threw(attempt, value, failure, immediate);
+            }
+        });
     }
 
-    /** @param atOnce whether the sender's stage was complete already: the stack must not grow with each attempt */
-    private void ended(DelegatedAttempt attempt, R reply, @Nullable Throwable thrown, boolean atOnce) {
-        RetryDecision decision = call.next(attempt, thrown);
+    private void threw(DelegatedAttempt attempt, R noReply, Throwable thrown, boolean immediate) {
+        CompletableFuture<?> classified = attempt.threw(thrown);
+        if (classified.isDone()) {
+            ended(attempt, noReply, immediate);
+            return;
+        }
+        await(classified.copy(), call.timeLeft(), (probed, cutShort) -> {
+            attempt.failedAfterSending(thrown); // Only if the wait for the probe was cut short.
+            ended(attempt, noReply, immediate);
+        });
+    }
+
+    /** @param immediate whether the sender's stage was already complete; the stack must not grow with each attempt */
+    private void ended(DelegatedAttempt attempt, R reply, boolean immediate) {
+        RetryDecision decision = call.next(attempt);
         Selection next = decision.next();
         if (next == null) {
             Throwable failure = call.failure(attempt, decision.reason());
@@ -81,18 +130,18 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
             return;
         }
         call.discard(reply);
-        if (decision.delay().isZero() && !atOnce) {
+        if (decision.delay().isZero() && !immediate && !isDone()) {
             send(call.begin(next, Kind.RETRY));
             return;
         }
-        CompletableFuture<Boolean> due = new CompletableFuture<>();
-        call.later(decision.delay(), () -> due.complete(true));
-        await(due, null, (now, cancelled) -> {
-            if (cancelled == null) {
-                send(call.begin(next, Kind.RETRY));
-            } else {
+        call.outgoing().begun();
+        await(new CompletableFuture<>(), decision.delay(), (never, elapsed) -> {
+            if (isDone()) {
                 call.cancel(next);
+            } else {
+                send(call.begin(next, Kind.RETRY));
             }
+            call.outgoing().answered();
         });
     }
 
@@ -121,6 +170,9 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
                 call.discard(value);
             }
         });
+        if (timer != null && !result.isDone() && call.outgoing().isClosed()) {
+            abort(); // No timer runs any more.
+        }
         if (isDone()) {
             result.cancel(true);
         }

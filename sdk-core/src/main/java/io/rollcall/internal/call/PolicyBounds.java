@@ -1,21 +1,21 @@
 package io.rollcall.internal.call;
 
 import io.rollcall.call.Deadline;
-import io.rollcall.loadbalancer.policy.RetryPolicy;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** The time limits for calls of clients whose own limits are unknown. Threadsafe. */
 public final class PolicyBounds implements CallBounds {
-    private final RetryPolicy policy;
+    private final ServicePolicy policy;
     private final TimeLimit limit;
     private final TimeSource time;
     private final long startNanos;
 
-    public PolicyBounds(RetryPolicy policy, TimeSource time) {
+    public PolicyBounds(ServicePolicy policy, TimeSource time) {
         this.policy = policy;
-        this.limit = TimeLimit.of(policy.totalTimeout(), Deadline.current());
+        this.limit = TimeLimit.of(policy.timeout(), Deadline.current());
         this.time = time;
         this.startNanos = time.nanoTime();
     }
@@ -51,7 +51,7 @@ public final class PolicyBounds implements CallBounds {
     @Override
     public @Nullable Duration attemptTimeout() {
         Duration left = left();
-        Duration each = policy.perAttemptTimeout();
+        Duration each = policy.attemptTimeout();
         if (left == null || (each != null && each.compareTo(left) < 0)) {
             return each;
         }

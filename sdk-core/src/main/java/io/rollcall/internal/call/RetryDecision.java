@@ -38,11 +38,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param next the instance of the next attempt, or null if the call ends; it must be used or released
  * @param delay how long to wait before that attempt
- * @param reason why the call fails with all its attempts listed, or null if it ends as its last attempt did: with that
- *     attempt's response or exception
+ * @param reason why a call without a response is not retried; null if the call has a response, or if the caller
+ *     cancelled it or threw the exception
  */
 public record RetryDecision(
         @Nullable Selection next, Duration delay, @Nullable String reason) {
+    /** The reason if a request's body prevents a retry. */
+    public static final String BODY_IS_CONSUMED = "the request's body cannot be replayed";
+
     private static final RetryDecision FINAL = new RetryDecision(null, Duration.ZERO, null);
 
     public static RetryDecision after(AttemptResult attempt, CallState call) {
@@ -51,10 +54,14 @@ public record RetryDecision(
 
     private static RetryDecision afterFailure(AttemptResult attempt, CallState call) {
         if (call.bounds().isMissed()) {
-            return fail(call.bounds().limit().reason());
+            return fail(call.bounds().limit().describe());
         }
-        if (call.bounds().isCancelled() || !isRetryable(attempt.kindOfFailure(), call)) {
+        if (call.bounds().isCancelled() || attempt.kindOfFailure() == AttemptFailure.CALLER) {
             return FINAL;
+        }
+        String obstacle = obstacle(attempt.kindOfFailure(), call);
+        if (obstacle != null) {
+            return fail(obstacle);
         }
         boolean refused = call.policy().retry().isOn()
                 && attempt.isUnconnected()
@@ -92,7 +99,7 @@ public record RetryDecision(
     }
 
     private static RetryDecision tooManyAttempts(CallState call) {
-        return fail(call.policy().retry().attempts() + " attempts are allowed");
+        return fail("the limit of attempts (" + call.policy().retry().attempts() + ") is reached");
     }
 
     private static RetryDecision afterResponse(AttemptResult attempt, CallState call) {
@@ -143,17 +150,24 @@ public record RetryDecision(
         return attempt.isFromInstance() && policy.statuses().contains(attempt.status());
     }
 
-    private static boolean isRetryable(AttemptFailure failure, CallState call) {
-        return switch (failure) {
-            case NOT_SENT -> true;
-            case REFUSED -> call.request().isReplayable();
-            case BROKEN -> isRepeatable(call.request());
-            case TIMED_OUT -> call.policy().retry().onTimeout() && isRepeatable(call.request());
-            case INVALID, CALLER -> false;
-        };
+    /** Returns why the request must not be retried after {@code failure}, or null if it may be. */
+    private static @Nullable String obstacle(AttemptFailure failure, CallState call) {
+        if (failure == AttemptFailure.NOT_SENT) {
+            return null;
+        }
+        if (failure == AttemptFailure.INVALID) {
+            return "an invalid response is not retried";
+        }
+        if (failure != AttemptFailure.REFUSED && !call.request().isIdempotent()) {
+            return "the request is not idempotent, so it is not retried";
+        }
+        if (failure == AttemptFailure.TIMED_OUT && !call.policy().retry().onTimeout()) {
+            return "retries after a timeout are disabled";
+        }
+        return call.request().isReplayable() ? null : BODY_IS_CONSUMED;
     }
 
-    private static boolean isRepeatable(CallRequest request) {
+    static boolean isRepeatable(CallRequest request) {
         return request.isIdempotent() && request.isReplayable();
     }
 
@@ -174,7 +188,7 @@ public record RetryDecision(
         RetryPolicy policy = call.policy().retry();
         Backoff backoff = new Backoff(policy.backoffBase(), policy.backoffMax());
         Randomness randomness = call.calls().runtime().randomness();
-        return Duration.ofNanos(backoff.equalJitterNanos(call.failures().count() + 1, randomness));
+        return Duration.ofNanos(backoff.equalJitterNanos(call.results().size(), randomness));
     }
 
     private static RetryDecision fail(String reason) {

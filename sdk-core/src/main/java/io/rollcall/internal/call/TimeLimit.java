@@ -1,41 +1,50 @@
 package io.rollcall.internal.call;
 
 import io.rollcall.call.Deadline;
+import io.rollcall.http.ServiceCallException.Reason;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long a call may take until its response begins: what the policy allows, or what the caller of the request being
- * served still waits, if that is less. Immutable.
+ * How much longer a call may wait for its response headers: the rest of its timeout, or the time until the deadline of
+ * the request being served, whichever is shorter. Immutable.
  *
- * @param bound null for no limit; zero if that caller has left
- * @param isServed whether the request being served sets it
- * @param isTooShort whether an instance that exceeds it is not at fault, because that request's caller left it less
- *     than half the time that the policy allows, or less than a second if the policy has no limit
+ * @param bound the remaining time, zero if it is over, or null for no limit
+ * @param timeout the configured timeout if that sets the bound, or null if the deadline does
+ * @param isTooShort whether an instance that exceeds the bound is not at fault, because it had less than half of the
+ *     configured timeout, or less than a second if there is none
  */
-public record TimeLimit(@Nullable Duration bound, boolean isServed, boolean isTooShort) {
+public record TimeLimit(@Nullable Duration bound, @Nullable Duration timeout, boolean isTooShort) {
     private static final Duration ENOUGH = Duration.ofSeconds(1);
 
-    /** The limit of a call that begins now. */
-    public static TimeLimit of(@Nullable Duration policy, Deadline served) {
-        Duration left = served.left();
-        if (left == null || (policy != null && policy.compareTo(left) <= 0)) {
-            return new TimeLimit(policy, false, false);
-        }
-        return new TimeLimit(left, true, left.compareTo(policy == null ? ENOUGH : policy.dividedBy(2)) < 0);
+    /** Returns the limit of a call that starts now. */
+    public static TimeLimit of(@Nullable Duration timeout, Deadline served) {
+        return of(timeout, 0, served);
+    }
+
+    /** Returns the limit of a call that started {@code elapsedNanos} ago. */
+    public static TimeLimit of(@Nullable Duration timeout, long elapsedNanos, Deadline served) {
+        Duration untilDeadline = served.left();
+        Duration rest = timeout == null ? null : Duration.ofNanos(Math.max(0, timeout.toNanos() - elapsedNanos));
+        boolean deadlineFirst = untilDeadline != null && (rest == null || untilDeadline.compareTo(rest) < 0);
+        Duration bound = deadlineFirst ? untilDeadline : rest;
+        boolean tooShort = bound != null && bound.compareTo(timeout == null ? ENOUGH : timeout.dividedBy(2)) < 0;
+        return new TimeLimit(bound, deadlineFirst ? null : timeout, tooShort);
     }
 
     public boolean isOver() {
         return bound != null && bound.isZero();
     }
 
-    /** The exception of a call that reached it. */
-    public String reason() {
-        if (!isServed) {
-            return "no response began within " + bound;
-        }
-        return isOver()
-                ? "the caller of the request being served has left"
-                : "no response began within " + bound + ", when the caller of the request being served left";
+    /** Returns the reason of a call that reached this limit. */
+    public Reason reason() {
+        return timeout == null ? Reason.DEADLINE_EXCEEDED : Reason.TIMEOUT;
+    }
+
+    /** Describes a call that reached this limit, for messages. */
+    public String describe() {
+        return timeout == null
+                ? "the deadline of the request being served has passed"
+                : "the timeout of " + timeout + " has expired";
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.internal.call;
 
+import io.rollcall.model.ServiceInstance;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
@@ -7,16 +8,73 @@ import java.net.UnknownHostException;
 import java.net.http.HttpConnectTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 
 /** Tells from an exception whether no connection was made, and whether it was refused. */
 public final class UnmadeConnection {
     /** The maximum depth of causes, in case they form a circle. */
     private static final int MAX_DEPTH = 16;
 
+    /** A port after a host name, an IPv4 address or a bracket. */
+    private static final Pattern PORT = Pattern.compile("[\\w\\]>]:([0-9]{1,5})(?![\\w:\\]])");
+
+    private static final Pattern WORD_BOUNDARY = Pattern.compile("[^\\w.-]+");
+
+    /** Whose address a failed connection was for, according to the exception. */
+    enum Target {
+        INSTANCE,
+        OTHER,
+        UNKNOWN
+    }
+
     private UnmadeConnection() {}
+
+    /**
+     * Returns whether {@code failure} is about {@code instance}, or about another address such as the target of a
+     * redirect. Clients state the address only in the message, and the JDK's and Jetty's clients state none.
+     */
+    static Target target(Throwable failure, ServiceInstance instance) {
+        Throwable unmade =
+                causes(failure).filter(UnmadeConnection::isUnmade).findFirst().orElse(null);
+        if (unmade == null || unmade.getMessage() == null) {
+            return isHandshake(failure) && !instance.secure() ? Target.OTHER : Target.UNKNOWN;
+        }
+        String message = message(unmade);
+        // An IPv6 address has many spellings, so only its port is compared.
+        boolean sameHost = instance.host().contains(":")
+                || WORD_BOUNDARY.splitAsStream(message).anyMatch(instance.host()::equalsIgnoreCase);
+        if (unmade instanceof UnknownHostException) {
+            return sameHost && !instance.host().contains(":") ? Target.INSTANCE : Target.OTHER;
+        }
+        List<String> ports =
+                PORT.matcher(message).results().map(port -> port.group(1)).toList();
+        if (ports.isEmpty()) {
+            return Target.UNKNOWN;
+        }
+        return sameHost && ports.contains(Integer.toString(instance.port())) ? Target.INSTANCE : Target.OTHER;
+    }
+
+    /** Returns whether {@code failure} names another address than that of {@code instance}. */
+    public static boolean isAboutOther(Throwable failure, ServiceInstance instance) {
+        return target(failure, instance) == Target.OTHER;
+    }
+
+    static boolean isHandshake(Throwable failure) {
+        return causes(failure).anyMatch(SSLException.class::isInstance);
+    }
+
+    /** Returns whether connecting took too long. */
+    static boolean isTimedOut(Throwable failure) {
+        return causes(failure)
+                .anyMatch(e -> e instanceof SocketTimeoutException
+                        || e instanceof HttpConnectTimeoutException
+                        || (e instanceof ConnectException && isTimeout(e)));
+    }
 
     /** {@code failure} and its causes. */
     static Stream<Throwable> causes(Throwable failure) {

@@ -31,22 +31,27 @@ final class Attempt implements AttemptResult {
     private final AttemptReport report;
     private final Request request;
     private final int repeats;
-    private final AttemptEvents events;
-    private @Nullable Response response;
-    private @Nullable IOException failure;
 
-    private Attempt(HttpCall call, AttemptReport report, Request request, int repeats) {
+    /** Whether the request was sent over a stale connection before, whose server may have read it. */
+    private final boolean sentBefore;
+
+    private final AttemptEvents events;
+    private volatile @Nullable Response response;
+    private volatile @Nullable IOException failure;
+
+    private Attempt(HttpCall call, AttemptReport report, Request request, int repeats, boolean sentBefore) {
         this.call = call;
         this.report = report;
         this.request = request;
         this.repeats = repeats;
+        this.sentBefore = sentBefore;
         this.events = new AttemptEvents(report.selection(), call.calls());
     }
 
     static Attempt begin(Selection selection, Kind kind, HttpCall call) {
         Request.Builder sent = call.requestTo(selection.instance());
         AttemptReport report = call.state().begin(selection, kind, sent::header);
-        return new Attempt(call, report, sent.build(), 0);
+        return new Attempt(call, report, sent.build(), 0, false);
     }
 
     /**
@@ -54,12 +59,22 @@ final class Attempt implements AttemptResult {
      * one.
      */
     Attempt repeat() {
-        return new Attempt(call, report, request, repeats + 1);
+        return new Attempt(
+                call,
+                report,
+                request,
+                repeats + 1,
+                sentBefore || (isSent() && call.state().request().isIdempotent()));
     }
 
     /** How many stale connections were tried before. */
     int repeats() {
         return repeats;
+    }
+
+    /** Returns the request as Rollcall hands it to the remaining interceptors. */
+    Request request() {
+        return request;
     }
 
     AttemptEvents events() {
@@ -167,8 +182,19 @@ final class Attempt implements AttemptResult {
         return events.isSent();
     }
 
+    @Override
+    public boolean mayHaveBeenProcessed() {
+        return sentBefore || AttemptResult.super.mayHaveBeenProcessed();
+    }
+
+    private void setFailure(IOException e) {
+        failure = e;
+        report.finished(this);
+    }
+
     void responded(Response begun) {
         response = begun;
+        report.finished(this);
         if (!isFromInstance()) {
             report.ended(Outcome.CANCELLED, null);
             return;
@@ -193,10 +219,15 @@ final class Attempt implements AttemptResult {
         failure = e;
         CallTime time = call.time();
         if (time.isMissed()) {
-            unanswered(e, !time.limit().isTooShort());
-        } else if (time.isCancelled()) {
-            CallTimeouts.whenKnown(call.chain().call(), late -> unanswered(e, late));
-        } else if (isCallersOwn(e)) {
+            unanswered(timeout(e), !time.limit().isTooShort());
+            return;
+        }
+        if (time.isCancelled()) {
+            CallTimeouts.whenKnown(call.chain().call(), late -> unanswered(late ? timeout(e) : e, late));
+            return;
+        }
+        setFailure(e);
+        if (isCallersOwn(e)) {
             report.ended(Outcome.CANCELLED, e);
         } else if (events.hasConnection() && OkHttpFailures.isTimeout(e)) {
             timedOut(e);
@@ -207,9 +238,13 @@ final class Attempt implements AttemptResult {
         }
     }
 
-    private void unanswered(IOException e, boolean late) {
-        if (late) {
-            timedOut(OkHttpFailures.timeout(e.getMessage(), e));
+    private static IOException timeout(IOException cancellation) {
+        return OkHttpFailures.timeout("timed out", cancellation);
+    }
+
+    private void unanswered(IOException e, boolean isInstancesFault) {
+        if (isInstancesFault) {
+            timedOut(e);
         } else {
             cancelled(e);
         }
@@ -235,7 +270,7 @@ final class Attempt implements AttemptResult {
 
     /** No response began within a bound of this attempt or of the whole call; or not even a connection was made. */
     void timedOut(IOException e) {
-        failure = e;
+        setFailure(e);
         if (events.hasConnection()) {
             events.unanswered(true);
             report.ended(Outcome.TIMEOUT, e);
@@ -246,7 +281,7 @@ final class Attempt implements AttemptResult {
 
     /** The attempt was cancelled, and the instance is not at fault. */
     void cancelled(IOException e) {
-        failure = e;
+        setFailure(e);
         events.unanswered(false);
         report.ended(Outcome.CANCELLED, e);
     }

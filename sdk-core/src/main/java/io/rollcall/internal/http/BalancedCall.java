@@ -1,13 +1,16 @@
 package io.rollcall.internal.http;
 
 import io.rollcall.event.CallAttemptEvent.Kind;
-import io.rollcall.http.ServiceCallException;
+import io.rollcall.http.ServiceCallException.Reason;
+import io.rollcall.internal.call.Bulkheads;
 import io.rollcall.internal.call.CallState;
 import io.rollcall.internal.call.RetryDecision;
 import io.rollcall.loadbalancer.Selection;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Concurrency:</em> runs on the call's thread. Hedges begin on others.
  */
 final class BalancedCall {
+    /** Says why a call failed, for messages. */
+    static final String CALL_TIMEOUT = "OkHttp's call timeout has expired";
+
     private final HttpCall call;
     private final CallState state;
     private final CallTime time;
@@ -37,7 +43,7 @@ final class BalancedCall {
 
     Response execute() throws IOException {
         state.balancer().retryBudget().called();
-        try {
+        try (Bulkheads.Ticket ticket = enterBulkhead()) {
             Response response = attempts();
             state.responded(response.code());
             return response;
@@ -47,6 +53,32 @@ final class BalancedCall {
         }
     }
 
+    /** Waits for a place in the service's bulkhead. An asynchronous call already has one. */
+    private Bulkheads.Ticket enterBulkhead() throws IOException {
+        Bulkheads bulkheads = call.calls().bulkheads();
+        Bulkheads.Ticket ticket = time.caller().isAdmitted()
+                ? bulkheads.unlimited()
+                : bulkheads.enter(state.balancer().service(), state.policy().bulkhead());
+        if (ticket.isAdmitted()) {
+            return ticket;
+        }
+        try {
+            CompletableFuture.anyOf(ticket.admitted(), time.ended()).get();
+        } catch (InterruptedException | ExecutionException e) {
+            ticket.close();
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        }
+        if (ticket.isAdmitted()) {
+            return ticket;
+        }
+        ticket.close();
+        if (ticket.isRejected()) {
+            throw state.failure(Reason.BULKHEAD_FULL, Bulkheads.FULL, null);
+        }
+        throw time.isMissed() ? state.timedOut(null) : new IOException("Canceled");
+    }
+
     private Response attempts() throws IOException {
         Selection selection = state.admission().first();
         Kind kind = Kind.FIRST;
@@ -54,18 +86,17 @@ final class BalancedCall {
             Attempt attempt = attempt(selection, kind);
             RetryDecision decision = RetryDecision.after(attempt, state);
             Selection next = decision.next();
-            if (next != null && attempt.isSent() && !HttpRequestContext.canBeWrittenAgain(call.request())) {
-                state.admission().release(next);
-                next = null;
-            }
             if (next == null) {
                 return result(attempt, decision.reason());
             }
-            attempt.discard();
-            state.failures().add(attempt);
-            if (time.isOverForTheCall()) {
+            if (attempt.isSent() && !HttpRequestContext.canBeWrittenAgain(call.request())) {
                 state.admission().release(next);
-                throw new InterruptedIOException("timeout"); // As OkHttp says; its timer is late on a busy machine.
+                return result(attempt, RetryDecision.BODY_IS_CONSUMED);
+            }
+            attempt.discard();
+            if (time.isOverForTheCall()) { // OkHttp's own timer is late on a busy machine.
+                state.admission().release(next);
+                throw callTimeout();
             }
             pause(decision.delay(), next);
             selection = next;
@@ -73,24 +104,29 @@ final class BalancedCall {
         }
     }
 
+    /** Returns the exception for OkHttp's call timeout, with the type and message that OkHttp uses. */
+    private IOException callTimeout() {
+        IOException timeout = new InterruptedIOException("timeout");
+        timeout.initCause(state.failure(Reason.TIMEOUT, CALL_TIMEOUT, null));
+        return timeout;
+    }
+
     private Response result(Attempt last, @Nullable String reason) throws IOException {
         Response response = last.response();
         if (response != null) {
-            return inTime(RetryAfter.replaced(state.failures().shorterWait(last), response));
+            return inTime(RetryAfter.replaced(state.shorterRetryAfter(last), response));
         }
-        if (reason == null) {
-            String doubt = state.failures().doubt(last);
-            throw state.failures().last(doubt == null ? last.failure() : OkHttpFailures.with(doubt, last.failure()));
+        if (OkHttpFailures.isOutOfTime(last.failure())) {
+            throw callTimeout();
         }
-        state.failures().add(last);
-        throw state.failures().end(reason);
+        throw reason == null ? last.failure() : state.failure(last, reason);
     }
 
     /** The response, unless it came too late. */
-    private Response inTime(Response response) throws ServiceCallException {
+    private Response inTime(Response response) throws IOException {
         if (!time.end()) {
             response.close();
-            throw state.failures().end(time.limit().reason());
+            throw state.timedOut(null);
         }
         return response;
     }
@@ -103,7 +139,7 @@ final class BalancedCall {
     private boolean isSeparate() {
         return !time.caller().isFirstAttempt()
                 || SeparateAttempt.isHedged(call)
-                || state.policy().retry().perAttemptTimeout() != null;
+                || state.policy().attemptTimeout() != null;
     }
 
     private Attempt separately(Attempt attempt) throws IOException {
@@ -147,7 +183,7 @@ final class BalancedCall {
         }
         if (time.isMissed()) {
             state.admission().release(next);
-            throw state.failures().end(time.limit().reason());
+            throw state.timedOut(null);
         }
     }
 

@@ -3,11 +3,17 @@ package io.rollcall.internal.http;
 import io.rollcall.internal.SdkRuntime;
 import io.rollcall.internal.call.CallConfig;
 import io.rollcall.internal.call.CallEnvironment;
+import io.rollcall.internal.http.DispatcherExecutor.Target;
 import io.rollcall.internal.runtime.SdkThreads;
+import io.rollcall.internal.runtime.VirtualThreads;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
 import java.net.URI;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -29,13 +35,20 @@ public final class BalancedClients implements AutoCloseable {
     private static final int IDLE_CONNECTIONS = 256;
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
-    private static final int ASYNC_CALLS = 1_024;
+
+    /** A dispatcher with at least these limits was configured on purpose, and is kept. */
+    private static final int LARGE_DISPATCHER = 1_024;
+
+    private static final int FAILURE_THREADS = 8;
     private static final Duration IDLE_THREAD = Duration.ofSeconds(10);
 
     private final ServiceHosts hosts;
     private final BalancingInterceptor interceptor;
     private final CallEnvironment calls;
+    private final BalancerLookup balancers;
     private final ExecutorService threads;
+    private final ExecutorService callThreads;
+    private final ThreadPoolExecutor failures;
     private final EarlyConnections early;
     private final ConnectionPool connections;
     private @Nullable OkHttpClient own;
@@ -46,17 +59,33 @@ public final class BalancedClients implements AutoCloseable {
         this.early = new EarlyConnections(runtime);
         this.connections =
                 new ConnectionPool(IDLE_CONNECTIONS, config.keepAlive().toNanos(), TimeUnit.NANOSECONDS);
-        this.threads = new ThreadPoolExecutor(
-                0,
-                Integer.MAX_VALUE,
-                IDLE_THREAD.toSeconds(),
-                TimeUnit.SECONDS,
-                new SynchronousQueue<>(),
-                config.threads(),
-                SdkThreads::afterTheEnd);
+        this.balancers = balancers;
+        this.threads = pool(config.threads(), IDLE_THREAD);
+        this.callThreads =
+                VirtualThreads.ARE_USED ? pool(VirtualThreads.named("rollcall-http"), Duration.ZERO) : threads;
+        // Never shut down, so that calls still fail after close(). Its threads exit when they are idle.
+        this.failures = new ThreadPoolExecutor(
+                FAILURE_THREADS,
+                FAILURE_THREADS,
+                100,
+                TimeUnit.MILLISECONDS,
+                new LinkedBlockingQueue<>(),
+                config.threads());
+        failures.allowCoreThreadTimeOut(true);
         this.hosts = new ServiceHosts(names, config.portInUrl(), runtime.time(), threads);
         this.calls = CallEnvironment.of(runtime, threads, config);
         this.interceptor = new BalancingInterceptor(hosts, balancers, calls, early);
+    }
+
+    private static ExecutorService pool(ThreadFactory threads, Duration idle) {
+        return new ThreadPoolExecutor(
+                0,
+                Integer.MAX_VALUE,
+                idle.toNanos(),
+                TimeUnit.NANOSECONDS,
+                new SynchronousQueue<>(),
+                threads,
+                SdkThreads::afterTheEnd);
     }
 
     /** The state that the calls of these clients share with the calls of other clients. */
@@ -81,7 +110,7 @@ public final class BalancedClients implements AutoCloseable {
         if (own == null) {
             LateTls tls = new LateTls(usual);
             own = tls.client(balancing(tls.addTo(new OkHttpClient.Builder())
-                    .dispatcher(new Dispatcher(threads))
+                    .dispatcher(dispatcher(callThreads, VirtualThreads.ARE_USED))
                     .connectTimeout(CONNECT_TIMEOUT)
                     .build()));
         }
@@ -103,13 +132,17 @@ public final class BalancedClients implements AutoCloseable {
                     + " (expected: the default one, because Rollcall creates the sockets)");
         }
         OkHttpClient.Builder builder = base.newBuilder();
-        builder.interceptors().removeIf(BalancingInterceptor.class::isInstance);
+        if (!builder.interceptors().removeIf(BalancingInterceptor.class::isInstance)) {
+            SocketTimeouts.markDefaults(base, builder);
+        }
         builder.interceptors().replaceAll(AttemptTarget::oncePerCall);
         builder.networkInterceptors().removeIf(InstanceExchange.class::isInstance);
         builder.networkInterceptors().add(0, new InstanceExchange(hosts));
         boolean shared = base.protocols().contains(Protocol.H2_PRIOR_KNOWLEDGE);
         return builder.eventListenerFactory(CallerListener.before(
-                        base.eventListenerFactory(), calls.config().observer()))
+                        base.eventListenerFactory(),
+                        calls.config().observer(),
+                        calls.runtime().time()))
                 .addInterceptor(interceptor)
                 .dispatcher(forFleets(base.dispatcher()))
                 .connectionPool(connections)
@@ -128,23 +161,34 @@ public final class BalancedClients implements AutoCloseable {
         early.forget(service);
     }
 
-    /** OkHttp's limit for a host holds for a whole service, because that is one host. */
-    private static Dispatcher forFleets(Dispatcher base) {
-        if (Math.min(base.getMaxRequests(), base.getMaxRequestsPerHost()) >= ASYNC_CALLS) {
+    /** Replaces OkHttp's default limits, under which a whole service would count as one host. */
+    private Dispatcher forFleets(Dispatcher base) {
+        if (Math.min(base.getMaxRequests(), base.getMaxRequestsPerHost()) >= LARGE_DISPATCHER) {
             return base;
         }
-        Dispatcher dispatcher = new Dispatcher(base.executorService());
-        dispatcher.setMaxRequests(Math.max(ASYNC_CALLS, base.getMaxRequests()));
-        dispatcher.setMaxRequestsPerHost(ASYNC_CALLS);
+        Dispatcher dispatcher = dispatcher(base.executorService(), false);
         dispatcher.setIdleCallback(base.getIdleCallback());
         return dispatcher;
+    }
+
+    private Dispatcher dispatcher(Executor executor, boolean virtual) {
+        return new DispatcherExecutor(executor, virtual, failures, this::target, calls).dispatcher();
+    }
+
+    private Target target(HttpUrl url) {
+        String service = hosts.serviceOf(url);
+        return service == null
+                ? new Target(url.host() + ":" + url.port(), false, ServicePolicy.defaults())
+                : new Target(service, true, balancers.policy(service));
     }
 
     /** Cancels the own client's calls, and ends its threads and connections. */
     @Override
     public synchronized void close() {
         closed = true;
+        calls.outgoing().close();
         threads.shutdown();
+        callThreads.shutdown();
         if (own != null) {
             own.dispatcher().cancelAll();
         }

@@ -1,6 +1,7 @@
 package io.rollcall.internal.http;
 
 import io.rollcall.loadbalancer.LoadBalancer;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.registry.RegistryException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -10,6 +11,11 @@ public interface BalancerLookup {
 
     /** The balancer of {@code service}, whose instances may not be known yet. Never blocks. */
     LoadBalancer find(String service);
+
+    /** Returns the policy of {@code service}, without starting to watch it. */
+    default ServicePolicy policy(String service) {
+        return find(service).policy();
+    }
 
     /**
      * The balancer of {@code service} once its instances are known.

@@ -1,18 +1,27 @@
 package io.rollcall.internal.http;
 
+import io.rollcall.call.AttemptFailure;
 import io.rollcall.call.CallObserver;
 import io.rollcall.call.ObservedCall;
 import io.rollcall.http.ServiceCallException;
+import io.rollcall.http.ServiceCallException.Reason;
 import io.rollcall.internal.address.AllowedNetworks;
+import io.rollcall.internal.call.Bulkheads;
 import io.rollcall.internal.call.CallEnvironment;
+import io.rollcall.internal.call.CallHistory;
+import io.rollcall.internal.call.ConnectionFailures;
+import io.rollcall.internal.call.OutgoingCalls;
 import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.NoInstanceException;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.internal.http.Interruptions;
 import java.io.IOException;
 import java.net.ProtocolException;
+import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import javax.net.SocketFactory;
+import okhttp3.Call;
 import okhttp3.Interceptor;
 import okhttp3.Request;
 import okhttp3.Response;
@@ -38,6 +47,9 @@ record BalancingInterceptor(ServiceHosts hosts, BalancerLookup balancers, CallEn
         if (target != null) {
             return target.proceed(chain);
         }
+        DispatcherExecutor.starting(null);
+        CallerTag caller = CallerTag.of(chain.call(), calls.runtime().time().nanoTime());
+        checkNotAborted(chain.call(), caller);
         OnlyInstance only = chain.request().tag(OnlyInstance.class);
         if (only != null) {
             AllowedNetworks networks = calls.config().networks();
@@ -47,14 +59,54 @@ record BalancingInterceptor(ServiceHosts hosts, BalancerLookup balancers, CallEn
         }
         calls.outgoing().begun();
         try {
-            return followed(chain);
+            return followed(SocketTimeouts.forRequest(chain), caller);
+        } catch (IOException e) {
+            throw explained(e, chain.call(), caller);
         } finally {
             calls.outgoing().answered();
         }
     }
 
+    /** Fails an asynchronous call that never got a place in its bulkhead. */
+    private void checkNotAborted(Call call, CallerTag caller) throws IOException {
+        Reason reason = caller.abortReason();
+        if (reason == null) {
+            return;
+        }
+        if (call.isCanceled() && !calls.outgoing().isClosed()) {
+            throw new IOException("Canceled");
+        }
+        String why = switch (reason) {
+            case BULKHEAD_FULL -> Bulkheads.FULL;
+            case CLOSED -> OutgoingCalls.CLOSED;
+            default -> "its time ran out while it waited in the queue of the bulkhead";
+        };
+        String service = caller.service();
+        if (service == null) {
+            throw new IOException("The call to " + call.request().url().redact() + " failed: " + why + ".");
+        }
+        ServiceCallException failure = caller.history().failure(service, reason, caller.summary(call, why), null);
+        throw reason == Reason.TIMEOUT || reason == Reason.DEADLINE_EXCEEDED ? CallHistory.asTimeout(failure) : failure;
+    }
+
+    /** Gives a cancelled call to a service its {@link ServiceCallException}, unless the application cancelled it. */
+    private IOException explained(IOException e, Call call, CallerTag caller) {
+        String service = caller.service();
+        if (service == null
+                || !call.isCanceled()
+                || ServiceCallException.find(e).isPresent()) {
+            return e;
+        }
+        if (calls.outgoing().isClosed()) {
+            return caller.history().failure(service, Reason.CLOSED, caller.summary(call, OutgoingCalls.CLOSED), e);
+        }
+        String summary = caller.summary(call, BalancedCall.CALL_TIMEOUT);
+        CallTimeouts.attachIfTimedOut(call, () -> caller.history().failure(service, Reason.TIMEOUT, summary, null));
+        return e;
+    }
+
     /** The response to the chain's request, or to the last one that it is redirected to. */
-    private Response followed(Chain chain) throws IOException {
+    private Response followed(Chain chain, CallerTag caller) throws IOException {
         Request request = CheckedBody.in(chain.request(), chain.call());
         Response response = send(request, chain);
         int followUps = 0;
@@ -62,12 +114,32 @@ record BalancingInterceptor(ServiceHosts hosts, BalancerLookup balancers, CallEn
                 next != null;
                 next = Redirects.next(next, response, chain, hosts)) {
             response.close();
-            if (++followUps > MAX_FOLLOW_UPS) {
-                throw new ProtocolException("Too many follow-up requests: " + followUps);
+            caller.history().redirected();
+            try {
+                if (++followUps > MAX_FOLLOW_UPS) {
+                    throw new ProtocolException("Too many follow-up requests: " + followUps);
+                }
+                response = Redirects.following(response, send(next, chain));
+            } catch (IOException e) {
+                throw redirectFailed(e, chain.call(), caller);
             }
-            response = Redirects.following(response, send(next, chain));
         }
         return response;
+    }
+
+    /** Returns the exception of a call whose redirect failed, which may have led away from the service. */
+    private static IOException redirectFailed(IOException e, Call call, CallerTag caller) {
+        String service = caller.service();
+        AttemptFailure kind = ConnectionFailures.of(e);
+        if (service == null
+                || call.isCanceled()
+                || kind == AttemptFailure.CALLER
+                || ServiceCallException.find(e).isPresent()) {
+            return e;
+        }
+        String summary = caller.summary(call, "following a redirect failed: " + e.getMessage());
+        ServiceCallException failure = caller.history().failure(service, ConnectionFailures.reason(kind), summary, e);
+        return e instanceof SocketTimeoutException ? CallHistory.asTimeout(failure) : failure;
     }
 
     private Response send(Request request, Chain chain) throws IOException {
@@ -76,13 +148,15 @@ record BalancingInterceptor(ServiceHosts hosts, BalancerLookup balancers, CallEn
     }
 
     private Response balanced(Request request, String service, Chain chain) throws IOException {
-        CallTime time = new CallTime(chain.call(), find(service).policy().retry(), calls.runtime());
+        ServicePolicy policy = balancers.policy(service);
+        CallTime time = new CallTime(chain.call(), service, policy, calls.runtime());
         String other;
         try {
-            return balanced(request, awaitBalancer(service, time), time, chain);
+            return balanced(
+                    request, awaitBalancer(service, time, chain.call()), time, SocketTimeouts.forPolicy(chain, policy));
         } catch (ServiceCallException e) {
             boolean unknown = e.getCause() instanceof NoInstanceException
-                    && find(service).snapshot().instances().isEmpty();
+                    && balancers.find(service).snapshot().instances().isEmpty();
             other = unknown ? hosts.learn(request.url().host(), time.ended()) : null;
             if (other == null || other.equals(service)) {
                 throw e;
@@ -93,27 +167,22 @@ record BalancingInterceptor(ServiceHosts hosts, BalancerLookup balancers, CallEn
         return balanced(request, other, chain);
     }
 
-    private LoadBalancer find(String service) throws ServiceCallException {
-        try {
-            return balancers.find(service);
-        } catch (IllegalStateException e) {
-            throw new ServiceCallException(service, String.valueOf(e.getMessage()), e);
-        }
-    }
-
     /** Only the first call of a service waits, within its own limits. */
-    private LoadBalancer awaitBalancer(String service, CallTime time) throws IOException {
+    private LoadBalancer awaitBalancer(String service, CallTime time, Call call) throws IOException {
         try {
             return balancers.await(service, time::ended);
         } catch (RegistryException | IllegalStateException e) {
+            CallerTag caller = time.caller();
             if (time.isMissed()) {
-                throw new ServiceCallException(
-                        service, e.getMessage() + " (" + time.limit().reason() + ")", e);
+                String summary = caller.summary(call, time.limit().describe() + ". " + e.getMessage());
+                throw CallHistory.asTimeout(
+                        caller.history().failure(service, time.limit().reason(), summary, e));
             }
             if (time.isCancelled()) {
                 throw new IOException("Canceled", e);
             }
-            throw new ServiceCallException(service, String.valueOf(e.getMessage()), e);
+            Reason reason = e instanceof RegistryException ? Reason.REGISTRY_UNAVAILABLE : Reason.CLOSED;
+            throw caller.history().failure(service, reason, caller.summary(call, String.valueOf(e.getMessage())), e);
         }
     }
 

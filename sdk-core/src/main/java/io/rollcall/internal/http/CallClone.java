@@ -3,6 +3,7 @@ package io.rollcall.internal.http;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import okhttp3.Call;
 import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CallClone {
     private final HttpCall caller;
+    private final Consumer<Call> prepare;
     private final @Nullable Duration bound;
     private final @Nullable ResponseTimer timer;
     private Attempt attempt;
@@ -23,11 +25,13 @@ final class CallClone {
     private volatile boolean cancelled;
     private volatile boolean superseded;
 
-    CallClone(HttpCall caller, Attempt attempt) {
+    /** @param prepare is applied to each OkHttp call before it is executed */
+    CallClone(HttpCall caller, Attempt attempt, Consumer<Call> prepare) {
+        this.prepare = prepare;
         this.caller = caller;
         this.attempt = attempt;
         this.call = newCall();
-        this.bound = caller.state().policy().retry().perAttemptTimeout();
+        this.bound = caller.state().policy().attemptTimeout();
         this.timer = bound == null
                 ? null
                 : new ResponseTimer(
@@ -36,6 +40,7 @@ final class CallClone {
 
     private Call newCall() {
         Call made = attempt.separate();
+        prepare.accept(made);
         long left = caller.time().callNanosLeft();
         if (left > 0) {
             made.timeout().timeout(left, TimeUnit.NANOSECONDS);
@@ -113,7 +118,7 @@ final class CallClone {
         if (superseded) {
             attempt.superseded(e);
         } else if (late) {
-            attempt.timedOut(OkHttpFailures.timeout("no response began within " + bound, e));
+            attempt.timedOut(OkHttpFailures.timeout("the attempt timeout of " + bound + " has expired", e));
         } else if (OkHttpFailures.isOutOfTime(e)) {
             attempt.timedOut(e);
         } else if (call.isCanceled() && !caller.isCancelled()) {

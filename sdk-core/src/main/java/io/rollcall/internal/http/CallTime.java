@@ -3,7 +3,7 @@ package io.rollcall.internal.http;
 import io.rollcall.internal.SdkRuntime;
 import io.rollcall.internal.call.CallBounds;
 import io.rollcall.internal.call.TimeLimit;
-import io.rollcall.loadbalancer.policy.RetryPolicy;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -27,17 +27,17 @@ final class CallTime implements CallBounds {
     private final Call call;
     private final long startNanos;
     private final CallerTag caller;
-    private final RetryPolicy policy;
+    private final ServicePolicy policy;
     private final TimeLimit limit;
     private final @Nullable ResponseTimer timer;
 
-    CallTime(Call call, RetryPolicy policy, SdkRuntime runtime) {
+    CallTime(Call call, String service, ServicePolicy policy, SdkRuntime runtime) {
         this.runtime = runtime;
         this.call = call;
         this.startNanos = runtime.time().nanoTime();
         this.caller = CallerTag.of(call, startNanos);
         this.policy = policy;
-        this.limit = TimeLimit.of(policy.totalTimeout(), CallerListener.deadlineOf(call));
+        this.limit = TimeLimit.of(policy.timeout(), caller.balancing(service, startNanos), caller.deadline());
         Duration bound = limit.bound();
         this.timer =
                 bound == null || limit.isOver() ? null : new ResponseTimer(call::cancel, bound, runtime.scheduler());
@@ -79,7 +79,7 @@ final class CallTime implements CallBounds {
 
     @Override
     public @Nullable Duration attemptTimeout() {
-        Duration each = policy.perAttemptTimeout();
+        Duration each = policy.attemptTimeout();
         long left = Math.min(nanosLeft(), each == null ? Long.MAX_VALUE : each.toNanos());
         return left == Long.MAX_VALUE ? null : Duration.ofNanos(Math.max(0, left));
     }
@@ -106,7 +106,7 @@ final class CallTime implements CallBounds {
     long callNanosLeft() {
         Timeout limits = call.timeout();
         long now = runtime.time().nanoTime();
-        long left = limits.timeoutNanos() == 0 ? Long.MAX_VALUE : caller.startNanos() + limits.timeoutNanos() - now;
+        long left = limits.timeoutNanos() == 0 ? Long.MAX_VALUE : caller.balancedNanos() + limits.timeoutNanos() - now;
         if (limits.hasDeadline()) {
             left = Math.min(left, limits.deadlineNanoTime() - now);
         }

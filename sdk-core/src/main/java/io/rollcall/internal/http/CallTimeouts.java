@@ -1,9 +1,14 @@
 package io.rollcall.internal.http;
 
+import io.rollcall.http.ServiceCallException;
+import io.rollcall.http.ServiceCallException.Reason;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import okhttp3.Call;
 import okhttp3.EventListener;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Distinguishes a call that took too long from one that its caller cancelled: OkHttp cancels both, but only the first
@@ -17,10 +22,38 @@ public final class CallTimeouts extends EventListener {
         this.late = late;
     }
 
-    /** Cancels {@code call}, which took longer than its caller allows. */
-    public static void cancel(Call call) {
+    /**
+     * Cancels {@code call}, which took longer than its request's {@code timeout}. Returns the call's exception, or null
+     * if the call was not for a service.
+     */
+    public static @Nullable ServiceCallException cancel(Call call, Duration timeout) {
         call.tag(TimedOut.class, TimedOut::new);
         call.cancel();
+        CallerTag caller = call.tag(CallerTag.class);
+        String service = caller == null ? null : caller.service();
+        return caller == null || service == null
+                ? null
+                : caller.history()
+                        .failure(
+                                service,
+                                Reason.TIMEOUT,
+                                caller.summary(call, "the request's timeout of " + timeout + " has expired"),
+                                null);
+    }
+
+    /**
+     * Attaches {@code failure} to the exception of the cancelled {@code call}, if OkHttp's call timeout cancelled it.
+     */
+    static void attachIfTimedOut(Call call, Supplier<ServiceCallException> failure) {
+        call.addEventListener(new EventListener() {
+            @Override
+            public void callFailed(Call failed, IOException e) {
+                if (OkHttpFailures.isOutOfTime(e)
+                        && ServiceCallException.find(e).isEmpty()) {
+                    e.addSuppressed(failure.get());
+                }
+            }
+        });
     }
 
     /** Tells {@code late} whether the cancelled {@code call} took too long, now or when it ends. */

@@ -3,13 +3,14 @@ package io.rollcall.internal.http;
 import io.rollcall.call.CallObserver;
 import io.rollcall.call.CallObserver.Caller;
 import io.rollcall.call.Deadline;
+import io.rollcall.time.TimeSource;
 import okhttp3.Call;
 import okhttp3.EventListener;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the caller of a call, and how long the request that it serves may take, on the caller's thread: OkHttp runs
- * asynchronous calls on other threads. Threadsafe.
+ * Records when a call starts, its caller, and the deadline of the request that the caller serves. This happens on the
+ * caller's thread, because OkHttp runs asynchronous calls on other threads. Threadsafe.
  */
 final class CallerListener extends EventListener {
     /** The listener of the call that this thread makes now for an attempt. */
@@ -17,21 +18,24 @@ final class CallerListener extends EventListener {
 
     private final @Nullable CallObserver observer;
     private final Deadline deadline;
+    private final TimeSource time;
 
-    private CallerListener(@Nullable CallObserver observer, Deadline deadline) {
+    private CallerListener(@Nullable CallObserver observer, Deadline deadline, TimeSource time) {
         this.observer = observer;
         this.deadline = deadline;
+        this.time = time;
     }
 
-    /** Returns {@code listeners}, with one of these before each that has something to record. */
-    static Factory before(Factory listeners, @Nullable CallObserver observer) {
+    /** Returns {@code listeners}, with one of these before each. */
+    static Factory before(Factory listeners, @Nullable CallObserver observer, TimeSource time) {
         Factory others = listeners instanceof Noting noting ? noting.others() : listeners;
-        return new Noting(observer, others);
+        return new Noting(observer, time, others);
     }
 
     @Override
     public void callStart(Call call) {
-        call.tag(Deadline.class, () -> deadline);
+        CallerTag.of(call, time.nanoTime(), deadline == Deadline.none() ? Deadline.current() : deadline);
+        DispatcherExecutor.starting(call);
         if (observer != null) {
             of(call, observer);
         }
@@ -55,23 +59,14 @@ final class CallerListener extends EventListener {
         return call.tag(Caller.class, observer::caller);
     }
 
-    /** The deadline of the request that the caller of {@code call} serves, by the same rule. */
-    static Deadline deadlineOf(Call call) {
-        Deadline recorded = call.tag(Deadline.class);
-        return recorded == null ? Deadline.current() : recorded;
-    }
-
-    private record Noting(@Nullable CallObserver observer, Factory others) implements Factory {
+    private record Noting(@Nullable CallObserver observer, TimeSource time, Factory others) implements Factory {
         @Override
         public EventListener create(Call call) {
             EventListener ofAttempt = OF_ATTEMPT.get();
             if (ofAttempt != null) {
                 return ofAttempt;
             }
-            Deadline deadline = Deadline.current();
-            return observer == null && deadline == Deadline.none()
-                    ? others.create(call)
-                    : new CallerListener(observer, deadline).plus(others.create(call));
+            return new CallerListener(observer, Deadline.current(), time).plus(others.create(call));
         }
     }
 }

@@ -128,7 +128,10 @@ final class CheckedBody extends RequestBody {
 
         @Override
         public void write(Buffer source, long byteCount) throws IOException {
-            source.copyTo(sum, 0, Math.max(0, Math.min(byteCount, most - count)));
+            // The bytes leave the source even if this fails: a body that ignores exceptions would offer them again.
+            Buffer chunk = new Buffer();
+            chunk.write(source, byteCount);
+            chunk.copyTo(sum, 0, Math.max(0, Math.min(byteCount, most - count)));
             count += byteCount;
             boolean isWhole = count >= most;
             if (known != null
@@ -137,7 +140,7 @@ final class CheckedBody extends RequestBody {
             }
             if (!broken) {
                 broken = true; // A body that then closes what it writes to must not hide the reason by another failure.
-                super.write(source, byteCount);
+                super.write(chunk, byteCount);
                 broken = false;
             }
         }

@@ -43,7 +43,7 @@ record HttpCall(Request request, Interceptor.Chain chain, EventListener listener
                 chain,
                 time.caller().listener(chain),
                 time,
-                new CallState(balancer, context, calls, time, observed));
+                new CallState(balancer, context, calls, time, time.caller().history(), observed));
     }
 
     CallEnvironment calls() {

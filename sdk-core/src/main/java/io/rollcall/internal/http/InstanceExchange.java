@@ -17,12 +17,14 @@ import okhttp3.Response;
 record InstanceExchange(ServiceHosts hosts) implements Interceptor {
     @Override
     public Response intercept(Chain chain) throws IOException {
-        Request request = chain.request();
+        Request request = HedgedRequest.toSend(chain.call(), chain.request());
         Connection connection = chain.connection();
         if (connection != null) {
             refuseStale(connection, request);
         }
-        Response response = chain.proceed(request);
+        // Tomcat rejects a Host header with an underscore.
+        Response response =
+                request.url().host().indexOf('_') < 0 ? chain.proceed(request) : ServerAddress.proceed(chain, request);
         if (chain.call().isCanceled()) {
             // If that was while the request was written, OkHttp does not end the request: its connection would stay in
             // use.

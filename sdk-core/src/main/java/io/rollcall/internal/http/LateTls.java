@@ -99,7 +99,9 @@ final class LateTls implements X509TrustManager {
         @Override
         public Call newCall(Request request) {
             OkHttpClient known = request.isHttps() ? secure() : secure;
-            return known == null ? super.newCall(request) : known.newCall(request);
+            Call call = known == null ? super.newCall(request) : known.newCall(request);
+            call.tag(HedgedRequest.PlainClient.class, () -> HedgedRequest.PlainClient.TAG);
+            return call;
         }
 
         @Override

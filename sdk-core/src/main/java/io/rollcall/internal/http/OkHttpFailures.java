@@ -39,15 +39,6 @@ final class OkHttpFailures {
         return isInterrupted(e) && "timeout".equals(e.getMessage());
     }
 
-    /**
-     * Wraps {@code e} in an exception whose message begins with {@code message}, and which is a timeout if {@code e} is
-     * one.
-     */
-    static IOException with(String message, IOException e) {
-        String whole = message + ": " + e.getMessage();
-        return isTimeout(e) ? timeout(whole, e) : new IOException(whole, e);
-    }
-
     /** The exception of a request that was cancelled because it took too long; {@code e} says how it ended. */
     static IOException timeout(@Nullable String message, IOException e) {
         IOException timeout = new SocketTimeoutException(message);

@@ -9,10 +9,15 @@ import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import okhttp3.Call;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An attempt that is a separate OkHttp call, and its hedge: the same request to another instance, sent when the first
@@ -25,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * object's monitor.
  */
 final class SeparateAttempt {
+    private static final Logger LOG = LoggerFactory.getLogger(SeparateAttempt.class);
+    private static final Set<Integer> UNAUTHORIZED = Set.of(401, 403);
+
     private final HttpCall call;
     private final List<CallClone> calls = new ArrayList<>(2);
     private int running;
@@ -42,8 +50,11 @@ final class SeparateAttempt {
      */
     Attempt run(Attempt attempt, Cancellation cancellation) throws IOException {
         cancellation.then(this::cancelAll);
-        CallClone first = begin(attempt);
-        ScheduledFuture<?> hedge = hedgeLater(attempt.selection());
+        HedgedRequest request = isHedged(call)
+                ? new HedgedRequest(attempt.request(), call.chain().call())
+                : null;
+        CallClone first = begin(attempt, request == null ? unchanged -> {} : request::observe);
+        ScheduledFuture<?> hedge = request == null ? null : hedgeLater(attempt.selection(), request);
         boolean complete = false;
         try {
             execute(first);
@@ -60,8 +71,8 @@ final class SeparateAttempt {
         }
     }
 
-    private synchronized CallClone begin(Attempt attempt) {
-        CallClone begun = new CallClone(call, attempt);
+    private synchronized CallClone begin(Attempt attempt, Consumer<Call> prepare) {
+        CallClone begun = new CallClone(call, attempt, prepare);
         calls.add(begun);
         running++;
         return begun;
@@ -75,7 +86,7 @@ final class SeparateAttempt {
         }
     }
 
-    private @Nullable ScheduledFuture<?> hedgeLater(Selection first) {
+    private @Nullable ScheduledFuture<?> hedgeLater(Selection first, HedgedRequest request) {
         OptionalLong delay = hedgeDelay();
         if (delay.isEmpty()) {
             return null;
@@ -84,16 +95,16 @@ final class SeparateAttempt {
             return call.calls()
                     .runtime()
                     .scheduler()
-                    .schedule(() -> hedge(first), delay.getAsLong(), TimeUnit.NANOSECONDS);
+                    .schedule(
+                            () -> request.whenReproducible(() -> hedge(first, request)),
+                            delay.getAsLong(),
+                            TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             return null; // The SDK is closed, and its scheduler with it.
         }
     }
 
     private OptionalLong hedgeDelay() {
-        if (!isHedged(call)) {
-            return OptionalLong.empty();
-        }
         Hedging hedging = call.state().policy().hedging();
         return hedging.delay() != null
                 ? OptionalLong.of(hedging.delay().toNanos())
@@ -111,25 +122,37 @@ final class SeparateAttempt {
     }
 
     /** On a thread of the SDK: OkHttp's dispatcher is bounded, and this call's caller holds a slot. */
-    private void hedge(Selection first) {
-        CallClone hedge = beginHedge(first);
+    private void hedge(Selection first, HedgedRequest request) {
+        CallClone hedge = beginHedge(first, request);
         if (hedge == null) {
             return;
         }
         try {
-            call.calls().background().execute(() -> execute(hedge));
+            call.calls().background().execute(() -> executeHedge(hedge));
         } catch (RejectedExecutionException e) {
             hedge.abandon();
             ended(hedge);
         }
     }
 
-    private synchronized @Nullable CallClone beginHedge(Selection first) {
+    private void executeHedge(CallClone hedge) {
+        try {
+            execute(hedge);
+        } catch (RuntimeException e) {
+            LOG.debug("An interceptor failed on the hedge's thread; the first attempt continues.", e);
+        }
+    }
+
+    private synchronized @Nullable CallClone beginHedge(Selection first, HedgedRequest request) {
         if (won || running == 0 || call.isCancelled() || call.time().isOverForTheCall()) {
             return null;
         }
         Selection other = RetryDecision.hedge(first, call.state()).next();
-        return other == null ? null : begin(Attempt.begin(other, Kind.HEDGE, call));
+        if (other == null) {
+            return null;
+        }
+        Attempt hedge = Attempt.begin(other, Kind.HEDGE, call);
+        return begin(hedge, made -> request.reproduce(made, hedge.request()));
     }
 
     /** One attempt has ended, with or without a response. */
@@ -141,6 +164,8 @@ final class SeparateAttempt {
             running--;
             wins = !won
                     && attempt.hasResponse()
+                    // A server may reject the hedge as a replay, for example because of a nonce.
+                    && !(ended != calls.get(0) && UNAUTHORIZED.contains(attempt.status()))
                     && !RetryDecision.isRetryable(attempt, call.state().policy().retry());
             loser = won ? attempt : worse(attempt);
             won |= wins;
@@ -159,9 +184,6 @@ final class SeparateAttempt {
         Attempt worse = better ? before : attempt;
         if (better) {
             best = attempt;
-        }
-        if (worse != null) {
-            call.state().failures().add(worse);
         }
         return worse;
     }

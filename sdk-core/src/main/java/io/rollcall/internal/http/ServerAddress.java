@@ -14,13 +14,17 @@ public final class ServerAddress implements Interceptor {
 
     @Override
     public Response intercept(Chain chain) throws IOException {
-        Request request = chain.request();
+        return chain.request().isHttps() ? chain.proceed(chain.request()) : proceed(chain, chain.request());
+    }
+
+    /** Sends {@code request} with its instance's address as the {@code Host}, unless the caller set that header. */
+    static Response proceed(Chain chain, Request request) throws IOException {
         ServiceInstance instance = request.tag(ServiceInstance.class);
-        if (instance == null || request.isHttps() || !isNamedByUrl(request)) {
+        if (instance == null || !isNamedByUrl(request)) {
             return chain.proceed(request);
         }
-        String named = "http://" + request.header("Host") + "/";
-        String own = "http://" + instance.authority() + "/";
+        String named = request.url().scheme() + "://" + request.header("Host") + "/";
+        String own = request.url().scheme() + "://" + instance.authority() + "/";
         Response response = chain.proceed(
                 request.newBuilder().header("Host", instance.authority()).build());
         String location = response.header("Location");

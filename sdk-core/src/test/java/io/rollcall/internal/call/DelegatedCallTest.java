@@ -17,6 +17,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.List;
@@ -39,11 +40,10 @@ class DelegatedCallTest extends DelegatedCalls {
         fail(last, AttemptFailure.TIMED_OUT);
 
         assertThat(failure(call, last))
-                .isInstanceOf(ServiceCallException.class)
-                .hasMessageContaining("No instance of users answered GET http://users/")
-                .hasMessageContaining("u-1 127.0.0.1:1: Connection refused")
-                .hasMessageEndingWith("2 attempts are allowed.")
-                .hasCause(REFUSED);
+                .isInstanceOf(SocketTimeoutException.class)
+                .hasCauseInstanceOf(ServiceCallException.class)
+                .hasMessage("GET http://users/ got no response from users: the limit of attempts (2) is reached."
+                        + " Tried u-1 127.0.0.1:1: late; u-2 127.0.0.1:1: late. The request may have been processed.");
     }
 
     @Test
@@ -61,16 +61,15 @@ class DelegatedCallTest extends DelegatedCalls {
 
         Throwable failure = failure(call, fail(attempt, AttemptFailure.TIMED_OUT));
         assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.CANCELLED);
-        assertThat(failure).hasMessageContaining("the caller of the request being served left");
+        assertThat(failure).hasMessageContaining("the deadline of the request being served has passed");
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"INVALID", "CALLER"})
-    void whatIsNoFailureOfTheConnectionIsTheResultAsItIs(AttemptFailure failure) throws IOException {
+    @Test
+    void callersOwnFailureIsThrownUnchanged() throws IOException {
         DelegatedCall call = call();
         DelegatedAttempt attempt = call.first();
 
-        attempt.failed(failure, REFUSED);
+        attempt.failed(AttemptFailure.CALLER, REFUSED);
 
         assertThat(failure(call, attempt)).isSameAs(REFUSED);
     }
@@ -82,8 +81,7 @@ class DelegatedCallTest extends DelegatedCalls {
         assertThatThrownBy(() -> call().execute(attempt -> {
                     throw cause;
                 }))
-                .isInstanceOf(ServiceCallException.class)
-                .hasMessage("on purpose")
+                .isExactlyInstanceOf(IOException.class)
                 .hasCause(cause);
     }
 
@@ -182,7 +180,7 @@ class DelegatedCallTest extends DelegatedCalls {
 
     @Test
     void boundOfTheCallHoldsForAllItsAttempts() throws IOException {
-        retry(retry -> retry.totalTimeout(Duration.ofSeconds(3)).perAttemptTimeout(Duration.ofSeconds(2)));
+        policy(policy -> policy.timeout(Duration.ofSeconds(3)).attemptTimeout(Duration.ofSeconds(2)));
         DelegatedCall call = call();
         DelegatedAttempt attempt = call.first();
 
@@ -191,8 +189,7 @@ class DelegatedCallTest extends DelegatedCalls {
         assertThat(attempt.timeout()).isEqualTo(Duration.ofSeconds(1));
         time.advance(Duration.ofSeconds(1));
         assertThat(attempt.timeout()).isEqualTo(Duration.ZERO);
-        assertThat(failure(call, fail(attempt, AttemptFailure.NOT_SENT)))
-                .hasMessageContaining("no response began within PT3S");
+        assertThat(failure(call, fail(attempt, AttemptFailure.NOT_SENT))).hasMessageContaining("the timeout of PT3S");
     }
 
     @Test
@@ -206,7 +203,7 @@ class DelegatedCallTest extends DelegatedCalls {
 
         assertThatThrownBy(call()::first)
                 .isInstanceOf(ServiceCallException.class)
-                .hasMessageContaining("asks for https, but no instance of users is registered as secure");
+                .hasMessageContaining("is for https, but no eligible instance is registered as secure");
     }
 
     @Test
@@ -251,7 +248,7 @@ class DelegatedCallTest extends DelegatedCalls {
         DelegatedAttempt first = fail(call.first(), AttemptFailure.NOT_SENT);
         DelegatedAttempt second = next(call, first);
         second.responded(404, header -> null);
-        call.next(second, null);
+        call.next(second);
 
         assertThat(observer.calls())
                 .containsExactly(
@@ -272,7 +269,7 @@ class DelegatedCallTest extends DelegatedCalls {
 
         balancer.setPolicy(ServicePolicy.defaults());
         DelegatedCall waiting = call();
-        waiting.cancel(selected(waiting.next(fail(waiting.first(), AttemptFailure.NOT_SENT), null)));
+        waiting.cancel(selected(waiting.next(fail(waiting.first(), AttemptFailure.NOT_SENT))));
         assertThat(observer.ends()).hasSize(2).last().isEqualTo("failed CancellationException");
 
         balancer.update(List.of());

@@ -19,6 +19,7 @@ import io.rollcall.random.Randomness;
 import io.rollcall.testing.VirtualScheduler;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -47,13 +48,13 @@ abstract class DelegatedCalls {
     }
 
     static DelegatedAttempt fail(DelegatedAttempt attempt, AttemptFailure failure) {
-        attempt.failed(failure, REFUSED);
+        attempt.failed(failure, failure == AttemptFailure.TIMED_OUT ? new SocketTimeoutException("late") : REFUSED);
         return attempt;
     }
 
     /** The attempt after {@code ended}, which has a result. */
     static DelegatedAttempt next(DelegatedCall call, DelegatedAttempt ended) {
-        return call.begin(selected(call.next(ended, null)), Kind.RETRY);
+        return call.begin(selected(call.next(ended)), Kind.RETRY);
     }
 
     /** The instance of the next attempt. */
@@ -63,7 +64,7 @@ abstract class DelegatedCalls {
 
     /** Why the call failed with {@code last}. */
     static @Nullable Throwable failure(DelegatedCall call, DelegatedAttempt last) {
-        RetryDecision decision = call.next(last, null);
+        RetryDecision decision = call.next(last);
         assertThat(decision.next()).isNull();
         return call.failure(last, decision.reason());
     }
@@ -82,6 +83,10 @@ abstract class DelegatedCalls {
         balancer.setPolicy(ServicePolicy.builder()
                 .retry(settings.apply(RetryPolicy.builder()).build())
                 .build());
+    }
+
+    void policy(UnaryOperator<ServicePolicy.Builder> settings) {
+        balancer.setPolicy(settings.apply(ServicePolicy.builder()).build());
     }
 
     int inFlight() {

@@ -52,7 +52,7 @@ class DelegatedRetriesTest extends DelegatedCalls {
         DelegatedCall call = call();
 
         assertThat(failure(call, fail(call.first(), AttemptFailure.NOT_SENT)))
-                .hasMessageEndingWith("there is no other instance.");
+                .hasMessageContaining("there is no other instance.");
     }
 
     @Test
@@ -65,7 +65,7 @@ class DelegatedRetriesTest extends DelegatedCalls {
         }
         DelegatedCall refused = call();
         assertThat(failure(refused, fail(refused.first(), AttemptFailure.TIMED_OUT)))
-                .hasMessageEndingWith("the retry budget of the service is spent.");
+                .hasMessageContaining("the retry budget of the service is spent.");
     }
 
     @Test
@@ -100,7 +100,7 @@ class DelegatedRetriesTest extends DelegatedCalls {
             attempt = next(call, fail(attempt, AttemptFailure.NOT_SENT));
         }
         assertThat(failure(call, fail(attempt, AttemptFailure.NOT_SENT)))
-                .hasMessageEndingWith("there is no other instance.");
+                .hasMessageContaining("there is no other instance.");
     }
 
     @Test
@@ -110,7 +110,8 @@ class DelegatedRetriesTest extends DelegatedCalls {
 
         DelegatedCall call = call();
         DelegatedAttempt last = next(call, fail(call.first(), AttemptFailure.NOT_SENT));
-        assertThat(failure(call, fail(last, AttemptFailure.NOT_SENT))).hasMessageEndingWith("2 attempts are allowed.");
+        assertThat(failure(call, fail(last, AttemptFailure.NOT_SENT)))
+                .hasMessageContaining("the limit of attempts (2) is reached.");
         assertThat(inFlight()).isZero();
     }
 
@@ -126,7 +127,7 @@ class DelegatedRetriesTest extends DelegatedCalls {
         DelegatedAttempt second = next(call, first);
         second.failed(AttemptFailure.NOT_SENT, late);
 
-        assertThat(failure(call, second)).hasMessageEndingWith("2 attempts are allowed.");
+        assertThat(failure(call, second)).hasMessageContaining("the limit of attempts (2) is reached.");
         assertThat(balancer.explain(RequestContext.empty()).toString())
                 .contains("left out: u-1, u-2 not reachable (no connection could be made)");
     }
@@ -172,7 +173,7 @@ class DelegatedRetriesTest extends DelegatedCalls {
         DelegatedAttempt attempt = call.first();
         attempt.responded(503, header -> null);
 
-        RetryDecision next = call.next(attempt, null);
+        RetryDecision next = call.next(attempt);
         call.cancel(selected(next));
 
         assertThat(next.delay()).isBetween(Duration.ofMillis(12), Duration.ofMillis(25));
@@ -187,7 +188,7 @@ class DelegatedRetriesTest extends DelegatedCalls {
         DelegatedAttempt attempt = call.first();
         attempt.responded(429, Map.of("Retry-After", "60")::get);
 
-        RetryDecision next = call.next(attempt, null);
+        RetryDecision next = call.next(attempt);
         call.cancel(selected(next));
 
         assertThat(next.delay()).isZero();
@@ -203,7 +204,7 @@ class DelegatedRetriesTest extends DelegatedCalls {
         DelegatedAttempt attempt = call.first();
         attempt.responded(503, Map.of("Retry-After", "1")::get);
 
-        RetryDecision next = call.next(attempt, null);
+        RetryDecision next = call.next(attempt);
 
         assertThat(next.delay()).isEqualTo(Duration.ofSeconds(1));
         assertThat(selected(next).instance().id()).isEqualTo("u-1");
@@ -232,7 +233,7 @@ class DelegatedRetriesTest extends DelegatedCalls {
 
     private boolean isRetried(AttemptFailure failure) throws IOException {
         DelegatedCall call = call();
-        Selection next = call.next(fail(call.first(), failure), null).next();
+        Selection next = call.next(fail(call.first(), failure)).next();
         if (next != null) {
             call.cancel(next);
         }

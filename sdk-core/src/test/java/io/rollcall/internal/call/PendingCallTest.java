@@ -8,10 +8,12 @@ import io.rollcall.call.CallAttempt;
 import io.rollcall.event.CallAttemptEvent;
 import io.rollcall.event.CallAttemptEvent.Kind;
 import io.rollcall.http.ServiceCallException;
+import io.rollcall.http.ServiceCallException.Reason;
 import io.rollcall.model.Outcome;
 import io.rollcall.registry.RegistryException;
 import java.io.Closeable;
 import java.net.SocketTimeoutException;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,13 +64,14 @@ class PendingCallTest extends DelegatedCalls {
         replies.get(0).completeExceptionally(new SocketTimeoutException("late"));
 
         assertThat(call.handle((reply, failure) -> failure).join())
-                .isInstanceOf(ServiceCallException.class)
-                .hasMessageContainingAll("late", "1 attempts are allowed");
+                .isInstanceOf(SocketTimeoutException.class)
+                .hasCauseInstanceOf(ServiceCallException.class)
+                .hasMessageContainingAll("late", "the limit of attempts (1)");
     }
 
     @Test
     void anAttemptEndsWithItsTimeLimit() {
-        retry(retry -> retry.perAttemptTimeout(Duration.ofSeconds(1)));
+        policy(policy -> policy.attemptTimeout(Duration.ofSeconds(1)));
         PendingCall<Object> call = start();
 
         time.advance(Duration.ofSeconds(1));
@@ -138,18 +141,70 @@ class PendingCallTest extends DelegatedCalls {
 
     @Test
     void waitsForTheFirstLookUpAsLongAsItMayTake() {
-        retry(retry -> retry.totalTimeout(Duration.ofSeconds(1)));
+        policy(policy -> policy.timeout(Duration.ofSeconds(1)));
         PendingCall<Object> call = new PendingCall<>(call(), this::send).start(new CompletableFuture<>());
 
         assertThat(call).isNotDone();
         time.advance(Duration.ofSeconds(1));
 
         assertThat(call.handle((reply, failure) -> failure).join())
-                .isInstanceOf(ServiceCallException.class)
+                .isInstanceOf(SocketTimeoutException.class)
+                .hasCauseInstanceOf(ServiceCallException.class)
                 .hasMessageContaining("Nothing is known of users yet")
+                .cause()
                 .hasCauseInstanceOf(RegistryException.class)
                 .hasRootCauseInstanceOf(SocketTimeoutException.class);
         assertThat(replies).isEmpty();
+    }
+
+    @Test
+    void closingFailsCallsThatWaitForReplyOrRetry() {
+        DelegatedCall waiting = call();
+        PendingCall<Object> forReply = new PendingCall<>(waiting, this::send).start(null);
+        DelegatedCall pausing = call();
+        PendingCall<Object> forRetry = new PendingCall<Object>(pausing, attempt -> {
+                    attempt.responded(503);
+                    return CompletableFuture.completedFuture("unavailable");
+                })
+                .start(null);
+        assertThat(pausing.outgoing().isAnyRunning()).isTrue();
+
+        waiting.outgoing().close();
+        pausing.outgoing().close();
+
+        assertThat(List.of(forReply, forRetry))
+                .map(call ->
+                        ((ServiceCallException) call.handle((reply, e) -> e).getNow(null)).reason())
+                .containsOnly(Reason.CLOSED);
+        assertThat(replies.get(0)).isCancelled();
+        assertThat(inFlight()).isZero();
+    }
+
+    @Test
+    void clientsOwnTimeoutKeepsItsType() {
+        retry(retry -> retry.attempts(1));
+        HttpTimeoutException own = new HttpTimeoutException("request timed out");
+        PendingCall<Object> call = start();
+
+        replies.get(0).completeExceptionally(own);
+
+        assertThat(call.handle((reply, e) -> e).join()).isSameAs(own);
+        assertThat(ServiceCallException.find(own).orElseThrow().reason()).isEqualTo(Reason.TIMEOUT);
+    }
+
+    @Test
+    void timeoutThatAcceptsNoSuppressedExceptionIsWrapped() {
+        retry(retry -> retry.attempts(1));
+        RuntimeException shared = new RuntimeException("late", new SocketTimeoutException(), false, false) {};
+        PendingCall<Object> call = start();
+
+        replies.get(0).completeExceptionally(shared);
+
+        assertThat(call.handle((reply, e) -> e).join())
+                .isInstanceOf(SocketTimeoutException.class)
+                .cause()
+                .isInstanceOf(ServiceCallException.class)
+                .hasCause(shared);
     }
 
     private CompletionStage<Object> send(CallAttempt attempt) {

@@ -63,7 +63,7 @@ class AllowedNetworksCallTest {
                 .isInstanceOf(ServiceCallException.class)
                 .hasMessageContaining("host: \"node.example\", which is at 127.0.0.2 (expected: an address in"
                         + " allowedNetworks [127.0.0.1/32]). Next: correct the name's address, or add that"
-                        + " network to allowedNetworks; ");
+                        + " network to allowedNetworks.");
         assertThat(forbidden.getRequestCount()).isZero();
     }
 

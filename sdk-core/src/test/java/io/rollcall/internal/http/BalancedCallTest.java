@@ -103,8 +103,9 @@ class BalancedCallTest {
         offer(breaking, start("u-2", HttpInstance::breakOff));
 
         assertThatThrownBy(() -> post(RequestBody.create("order", null)))
-                .isInstanceOf(IOException.class)
-                .isNotInstanceOf(ServiceCallException.class);
+                .isInstanceOfSatisfying(
+                        ServiceCallException.class,
+                        e -> assertThat(e.mayHaveBeenProcessed()).isTrue());
         assertThat(running).flatExtracting(HttpInstance::requests).hasSize(1);
     }
 
@@ -144,12 +145,13 @@ class BalancedCallTest {
     @Test
     void afterThreeAttemptsTheErrorSaysWhoWasTried() throws IOException {
         offer(goneInstance("u-1"), goneInstance("u-2"), goneInstance("u-3"), goneInstance("u-4"));
-        assertThatThrownBy(() -> get("/")).hasMessageEndingWith("there is no other instance.");
+        assertThatThrownBy(() -> get("/")).hasMessageContaining("there is no other instance.");
 
         assertThatThrownBy(() -> get("/"))
                 .isInstanceOf(ServiceCallException.class)
-                .hasMessageMatching("(?s)No instance of user-service answered GET http://user-service/.*"
-                        + "(u-\\d 127.0.0.1:\\d+: Connection refused; ){3}3 attempts are allowed\\.")
+                .hasMessageMatching(
+                        "GET http://user-service/... got no response from user-service: the limit of attempts \\(3\\) is"
+                                + " reached. Tried (u-\\d \\S+ Connection refused[;.] ?){3}")
                 .satisfies(e -> assertThat(e.getSuppressed()).hasSize(2));
     }
 
@@ -170,7 +172,7 @@ class BalancedCallTest {
 
         assertThatThrownBy(() -> call(new Request.Builder().url("https://user-service/")))
                 .isInstanceOf(ServiceCallException.class)
-                .hasMessageContaining("no instance of user-service is registered as secure");
+                .hasMessageContaining("no eligible instance is registered as secure");
         assertThat(plain.requests()).isEmpty();
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.internal.SdkRuntime;
-import io.rollcall.loadbalancer.policy.RetryPolicy;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.random.Randomness;
 import io.rollcall.testing.VirtualScheduler;
 import java.io.IOException;
@@ -26,7 +26,8 @@ class CallTimeTest {
             .newCall(new Request.Builder().url("http://orders/").build());
     private final CallTime callTime = new CallTime(
             call,
-            RetryPolicy.defaults(),
+            "orders",
+            ServicePolicy.defaults(),
             new SdkRuntime(time, Randomness.seeded(1), time, Runnable::run, Runnable::run));
 
     @Test

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.rollcall.internal.http.jdk.BalancedHttpClient;
-import io.rollcall.loadbalancer.policy.RetryPolicy;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.testing.HttpInstance;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -16,7 +16,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.concurrent.Flow;
-import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import okhttp3.Interceptor;
 import okhttp3.MediaType;
 import okhttp3.OkHttpClient;
@@ -47,7 +47,7 @@ class CallersOwnFailureTest {
     @CsvSource({"POST, false", "PUT, false", "PUT, true"})
     @DisplayName("F46 a body that throws while it is written fails the call as it is, and no instance")
     void bodyThatThrows(String method, boolean callsOfTheirOwn) {
-        on(retry -> retry.perAttemptTimeout(callsOfTheirOwn ? Duration.ofMinutes(1) : null));
+        on(policy -> policy.attemptTimeout(callsOfTheirOwn ? Duration.ofMinutes(1) : null));
         users.start();
         users.start();
 
@@ -127,9 +127,9 @@ class CallersOwnFailureTest {
         assertThat(users.inFlight()).isZero();
     }
 
-    private void on(Consumer<RetryPolicy.Builder> retry) {
+    private void on(UnaryOperator<ServicePolicy.Builder> policy) {
         users.close();
-        users = TestedService.on(CallRuntime.real(), policy -> policy.retry(retry));
+        users = TestedService.on(CallRuntime.real(), policy);
     }
 
     /** A file that is not there, or no longer after some bytes. */

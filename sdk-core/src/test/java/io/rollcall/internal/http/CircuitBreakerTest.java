@@ -78,7 +78,7 @@ class CircuitBreakerTest {
 
         assertThatThrownBy(this::get)
                 .isInstanceOf(ServiceCallException.class)
-                .hasMessageContaining("The circuit breakers of all instances of users");
+                .hasMessageContaining("the circuit breakers of all eligible instances");
         assertThat(only.requests()).hasSize(2);
 
         status = 200;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import io.rollcall.http.ServiceCallException;
-import io.rollcall.loadbalancer.policy.RetryPolicy;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.Outcome;
 import io.rollcall.testing.HttpInstance;
 import io.rollcall.testing.VirtualScheduler;
@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import okhttp3.Call;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
@@ -44,7 +44,7 @@ class DeadlineTest {
     @Test
     @DisplayName("F32 an instance that accepts and never answers costs one attempt's time")
     void attemptThatTakesTooLongIsMadeElsewhere() {
-        onVirtualTime(retry -> retry.perAttemptTimeout(TICK));
+        onVirtualTime(policy -> policy.attemptTimeout(TICK));
         HttpInstance hanging = users.startHanging();
         users.start();
 
@@ -61,7 +61,7 @@ class DeadlineTest {
     @Test
     @DisplayName("F49 instances whose responses are late are not those whose connections failed")
     void lateResponsesAreNoFailedConnections() {
-        onVirtualTime(retry -> retry.perAttemptTimeout(TICK).attempts(1));
+        onVirtualTime(policy -> policy.attemptTimeout(TICK).retry(retry -> retry.attempts(1)));
         HttpInstance late = users.startHanging();
         users.start();
 
@@ -79,7 +79,7 @@ class DeadlineTest {
 
     @Test
     void noAttemptBeginsWhenTheTimeOfTheCallIsOver() {
-        onVirtualTime(retry -> retry.attempts(3));
+        onVirtualTime(policy -> policy.retry(retry -> retry.attempts(3)));
         users.start(exchange -> {
             time.advance(SOON);
             HttpInstance.breakOff(exchange);
@@ -98,7 +98,7 @@ class DeadlineTest {
 
     @Test
     void aPostThatTakesTooLongIsNotSentAgain() {
-        onVirtualTime(retry -> retry.perAttemptTimeout(TICK));
+        onVirtualTime(policy -> policy.attemptTimeout(TICK));
         HttpInstance hanging = users.startHanging();
         HttpInstance other = users.start();
 
@@ -111,13 +111,14 @@ class DeadlineTest {
                 .satisfies(e -> assertThat(e)
                         .isInstanceOf(SocketTimeoutException.class)
                         .hasMessageStartingWith("POST http://users/")
-                        .hasMessageEndingWith("which may have processed it: no response began within PT0.3S"));
+                        .hasMessageEndingWith(
+                                "the attempt timeout of PT0.3S has expired. The request may have been processed."));
         assertThat(other.requests()).isEmpty();
     }
 
     @Test
     void theBodyMayTakeLongerThanTheAttempt() throws IOException {
-        onVirtualTime(retry -> retry.perAttemptTimeout(TICK).totalTimeout(TICK.multipliedBy(2)));
+        onVirtualTime(policy -> policy.attemptTimeout(TICK).timeout(TICK.multipliedBy(2)));
         CountDownLatch rest = new CountDownLatch(1);
         users.start(exchange -> inTwoParts(exchange, rest));
 
@@ -131,7 +132,7 @@ class DeadlineTest {
 
     @Test
     void allAttemptsTogetherHaveABound() {
-        onVirtualTime(retry -> retry.perAttemptTimeout(TICK).totalTimeout(Duration.ofMillis(500)));
+        onVirtualTime(policy -> policy.attemptTimeout(TICK).timeout(Duration.ofMillis(500)));
         HttpInstance first = users.startHanging();
         HttpInstance second = users.startHanging();
 
@@ -144,17 +145,19 @@ class DeadlineTest {
 
         assertThat(failure)
                 .succeedsWithin(SOON)
-                .satisfies(e -> assertThat(e)
-                        .isInstanceOf(ServiceCallException.class)
-                        .hasMessageMatching("No instance of users answered GET http://users/\\.\\.\\.; tried u-1 \\S+"
-                                + " no response began within PT0.3S; u-2 \\S+ (Socket closed|Canceled);"
-                                + " no response began within PT0.5S\\."));
+                .satisfies(
+                        e -> assertThat(e)
+                                .isInstanceOf(SocketTimeoutException.class)
+                                .hasCauseInstanceOf(ServiceCallException.class)
+                                .hasMessageMatching(
+                                        "GET \\S+ got no response from users: the timeout of PT0.5S has expired. Tried u-1 \\S+"
+                                                + " the attempt timeout of PT0.3S has expired; u-2 \\S+ timed out. The request may have been processed."));
         assertThat(users.outcomes).containsExactly(Outcome.TIMEOUT, Outcome.TIMEOUT);
     }
 
     @Test
     void onlyTheTotalIsBoundedToo() {
-        onVirtualTime(retry -> retry.totalTimeout(TICK));
+        onVirtualTime(policy -> policy.timeout(TICK));
         HttpInstance hanging = users.startHanging();
         users.start();
 
@@ -165,14 +168,14 @@ class DeadlineTest {
         assertThat(failure)
                 .succeedsWithin(SOON)
                 .satisfies(e -> assertThat(e)
-                        .isInstanceOf(ServiceCallException.class)
-                        .hasCauseInstanceOf(SocketTimeoutException.class));
+                        .isInstanceOf(SocketTimeoutException.class)
+                        .hasCauseInstanceOf(ServiceCallException.class));
         assertThat(users.outcomes).containsExactly(Outcome.TIMEOUT);
     }
 
     @Test
     void whatCannotBeWaitedForIsNot() {
-        onVirtualTime(retry -> retry.totalTimeout(Duration.ofMillis(10)));
+        onVirtualTime(policy -> policy.timeout(Duration.ofMillis(10)));
         users.start(503);
         users.start();
 
@@ -182,7 +185,7 @@ class DeadlineTest {
 
     @Test
     void aResponseThatBeginsWhenTheBoundIsReachedIsNoResponse() {
-        onVirtualTime(retry -> retry.totalTimeout(TICK));
+        onVirtualTime(policy -> policy.timeout(TICK));
         users.start();
         OkHttpClient late = users.clients.like(new OkHttpClient.Builder()
                 .addNetworkInterceptor(chain -> {
@@ -193,8 +196,9 @@ class DeadlineTest {
                 .build());
 
         assertThatThrownBy(() -> late.newCall(TestedService.request().build()).execute())
-                .isInstanceOf(ServiceCallException.class)
-                .hasMessageContaining("no response began within PT0.3S");
+                .isInstanceOf(SocketTimeoutException.class)
+                .hasCauseInstanceOf(ServiceCallException.class)
+                .hasMessageContaining("the timeout of PT0.3S");
         assertThat(users.inFlight()).isZero();
     }
 
@@ -242,7 +246,7 @@ class DeadlineTest {
     @ValueSource(booleans = {false, true})
     @DisplayName("OkHttp's bound of the call counts against the instance, however slow the clock is")
     void okHttpsBoundOfTheCallCountsAgainstTheInstance(boolean callsOfTheirOwn) {
-        onVirtualTime(retry -> retry.perAttemptTimeout(callsOfTheirOwn ? Duration.ofDays(1) : null));
+        onVirtualTime(policy -> policy.attemptTimeout(callsOfTheirOwn ? Duration.ofDays(1) : null));
         users.startHanging();
         var impatient =
                 users.client().newBuilder().callTimeout(Duration.ofSeconds(2)).build();
@@ -258,7 +262,7 @@ class DeadlineTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aCallThatItsCallerCancelsLateDoesNotCountAgainstTheInstance(boolean callsOfTheirOwn) {
-        onVirtualTime(retry -> retry.perAttemptTimeout(callsOfTheirOwn ? Duration.ofDays(1) : null));
+        onVirtualTime(policy -> policy.attemptTimeout(callsOfTheirOwn ? Duration.ofDays(1) : null));
         HttpInstance hanging = users.startHanging();
         Call call = users.client()
                 .newBuilder()
@@ -304,8 +308,8 @@ class DeadlineTest {
                 TestedService.OWN_THREAD);
     }
 
-    private void onVirtualTime(Consumer<RetryPolicy.Builder> retry) {
+    private void onVirtualTime(UnaryOperator<ServicePolicy.Builder> policy) {
         users.close();
-        users = TestedService.on(CallRuntime.virtual(time), policy -> policy.retry(retry));
+        users = TestedService.on(CallRuntime.virtual(time), policy);
     }
 }

@@ -129,8 +129,9 @@ class Http2Test {
         MockWebServer second = start(ok());
 
         assertThatThrownBy(() -> status(TestedService.post("order")))
-                .isInstanceOf(IOException.class)
-                .isNotInstanceOf(ServiceCallException.class);
+                .isInstanceOfSatisfying(
+                        ServiceCallException.class,
+                        e -> assertThat(e.mayHaveBeenProcessed()).isTrue());
         assertThat(second.getRequestCount()).isZero();
         assertThat(users.outcomes).containsExactly(Outcome.CONNECTION_ERROR);
 

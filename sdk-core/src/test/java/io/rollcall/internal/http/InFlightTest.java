@@ -169,8 +169,7 @@ class InFlightTest {
     void untilItIsUnreachable(boolean callsOfTheirOwn) throws IOException {
         users.close();
         users = TestedService.on(
-                CallRuntime.real(),
-                p -> p.retry(r -> r.perAttemptTimeout(callsOfTheirOwn ? Duration.ofHours(1) : null)));
+                CallRuntime.real(), p -> p.attemptTimeout(callsOfTheirOwn ? Duration.ofHours(1) : null));
         users.start(exchange -> {
             if (exchange.getRequestURI().getPath().equals("/dropped")) {
                 beginAndHang(exchange);

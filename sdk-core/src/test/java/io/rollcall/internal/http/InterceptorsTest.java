@@ -66,7 +66,7 @@ class InterceptorsTest {
         HttpInstance second = users.start();
 
         assertThatThrownBy(() -> users.text(TestedService.request().build()))
-                .isInstanceOf(ProtocolException.class)
+                .hasCauseInstanceOf(ProtocolException.class)
                 .hasMessageContaining("Too many follow-up requests");
         assertThat(second.requests()).isEmpty();
     }

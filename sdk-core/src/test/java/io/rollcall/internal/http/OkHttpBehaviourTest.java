@@ -205,7 +205,7 @@ class OkHttpBehaviourTest {
         }
 
         assertThat(client.dispatcher().runningCallsCount()).isEqualTo(20);
-        assertThat(client.dispatcher().executorService())
+        assertThat(DispatcherExecutor.threadsOf(client))
                 .isSameAs(base.dispatcher().executorService());
         assertThat(base.dispatcher().getMaxRequestsPerHost()).isEqualTo(5);
         client.dispatcher().cancelAll();
@@ -252,8 +252,8 @@ class OkHttpBehaviourTest {
     @ValueSource(booleans = {false, true})
     @DisplayName("an event listener sees one call, whatever its attempts, and the connections of all")
     void eventListener(boolean bounded) throws IOException {
-        try (TestedService users = TestedService.on(
-                CallRuntime.real(), p -> bounded ? p.retry(r -> r.perAttemptTimeout(Duration.ofMinutes(1))) : p)) {
+        try (TestedService users =
+                TestedService.on(CallRuntime.real(), p -> bounded ? p.attemptTimeout(Duration.ofMinutes(1)) : p)) {
             users.start(503);
             users.start();
             List<Call> calls = new CopyOnWriteArrayList<>();

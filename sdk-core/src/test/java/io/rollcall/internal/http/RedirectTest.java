@@ -88,7 +88,7 @@ class RedirectTest {
         offer(users, redirecting(302, "http://" + authority(closed) + "/"), redirecting(302, "http://127.0.0.1:1/"));
 
         for (int i = 0; i < 6; i++) {
-            assertThatThrownBy(() -> call(get("http://users/"))).isInstanceOf(ConnectException.class);
+            assertThatThrownBy(() -> call(get("http://users/"))).hasCauseInstanceOf(ConnectException.class);
         }
 
         assertThat(attempts).hasSize(6).allMatch(attempt -> attempt.endsWith("FIRST SUCCESS"));
@@ -132,6 +132,7 @@ class RedirectTest {
         offer(users, redirecting(302, "/again"));
 
         assertThatThrownBy(() -> call(get("http://users/")))
+                .cause()
                 .isInstanceOf(ProtocolException.class)
                 .hasMessage("Too many follow-up requests: 21");
 
@@ -148,7 +149,7 @@ class RedirectTest {
 
         assertThatThrownBy(() -> call(get("http://users/")))
                 .isInstanceOf(ServiceCallException.class)
-                .hasMessageContaining("no instance of users is registered as secure");
+                .hasMessageContaining("no eligible instance is registered as secure");
         assertThat(attempts).containsExactly("u-1 FIRST SUCCESS");
 
         HttpInstance secure = HttpInstance.secure("users", "u-2", certificate);

@@ -122,7 +122,7 @@ class RefusedUpgradeTest {
     @Test
     void anUpgradeThatTakesTooLongIsTriedElsewhere() throws IOException {
         VirtualScheduler time = new VirtualScheduler();
-        on(CallRuntime.virtual(time), p -> p.retry(r -> r.perAttemptTimeout(Duration.ofSeconds(1))));
+        on(CallRuntime.virtual(time), p -> p.attemptTimeout(Duration.ofSeconds(1)));
         HttpInstance hanging = users.startHanging();
         users.start(WebSockets.echoing());
 

@@ -111,8 +111,9 @@ class ReusedConnectionTest {
         eager.newCall(TestedService.post("first")).execute().close();
 
         assertThatThrownBy(() -> eager.newCall(TestedService.post("second")).execute())
-                .isInstanceOf(IOException.class)
-                .isNotInstanceOf(ServiceCallException.class);
+                .isInstanceOfSatisfying(
+                        ServiceCallException.class,
+                        e -> assertThat(e.mayHaveBeenProcessed()).isTrue());
         assertThat(server.getRequestCount()).isEqualTo(2);
     }
 

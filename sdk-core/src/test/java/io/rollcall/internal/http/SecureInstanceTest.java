@@ -107,7 +107,7 @@ class SecureInstanceTest {
         offer(instance.instance().metadata("tls.name", "fleet.internal"));
 
         assertThatThrownBy(() -> call(client, "http://user-service/"))
-                .isInstanceOf(SSLPeerUnverifiedException.class)
+                .hasCauseInstanceOf(SSLPeerUnverifiedException.class)
                 .hasMessageContaining("Hostname localhost not verified");
         assertThat(elsewhere.requests()).isEmpty();
         elsewhere.close();

@@ -11,6 +11,7 @@ import io.rollcall.model.Outcome;
 import io.rollcall.testing.HttpInstance;
 import io.rollcall.testing.VirtualScheduler;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import okhttp3.Call;
@@ -26,8 +27,8 @@ class ServedDeadlineTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 
     private final VirtualScheduler time = new VirtualScheduler();
-    private final TestedService users = TestedService.on(
-            CallRuntime.virtual(time), policy -> policy.retry(retry -> retry.totalTimeout(Duration.ofSeconds(1))));
+    private final TestedService users =
+            TestedService.on(CallRuntime.virtual(time), policy -> policy.timeout(Duration.ofSeconds(1)));
 
     @AfterEach
     void end() {
@@ -72,9 +73,8 @@ class ServedDeadlineTest {
                 .failsWithin(SOON)
                 .withThrowableThat()
                 .havingCause()
-                .isInstanceOf(ServiceCallException.class)
-                .withMessageEndingWith("no response began within " + Duration.ofMillis(served)
-                        + ", when the caller of the request being served left.");
+                .isInstanceOf(SocketTimeoutException.class)
+                .withMessageContaining("the deadline of the request being served has passed");
         assertThat(users.outcomes).containsExactly(outcome);
     }
 
@@ -84,8 +84,9 @@ class ServedDeadlineTest {
 
         try (Deadline.Scope scope = in(0).open()) {
             assertThatThrownBy(() -> users.text(TestedService.request().build()))
-                    .isInstanceOf(ServiceCallException.class)
-                    .hasMessageEndingWith("; the caller of the request being served has left.");
+                    .isInstanceOf(SocketTimeoutException.class)
+                    .hasCauseInstanceOf(ServiceCallException.class)
+                    .hasMessageEndingWith("the deadline of the request being served has passed.");
         }
         assertThat(instance.requests()).isEmpty();
         assertThat(users.inFlight()).isZero();

@@ -79,11 +79,11 @@ class SilentConnectionTest {
     @ValueSource(booleans = {false, true})
     @DisplayName("F58 after one late call over a dead HTTP/2 connection, calls go over a new one")
     void oneLateCallIsEnough(boolean secure) throws Exception {
-        offer(secure, policy -> policy.retry(retry -> retry.perAttemptTimeout(TICK)));
+        offer(secure, policy -> policy.attemptTimeout(TICK));
         assertThat(call("/").join()).isEqualTo("200");
 
         way.strand();
-        assertThat(late("/")).contains("no response began within PT0.3S");
+        assertThat(late("/")).contains("timeout of PT0.3S has expired");
 
         assertThat(call("/")).succeedsWithin(SOON).isEqualTo("200");
         assertThat(call("/")).succeedsWithin(SOON).isEqualTo("200");
@@ -93,11 +93,11 @@ class SilentConnectionTest {
     @Test
     @DisplayName("F58 so it is where the call as a whole is bounded")
     void boundOfTheCall() throws Exception {
-        offer(false, policy -> policy.retry(retry -> retry.totalTimeout(TICK)));
+        offer(false, policy -> policy.timeout(TICK));
         assertThat(call("/").join()).isEqualTo("200");
 
         way.strand();
-        assertThat(late("/")).contains("no response began within PT0.3S");
+        assertThat(late("/")).contains("timeout of PT0.3S has expired");
 
         assertThat(call("/")).succeedsWithin(SOON).isEqualTo("200");
     }
@@ -122,11 +122,11 @@ class SilentConnectionTest {
     @Test
     @DisplayName("F58 calls that run on the connection go on")
     void callsThatRunGoOn() throws Exception {
-        offer(false, policy -> policy.retry(retry -> retry.perAttemptTimeout(TICK)));
+        offer(false, policy -> policy.attemptTimeout(TICK));
         try (Response running = client.newCall(request("/long")).execute()) {
             assertThat(running.body().source().readUtf8Line()).isEqualTo("begun");
 
-            assertThat(late("/never")).contains("no response began");
+            assertThat(late("/never")).contains("timeout of PT0.3S has expired");
             assertThat(call("/")).succeedsWithin(SOON).isEqualTo("200");
             assertThat(way.connections()).isEqualTo(2);
 
@@ -138,7 +138,7 @@ class SilentConnectionTest {
     @Test
     @DisplayName("F58 a connection that answers others meanwhile is kept")
     void anAnswerToAnyCallIsASign() throws Exception {
-        offer(false, policy -> policy.retry(retry -> retry.perAttemptTimeout(TICK)));
+        offer(false, policy -> policy.attemptTimeout(TICK));
         assertThat(call("/").join()).isEqualTo("200");
 
         time.advance(TICK);
@@ -147,7 +147,7 @@ class SilentConnectionTest {
         time.advance(TICK.dividedBy(2));
         assertThat(call("/").join()).isEqualTo("200");
         time.advance(TICK);
-        assertThat(never).succeedsWithin(SOON).asString().contains("no response began");
+        assertThat(never).succeedsWithin(SOON).asString().contains("timeout of PT0.3S has expired");
 
         assertThat(call("/").join()).isEqualTo("200");
         assertThat(way.connections()).isEqualTo(1);
@@ -158,8 +158,7 @@ class SilentConnectionTest {
     @DisplayName("F58 an upload ends in time though the socket takes no more of it")
     void uploadThatNobodyReads() throws Exception {
         try (ServerSocket stopped = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            users = TestedService.on(
-                    CallRuntime.virtual(time), policy -> policy.retry(retry -> retry.totalTimeout(TICK)));
+            users = TestedService.on(CallRuntime.virtual(time), policy -> policy.timeout(TICK));
             users.offer(instance("stopped", stopped.getLocalPort()).build());
             client = users.clients.like(new OkHttpClient.Builder()
                     .protocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE))
@@ -177,7 +176,7 @@ class SilentConnectionTest {
                     return upload.isDone();
                 });
             }
-            assertThat(upload.join()).contains("no response began within PT0.3S");
+            assertThat(upload.join()).contains("timeout of PT0.3S has expired");
         }
     }
 

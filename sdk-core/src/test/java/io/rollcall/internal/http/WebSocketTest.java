@@ -76,7 +76,7 @@ class WebSocketTest {
         users.close();
         users = TestedService.on(
                 CallRuntime.real(),
-                policy -> policy.hedging(Hedging.after(SOON)).retry(retry -> retry.perAttemptTimeout(SOON)));
+                policy -> policy.hedging(Hedging.after(SOON)).attemptTimeout(SOON));
         users.start(WebSockets.echoing());
 
         WebSocket socket = begin();

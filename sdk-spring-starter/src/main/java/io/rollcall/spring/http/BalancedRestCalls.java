@@ -1,44 +1,35 @@
 package io.rollcall.spring.http;
 
-import io.rollcall.DiscoveredService;
-import io.rollcall.Rollcall;
 import io.rollcall.internal.library.Library;
 import io.rollcall.spring.internal.call.BalancedService;
+import io.rollcall.spring.internal.call.BuilderProxy;
+import io.rollcall.spring.internal.call.CollectingRequest;
 import io.rollcall.spring.internal.call.RestExchange;
-import io.rollcall.spring.internal.propagation.PropagatedHeaders;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
-import org.springframework.http.HttpHeaders;
-import org.springframework.http.HttpRequest;
-import org.springframework.http.client.ClientHttpRequestExecution;
+import org.springframework.http.HttpMethod;
+import org.springframework.http.client.ClientHttpRequest;
 import org.springframework.http.client.ClientHttpRequestFactory;
-import org.springframework.http.client.ClientHttpRequestInterceptor;
-import org.springframework.http.client.ClientHttpResponse;
-import org.springframework.http.client.InterceptingClientHttpRequestFactory;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
-import org.springframework.http.client.support.HttpRequestWrapper;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.client.RestClient;
 
-/** Balances the calls of a RestClient over a library that the application gave it. Threadsafe. */
-record BalancedRestCalls(Rollcall rollcall) implements ClientHttpRequestInterceptor {
-    /** {@code builder}, whose calls are balanced over the library that it has or is given. */
-    static RestClient.Builder builder(RestClient.Builder builder, Rollcall rollcall) {
-        return BalancedBuilder.of(
-                RestClient.Builder.class,
-                builder.requestInterceptor(new BalancedRestCalls(rollcall)),
-                (changed, balanced) -> changed.requestInterceptors(interceptors -> {
-                    interceptors.removeIf(BalancedRestCalls.class::isInstance);
-                    if (balanced) {
-                        interceptors.add(new BalancedRestCalls(rollcall));
-                    }
-                }));
-    }
+/**
+ * Balances the calls of a RestClient over a library that the application gave it. As a request factory, it runs below
+ * all interceptors, and does not make Spring buffer the bodies. Threadsafe.
+ *
+ * @param balanced which URLs may name a service
+ */
+record BalancedRestCalls(BalancedCalls calls, ClientHttpRequestFactory library, Predicate<URI> balanced)
+        implements ClientHttpRequestFactory {
+
+    /** Marks Rollcall's own client, which balances by itself. */
+    private interface Own extends ClientHttpRequestFactory {}
 
     /** Whether the application's OkHttp is new enough for Rollcall's own client. Its initialisation logs once. */
     static final class OwnClient {
@@ -55,73 +46,54 @@ record BalancedRestCalls(Rollcall rollcall) implements ClientHttpRequestIntercep
         }
     }
 
-    /**
-     * A builder whose calls to {@code lb://user-service} are balanced over the library that it is given, and no others.
-     */
-    static RestClient.Builder byScheme(Rollcall rollcall) {
-        return BalancedBuilder.given(RestClient.Builder.class, RestClient.builder(), (changed, library) -> {
-            ClientHttpRequestFactory usual = (ClientHttpRequestFactory) library;
-            ClientHttpRequestFactory balanced = BalancedBuilder.balances(library)
-                    ? (url, method) -> usual.createRequest(http(url), method)
-                    // An interceptor of the builder would have all bodies buffered.
-                    : new InterceptingClientHttpRequestFactory(usual, List.of(new BalancedRestCalls(rollcall)));
-            changed.requestFactory((url, method) -> (isByScheme(url) ? balanced : usual).createRequest(url, method));
+    /** Returns a builder whose calls to services are balanced over the library that it is given. */
+    static RestClient.Builder builder(BalancedCalls calls) {
+        return builder(calls, url -> true);
+    }
+
+    /** Returns a builder that balances only the calls to URLs like {@code lb://user-service}. */
+    static RestClient.Builder byScheme(BalancedCalls calls) {
+        return builder(calls, BalancedCalls::isByScheme);
+    }
+
+    private static RestClient.Builder builder(BalancedCalls calls, Predicate<URI> balanced) {
+        return BuilderProxy.of(RestClient.Builder.class, RestClient.builder(), new BuilderProxy.Hooks<>() {
+            @Override
+            public void libraryChanged(RestClient.Builder builder, Object given) {
+                ClientHttpRequestFactory library = (ClientHttpRequestFactory) given;
+                builder.requestFactory(
+                        library instanceof Own || BalancedCalls.isMock(library)
+                                ? (url, method) -> library.createRequest(http(url), method)
+                                : new BalancedRestCalls(calls, library, balanced));
+            }
         });
     }
 
-    /** Rollcall's own client, created for the first call. */
+    /** Returns Rollcall's own client, which is created for the first call. */
     static ClientHttpRequestFactory own(Supplier<HttpClient> client) {
-        ClientHttpRequestFactory requests = late(() -> new JdkClientHttpRequestFactory(client.get()));
-        return (ClientHttpRequestFactory & BalancedBuilder.Own)
-                (url, method) -> requests.createRequest(http(url), method);
-    }
-
-    /** What {@code library} creates, for the first call. */
-    static ClientHttpRequestFactory late(Supplier<ClientHttpRequestFactory> library) {
-        Supplier<ClientHttpRequestFactory> created = SingletonSupplier.of(library);
-        return (url, method) -> created.get().createRequest(url, method);
-    }
-
-    /** Whether it is such as {@code lb://user-service}, which always names a service. */
-    static boolean isByScheme(URI url) {
-        return "lb".equals(url.getScheme());
-    }
-
-    static Optional<DiscoveredService> serviceOf(URI url, Rollcall rollcall) {
-        return isByScheme(url) ? Optional.of(rollcall.service(url.getAuthority())) : rollcall.serviceOf(url);
+        Supplier<ClientHttpRequestFactory> library =
+                SingletonSupplier.of(() -> new JdkClientHttpRequestFactory(client.get()));
+        return (Own) (url, method) ->
+                new CollectingRequest(url, method, (request, content) -> content.send(library.get(), request));
     }
 
     private static URI http(URI url) {
-        return isByScheme(url) ? URI.create(url.toString().replaceFirst("lb", "http")) : url;
+        return BalancedCalls.isByScheme(url) ? URI.create(url.toString().replaceFirst("lb", "http")) : url;
     }
 
     @Override
-    public ClientHttpResponse intercept(HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
-            throws IOException {
-        Optional<DiscoveredService> service = serviceOf(request.getURI(), rollcall);
+    public ClientHttpRequest createRequest(URI url, HttpMethod method) throws IOException {
+        Optional<BalancedService> service = balanced.test(url) ? calls.serviceOf(url) : Optional.empty();
         if (service.isEmpty()) {
-            return execution.execute(request, body);
+            return library.createRequest(url, method);
         }
-        HttpHeaders headers = request.getHeaders();
-        PropagatedHeaders.current().addTo(name -> headers.getFirst(name) != null, headers::set);
-        return new RestExchange(
-                        BalancedService.of(service.get()),
-                        request,
-                        (own, attempt) -> execution.execute(new RequestTo(attempt.url(own.getURI()), own), body))
-                .execute();
-    }
-
-    private static final class RequestTo extends HttpRequestWrapper {
-        private final URI url;
-
-        private RequestTo(URI url, HttpRequest request) {
-            super(request);
-            this.url = url;
-        }
-
-        @Override
-        public URI getURI() {
-            return url;
-        }
+        return new CollectingRequest(
+                url,
+                method,
+                (request, content) ->
+                        RestExchange.execute(service.get(), request, content::isReplayable, (own, attempt) -> {
+                            calls.customize(attempt.instance(), method, own.getURI(), own.getHeaders());
+                            return content.send(library, own, attempt);
+                        }));
     }
 }

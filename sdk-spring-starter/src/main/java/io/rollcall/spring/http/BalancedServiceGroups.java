@@ -8,16 +8,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
-import org.springframework.beans.factory.config.ConstructorArgumentValues;
-import org.springframework.beans.factory.config.ConstructorArgumentValues.ValueHolder;
-import org.springframework.beans.factory.config.RuntimeBeanReference;
-import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.http.client.ClientHttpRequestFactoryBuilder;
 import org.springframework.boot.http.client.autoconfigure.HttpClientProperties;
 import org.springframework.boot.http.client.autoconfigure.HttpClientSettingsPropertyMapper;
 import org.springframework.boot.ssl.SslBundles;
@@ -47,13 +41,13 @@ class BalancedServiceGroups {
     private static final int AFTER_PROPERTIES = -1;
 
     private static final String BALANCED = "lb://";
-    private static final String BOOTS = "restClientPropertiesHttpServiceGroupConfigurer";
 
     /** Without Boot's settings. */
     @Bean
     @ConditionalOnMissingClass("org.springframework.boot.http.client.autoconfigure.HttpClientProperties")
-    BalancedGroups rollcallGroups(Rollcall rollcall) {
-        return group -> Optional.of(new BalancedGroups.Group(BALANCED + group, rollcall::javaHttpClient));
+    BalancedGroups rollcallGroups(Rollcall rollcall, BeanFactory beans) {
+        return group -> Optional.of(
+                new BalancedGroups.Group(BALANCED + group, () -> OwnHttpClient.of(BalancedCalls.of(rollcall, beans))));
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -72,33 +66,10 @@ class BalancedServiceGroups {
                 HttpClientProperties own = groups.get(group);
                 String url = own != null && StringUtils.hasText(own.getBaseUrl()) ? own.getBaseUrl() : BALANCED + group;
                 return url.startsWith(BALANCED)
-                        ? Optional.of(
-                                new BalancedGroups.Group(url, () -> ConfiguredClient.of(rollcall, settings.map(own))))
+                        ? Optional.of(new BalancedGroups.Group(
+                                url, () -> ConfiguredClient.of(BalancedCalls.of(rollcall, beans), settings.map(own))))
                         : Optional.empty();
             };
-        }
-
-        /**
-         * Boot creates an HTTP client for each group when the application starts, and reads all trusted certificates
-         * for it; but groups that call a service have Rollcall's client.
-         */
-        @Bean
-        static BeanFactoryPostProcessor rollcallLateClients() {
-            return beans -> {
-                if (beans.containsBeanDefinition(BOOTS)) {
-                    RuntimeBeanReference late = new RuntimeBeanReference("rollcallLateClient");
-                    ConstructorArgumentValues boots =
-                            beans.getBeanDefinition(BOOTS).getConstructorArgumentValues();
-                    boots.addGenericArgumentValue(new ValueHolder(late, null, "requestFactoryBuilder"));
-                }
-            };
-        }
-
-        @Bean(autowireCandidate = false)
-        ObjectProvider<?> rollcallLateClient(ObjectProvider<ClientHttpRequestFactoryBuilder<?>> usual) {
-            ClientHttpRequestFactoryBuilder<?> boots = usual.getIfAvailable(ClientHttpRequestFactoryBuilder::detect);
-            return new StaticListableBeanFactory(Map.of("late", HttpSettings.late(boots)))
-                    .getBeanProvider(ClientHttpRequestFactoryBuilder.class);
         }
     }
 
@@ -117,8 +88,8 @@ class BalancedServiceGroups {
 
         @Bean
         @Order(FIRST)
-        RestClientHttpServiceGroupConfigurer rollcallServiceGroupBuilders(Rollcall rollcall) {
-            return groups -> init(groups, () -> BalancedRestCalls.byScheme(rollcall));
+        RestClientHttpServiceGroupConfigurer rollcallServiceGroupBuilders(Rollcall rollcall, BeanFactory beans) {
+            return groups -> init(groups, () -> BalancedRestCalls.byScheme(BalancedCalls.of(rollcall, beans)));
         }
 
         @Bean
@@ -140,8 +111,8 @@ class BalancedServiceGroups {
 
         @Bean
         @Order(FIRST)
-        WebClientHttpServiceGroupConfigurer rollcallReactiveServiceGroupBuilders(Rollcall rollcall) {
-            return groups -> init(groups, () -> BalancedWebCalls.byScheme(rollcall));
+        WebClientHttpServiceGroupConfigurer rollcallReactiveServiceGroupBuilders(Rollcall rollcall, BeanFactory beans) {
+            return groups -> init(groups, () -> BalancedWebCalls.byScheme(BalancedCalls.of(rollcall, beans)));
         }
 
         @Bean

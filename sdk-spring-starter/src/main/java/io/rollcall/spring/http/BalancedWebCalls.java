@@ -1,10 +1,13 @@
 package io.rollcall.spring.http;
 
-import io.rollcall.DiscoveredService;
-import io.rollcall.Rollcall;
 import io.rollcall.spring.internal.call.BalancedService;
+import io.rollcall.spring.internal.call.BuilderProxy;
+import io.rollcall.spring.internal.call.SpringAttempt;
 import io.rollcall.spring.internal.call.WebClientExchange;
+import java.net.URI;
+import java.util.Comparator;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.ClientResponse;
 import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
@@ -12,39 +15,58 @@ import org.springframework.web.reactive.function.client.ExchangeFunction;
 import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.publisher.Mono;
 
-/** Balances the calls of a WebClient over its library, usually Boot's. Threadsafe, and never blocks. */
-record BalancedWebCalls(Rollcall rollcall) implements ExchangeFilterFunction {
-    static WebClient.Builder builder(Rollcall rollcall) {
-        return BalancedBuilder.of(
-                WebClient.Builder.class,
-                WebClient.builder().filter(new BalancedWebCalls(rollcall)),
-                (changed, balanced) -> changed.filters(filters -> {
-                    filters.removeIf(BalancedWebCalls.class::isInstance);
-                    if (balanced) {
-                        filters.add(new BalancedWebCalls(rollcall));
-                    }
-                }));
+/**
+ * Balances the calls of a WebClient, as its last filter. Threadsafe, and never blocks.
+ *
+ * @param balanced which URLs may name a service
+ */
+record BalancedWebCalls(BalancedCalls calls, Predicate<URI> balanced)
+        implements ExchangeFilterFunction, BuilderProxy.Hooks<WebClient.Builder> {
+
+    /** Returns a builder whose calls to services are balanced. */
+    static WebClient.Builder builder(BalancedCalls calls) {
+        return new BalancedWebCalls(calls, url -> true).builder();
     }
 
-    /** A builder whose calls to {@code lb://user-service} are balanced, and no others. */
-    static WebClient.Builder byScheme(Rollcall rollcall) {
-        BalancedWebCalls balanced = new BalancedWebCalls(rollcall);
-        return WebClient.builder()
-                .filter((request, next) -> BalancedRestCalls.isByScheme(request.url())
-                        ? balanced.filter(request, next)
-                        : next.exchange(request));
+    /** Returns a builder that balances only the calls to URLs like {@code lb://user-service}. */
+    static WebClient.Builder byScheme(BalancedCalls calls) {
+        return new BalancedWebCalls(calls, BalancedCalls::isByScheme).builder();
+    }
+
+    private WebClient.Builder builder() {
+        return BuilderProxy.of(WebClient.Builder.class, WebClient.builder().filter(this), this);
+    }
+
+    @Override
+    public void libraryChanged(WebClient.Builder builder, Object library) {
+        builder.filters(filters -> filters.remove(this));
+        if (!BalancedCalls.isMock(library)) {
+            builder.filter(this);
+        }
+    }
+
+    @Override
+    public WebClient.Builder beforeBuild(WebClient.Builder builder) {
+        return builder.filters(filters -> filters.sort(Comparator.comparing(BalancedWebCalls.class::isInstance)));
     }
 
     @Override
     public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
-        Optional<DiscoveredService> service = BalancedRestCalls.serviceOf(request.url(), rollcall);
+        Optional<BalancedService> service =
+                balanced.test(request.url()) ? calls.serviceOf(request.url()) : Optional.empty();
         return service.isEmpty()
                 ? next.exchange(request)
                 : Mono.deferContextual(context -> new WebClientExchange(
-                                BalancedService.of(service.get()),
-                                (attempt, url, own) -> own.url(attempt.url(url)).build(),
-                                WebClientExchange.withHeaders(context, request),
-                                next)
+                                service.get(), this::customized, WebClientExchange.withHeaders(context, request), next)
                         .execute(context));
+    }
+
+    private ClientRequest customized(SpringAttempt attempt, ClientRequest request) {
+        return calls.hasCustomizers()
+                ? ClientRequest.from(request)
+                        .headers(headers ->
+                                calls.customize(attempt.instance(), request.method(), request.url(), headers))
+                        .build()
+                : request;
     }
 }

@@ -1,7 +1,6 @@
 package io.rollcall.spring.http;
 
 import io.rollcall.Rollcall;
-import io.rollcall.internal.http.jdk.BalancedHttpClient;
 import java.net.http.HttpClient;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -17,13 +16,13 @@ final class ConfiguredClient {
     private ConfiguredClient() {}
 
     /** A client that shares the connections of {@link Rollcall#httpClient()} and ends with it. */
-    static HttpClient of(Rollcall rollcall, HttpClientSettings settings) {
+    static HttpClient of(BalancedCalls calls, HttpClientSettings settings) {
         boolean isUsual = Stream.of(settings.connectTimeout(), settings.readTimeout(), settings.sslBundle())
                 .allMatch(Objects::isNull);
         if (isUsual && settings.redirects() != HttpRedirects.DONT_FOLLOW) {
-            return rollcall.javaHttpClient(); // Unlike a builder, it prepares no TLS for http://user-service.
+            return OwnHttpClient.of(calls);
         }
-        OkHttpClient.Builder client = rollcall.httpClient().newBuilder();
+        OkHttpClient.Builder client = calls.rollcall().httpClient().newBuilder();
         if (settings.connectTimeout() != null) {
             client.connectTimeout(settings.connectTimeout());
         }
@@ -34,7 +33,7 @@ final class ConfiguredClient {
             client.followRedirects(false);
         }
         tls(settings.sslBundle(), client);
-        return BalancedHttpClient.over(client.build());
+        return OwnHttpClient.of(calls, client);
     }
 
     private static void tls(@Nullable SslBundle bundle, OkHttpClient.Builder client) {

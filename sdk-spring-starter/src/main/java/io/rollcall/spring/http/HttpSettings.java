@@ -3,6 +3,7 @@ package io.rollcall.spring.http;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.http.client.ClientHttpRequestFactoryBuilder;
 import org.springframework.boot.http.client.HttpClientSettings;
+import org.springframework.http.client.ClientHttpRequestFactory;
 
 /**
  * Boot's settings for all HTTP clients: {@code spring.http.clients}. Boot 3 has another type for them, so
@@ -15,10 +16,10 @@ final class HttpSettings {
         return beans.getBeanProvider(HttpClientSettings.class).getIfAvailable(HttpClientSettings::defaults);
     }
 
-    /** Clients created for their first call, unless they have an SSL bundle: what is wrong with that ends the start. */
-    static ClientHttpRequestFactoryBuilder<?> late(ClientHttpRequestFactoryBuilder<?> boots) {
-        return settings -> settings == null || settings.sslBundle() == null
-                ? BalancedRestCalls.late(() -> boots.build(settings))
-                : boots.build(settings);
+    /** Creates the request factory that Boot would give a RestClient. */
+    static ClientHttpRequestFactory library(BeanFactory beans) {
+        ClientHttpRequestFactoryBuilder<?> library = beans.getBeanProvider(ClientHttpRequestFactoryBuilder.class)
+                .getIfAvailable(ClientHttpRequestFactoryBuilder::detect);
+        return library.build(of(beans));
     }
 }

@@ -74,12 +74,13 @@ final class RollcallHttpClientsAutoConfiguration {
             if (rollcall == null) {
                 return usual.getIfAvailable(RestClient::builder);
             }
-            if (!BalancedRestCalls.OwnClient.IS_POSSIBLE) {
-                return BalancedRestCalls.builder(usual.getIfAvailable(RestClient::builder), rollcall);
-            }
+            BalancedCalls calls = BalancedCalls.of(rollcall, beans);
             HttpClientSettings settings = HttpSettings.of(beans);
-            RestClient.Builder builder = BalancedRestCalls.builder(RestClient.builder(), rollcall)
-                    .requestFactory(BalancedRestCalls.own(() -> ConfiguredClient.of(rollcall, settings)));
+            RestClient.Builder builder = BalancedRestCalls.builder(calls)
+                    .requestFactory(
+                            BalancedRestCalls.OwnClient.IS_POSSIBLE
+                                    ? BalancedRestCalls.own(() -> ConfiguredClient.of(calls, settings))
+                                    : HttpSettings.library(beans));
             customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
             return builder;
         }
@@ -103,12 +104,13 @@ final class RollcallHttpClientsAutoConfiguration {
         Object rollcallWebClientBuilder(
                 ObjectProvider<Rollcall> available,
                 ObjectProvider<WebClient.Builder> usual,
+                BeanFactory beans,
                 ObjectProvider<WebClientCustomizer> customizers) {
             Rollcall rollcall = available.getIfAvailable();
             if (rollcall == null) {
                 return usual.getIfAvailable(WebClient::builder);
             }
-            WebClient.Builder builder = BalancedWebCalls.builder(rollcall);
+            WebClient.Builder builder = BalancedWebCalls.builder(BalancedCalls.of(rollcall, beans));
             customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
             return builder;
         }

@@ -1,6 +1,7 @@
 package io.rollcall.spring.load;
 
 import io.rollcall.server.LoadShedder.Admitted;
+import io.rollcall.spring.internal.propagation.RequestEnd;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;

@@ -2,6 +2,7 @@ package io.rollcall.spring.load;
 
 import io.rollcall.http.RequestsInFlight;
 import io.rollcall.server.LoadShedder;
+import io.rollcall.spring.internal.propagation.RequestEnd;
 import io.rollcall.time.TimeSource;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;

@@ -2,6 +2,7 @@ package io.rollcall.spring.propagation;
 
 import io.rollcall.call.Deadline;
 import io.rollcall.spring.internal.propagation.PropagatedHeaders;
+import io.rollcall.spring.internal.propagation.RequestEnd;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -41,7 +42,15 @@ final class CallerFilter extends OncePerRequestFilter {
         PropagatedHeaders headers = names.of(name -> Collections.list(request.getHeaders(name)));
         try (Deadline.Scope scope = left.open();
                 PropagatedHeaders.Scope propagated = headers.open()) {
-            chain.doFilter(request, response);
+            if (known == null && left != Deadline.none()) {
+                RequestEnd.serve(
+                        request,
+                        response,
+                        chain,
+                        status -> left.responseCompleted(status >= HttpServletResponse.SC_INTERNAL_SERVER_ERROR));
+            } else {
+                chain.doFilter(request, response);
+            }
         }
     }
 

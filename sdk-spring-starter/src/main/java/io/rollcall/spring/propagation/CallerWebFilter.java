@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.Ordered;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
+import org.springframework.http.HttpStatusCode;
 import org.springframework.http.server.reactive.ServerHttpResponse;
 import org.springframework.web.server.ServerWebExchange;
 import org.springframework.web.server.WebFilter;
@@ -44,7 +45,15 @@ record CallerWebFilter(@Nullable String deadline, PropagatedNames names) impleme
                 ? refused(response)
                 : served.contextWrite(context -> context.put(ReactiveCaller.DEADLINE, deadline))
                         .takeUntilOther(Mono.delay(left).flatMap(now -> isBegun(response)))
-                        .then(Mono.defer(() -> deadline.isPassed() ? refused(response) : Mono.empty()));
+                        .then(Mono.defer(() -> deadline.isPassed() ? refused(response) : Mono.empty()))
+                        .doOnSuccess(complete -> deadline.responseCompleted(isServerError(response)))
+                        .doOnError(e -> deadline.responseCompleted(true))
+                        .doOnCancel(() -> deadline.responseCompleted(true));
+    }
+
+    private static boolean isServerError(ServerHttpResponse response) {
+        HttpStatusCode status = response.getStatusCode();
+        return status != null && status.is5xxServerError();
     }
 
     /** Never, if it has begun: its caller may read for long. */

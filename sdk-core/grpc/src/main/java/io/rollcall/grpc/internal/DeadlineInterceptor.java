@@ -1,10 +1,12 @@
 package io.rollcall.grpc.internal;
 
 import io.grpc.Context;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.Status;
 import io.rollcall.call.Deadline;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +26,13 @@ public final class DeadlineInterceptor implements ServerInterceptor {
             return next.startCall(call, headers);
         }
         Deadline deadline = Deadline.in(Duration.ofNanos(Math.max(0, stated.timeRemaining(TimeUnit.NANOSECONDS))));
-        return BoundListener.serve(() -> deadline.open()::close, call, headers, next);
+        ServerCall<Q, R> lifting = new SimpleForwardingServerCall<>(call) {
+            @Override
+            public void close(Status status, Metadata trailers) {
+                deadline.responseCompleted(!status.isOk() || isCancelled());
+                super.close(status, trailers);
+            }
+        };
+        return BoundListener.serve(() -> deadline.open()::close, lifting, headers, next);
     }
 }

@@ -52,6 +52,10 @@ public final class ServiceResolverProvider extends NameResolverProvider {
                     + "\"), or pass its builder to RollcallGrpc.balance(builder, rollcall). With Spring Boot, add"
                     + " rollcall-spring-boot-starter, and do not set rollcall.enabled=false.");
         }
+        CallInterceptor interceptor = args.getArg(CallInterceptor.KEY);
+        if (interceptor != null) {
+            interceptor.setService(path.substring(1));
+        }
         return new ServiceResolver(rollcall, path.substring(1), args);
     }
 }

@@ -1,5 +1,7 @@
 package io.rollcall.internal.http.jdk;
 
+import io.rollcall.internal.http.DispatcherExecutor;
+import io.rollcall.internal.http.SocketTimeouts;
 import io.rollcall.model.RequestContext;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -32,30 +34,39 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>What differs from the JDK's implementation: redirects, proxies, cookies, TLS, authentication and protocols are the
  * OkHttp client's, and {@link #sslContext()} is not known; a request's {@code version} is ignored; {@code GET} and
- * {@code HEAD} take no body; there are no push promises and no WebSocket builder. A body of unknown length is not
- * replayable.
+ * {@code HEAD} take no body; there are no push promises and no WebSocket builder. A body of unknown length is
+ * replayable only up to 1 MiB.
  *
  * <p>Threadsafe. It owns nothing: it ends with the OkHttp client.
  */
 public final class BalancedHttpClient extends HttpClient {
     private static final Pattern DOT_SEGMENT = Pattern.compile("/(\\.|%2[eE]){1,2}(/|$)");
 
+    private static final Pattern NOT_ASCII = Pattern.compile("[^\\t\\x20-\\x7e]");
+
     private final OkHttpClient client;
     private final @Nullable RequestContext context;
+    private final boolean blocking;
 
-    private BalancedHttpClient(OkHttpClient client, @Nullable RequestContext context) {
+    private BalancedHttpClient(OkHttpClient client, @Nullable RequestContext context, boolean blocking) {
+        this.blocking = blocking;
         this.client = client;
         this.context = context;
     }
 
     /** A client that calls through {@code client}. */
     public static BalancedHttpClient over(OkHttpClient client) {
-        return new BalancedHttpClient(client, null);
+        return new BalancedHttpClient(client, null, false);
     }
 
     /** The same client for calls with these attributes and this key for routes, in addition to the request's own. */
     public BalancedHttpClient with(RequestContext context) {
-        return new BalancedHttpClient(client, context);
+        return new BalancedHttpClient(client, context, blocking);
+    }
+
+    /** Returns the same client for a caller that waits for each {@code sendAsync}, such as Spring's RestClient. */
+    public BalancedHttpClient blocking() {
+        return new BalancedHttpClient(client, context, true);
     }
 
     /** For code that wants to build a client: whatever it says, it gets this one. */
@@ -71,8 +82,8 @@ public final class BalancedHttpClient extends HttpClient {
     /**
      * Sends {@code request} and waits for the response, with the body that {@code handler} makes of it.
      *
-     * @throws java.net.http.HttpTimeoutException if the response does not begin within the request's timeout
-     * @throws io.rollcall.http.ServiceCallException if no instance could be reached
+     * @throws java.net.http.HttpTimeoutException if the request's timeout or one of the policy expires
+     * @throws io.rollcall.http.ServiceCallException if a call to a service gets no response for another reason
      * @throws IOException if the call fails otherwise
      * @throws IllegalArgumentException if the request has a URL that is not http or https, or whose path OkHttp would
      *     shorten, or a body its method cannot have
@@ -80,7 +91,7 @@ public final class BalancedHttpClient extends HttpClient {
     @Override
     public <T> HttpResponse<T> send(HttpRequest request, BodyHandler<T> handler)
             throws IOException, InterruptedException {
-        CompletableFuture<HttpResponse<T>> response = sendAsync(request, handler);
+        CompletableFuture<HttpResponse<T>> response = blocking().sendAsync(request, handler);
         try {
             return response.get();
         } catch (InterruptedException e) {
@@ -96,16 +107,15 @@ public final class BalancedHttpClient extends HttpClient {
     public <T> CompletableFuture<HttpResponse<T>> sendAsync(HttpRequest request, BodyHandler<T> handler) {
         Request.Builder builder = new Request.Builder()
                 .url(checked(request.uri()).toString())
-                .method(request.method(), PublishedBody.of(request));
+                .method(request.method(), PublishedBody.of(request))
+                .tag(SocketTimeouts.Unlimited.class, SocketTimeouts.Unlimited.BY_DEFAULT)
+                .tag(DispatcherExecutor.Blocking.class, blocking ? DispatcherExecutor.Blocking.CALLER : null);
         headers(request, builder);
         if (context != null) {
             builder.tag(RequestContext.class, context);
         }
-        Exchange<T> exchange = new Exchange<>(
-                client.newCall(builder.build()),
-                request,
-                handler,
-                client.dispatcher().executorService());
+        Exchange<T> exchange =
+                new Exchange<>(client.newCall(builder.build()), request, handler, DispatcherExecutor.threadsOf(client));
         exchange.start();
         return exchange;
     }
@@ -130,7 +140,10 @@ public final class BalancedHttpClient extends HttpClient {
 
     private static void headers(HttpRequest request, Request.Builder builder) {
         HttpHeaders headers = request.headers();
-        headers.map().forEach((name, values) -> values.forEach(value -> builder.addHeader(name, value)));
+        // OkHttp rejects characters outside of ASCII. The JDK's client sends a question mark for each.
+        headers.map()
+                .forEach((name, values) -> values.forEach(value ->
+                        builder.addHeader(name, NOT_ASCII.matcher(value).replaceAll("?"))));
         if (request.expectContinue()) {
             builder.header("Expect", "100-continue");
         }
@@ -193,6 +206,6 @@ public final class BalancedHttpClient extends HttpClient {
     /** The executor of the OkHttp client's dispatcher. */
     @Override
     public Optional<Executor> executor() {
-        return Optional.of(client.dispatcher().executorService());
+        return Optional.of(DispatcherExecutor.threadsOf(client));
     }
 }

@@ -52,8 +52,7 @@ final class Exchange<T> extends CompletableFuture<HttpResponse<T>> implements Ca
     private void limit(Duration timeout) {
         responded.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).exceptionally(e -> {
             if (e instanceof TimeoutException) {
-                completeExceptionally(JdkFailures.timedOut(timeout));
-                CallTimeouts.cancel(call);
+                completeExceptionally(JdkFailures.timedOut(timeout, CallTimeouts.cancel(call, timeout)));
             }
             return null;
         });
@@ -61,7 +60,10 @@ final class Exchange<T> extends CompletableFuture<HttpResponse<T>> implements Ca
 
     @Override
     public void onResponse(Call done, Response response) {
-        responded.complete(null);
+        if (!responded.complete(null)) {
+            response.close();
+            return;
+        }
         try (response) {
             BodySubscriber<T> subscriber = handler.apply(new JdkResponseInfo(response));
             supplyAsync(subscriber::getBody, executor)
@@ -80,8 +82,9 @@ final class Exchange<T> extends CompletableFuture<HttpResponse<T>> implements Ca
 
     @Override
     public void onFailure(Call failed, IOException e) {
-        responded.complete(null);
-        completeExceptionally(JdkFailures.of(e));
+        if (responded.complete(null)) { // Otherwise the request's timeout has cancelled the call, and reports that.
+            completeExceptionally(JdkFailures.of(e));
+        }
     }
 
     /** Dependent stages are plain futures. */

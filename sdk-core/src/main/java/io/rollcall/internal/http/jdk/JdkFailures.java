@@ -1,7 +1,9 @@
 package io.rollcall.internal.http.jdk;
 
+import io.rollcall.http.ServiceCallException;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -14,13 +16,22 @@ final class JdkFailures {
         if (!(failure instanceof SocketTimeoutException)) {
             return failure;
         }
-        HttpTimeoutException timeout = new HttpTimeoutException(String.valueOf(failure.getMessage()));
-        timeout.initCause(failure);
+        Throwable cause = failure.getCause() instanceof ServiceCallException call ? call : failure;
+        String message = String.valueOf(failure.getMessage());
+        HttpTimeoutException timeout = cause instanceof ServiceCallException call
+                        && call.reason() == ServiceCallException.Reason.CONNECT_FAILED
+                ? new HttpConnectTimeoutException(message)
+                : new HttpTimeoutException(message);
+        timeout.initCause(cause);
         return timeout;
     }
 
-    static HttpTimeoutException timedOut(Duration timeout) {
-        return new HttpTimeoutException("timeout: no response within " + timeout);
+    /** @param call what happened, or null if the request was not for a service */
+    static HttpTimeoutException timedOut(Duration timeout, @Nullable ServiceCallException call) {
+        HttpTimeoutException timedOut = new HttpTimeoutException(
+                call == null ? "timeout: no response within " + timeout : String.valueOf(call.getMessage()));
+        timedOut.initCause(call);
+        return timedOut;
     }
 
     /** The cause of a failed call, as {@code send} throws it. */

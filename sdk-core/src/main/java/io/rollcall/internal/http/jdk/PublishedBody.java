@@ -1,7 +1,9 @@
 package io.rollcall.internal.http.jdk;
 
+import io.rollcall.internal.call.BodyRecorder;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpResponse.BodySubscriber;
@@ -14,7 +16,6 @@ import java.util.concurrent.Flow;
 import okhttp3.MediaType;
 import okhttp3.RequestBody;
 import okio.BufferedSink;
-import okio.Okio;
 import org.jspecify.annotations.Nullable;
 
 /** A publisher's bytes as an OkHttp body: each piece is requested when the previous one is written. */
@@ -23,6 +24,7 @@ final class PublishedBody extends RequestBody {
     private static final RequestBody EMPTY = RequestBody.create(new byte[0]);
 
     private final BodyPublisher publisher;
+    private final BodyRecorder recorder = new BodyRecorder();
     /** Ends a writing that waits for the publisher, which may be silent for ever. */
     final CompletableFuture<Void> cancelled = new CompletableFuture<>();
 
@@ -53,16 +55,24 @@ final class PublishedBody extends RequestBody {
     /** A publisher of unknown length may read from a stream, which can be read once. */
     @Override
     public boolean isOneShot() {
-        return publisher.contentLength() < 0;
+        return publisher.contentLength() < 0 && !recorder.isRecorded();
     }
 
     @Override
     public void writeTo(BufferedSink sink) throws IOException {
+        if (publisher.contentLength() < 0) {
+            recorder.write(this::publishTo, sink.outputStream());
+        } else {
+            publishTo(sink.outputStream());
+        }
+    }
+
+    private void publishTo(OutputStream out) throws IOException {
         BodySubscriber<InputStream> read = BodySubscribers.ofInputStream();
         Pieces pieces = new Pieces(read);
         publisher.subscribe(pieces);
         try (InputStream body = read.getBody().toCompletableFuture().join()) {
-            sink.writeAll(Okio.source(body));
+            body.transferTo(out);
         } catch (IOException e) {
             Throwable failure = pieces.failure;
             if (failure == null) {

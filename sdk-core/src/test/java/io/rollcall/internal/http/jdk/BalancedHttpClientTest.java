@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.rollcall.event.CallAttemptEvent;
 import io.rollcall.http.ServiceCallException;
 import io.rollcall.internal.SdkRuntime;
+import io.rollcall.internal.call.BodyRecorder;
 import io.rollcall.internal.call.CallConfig;
 import io.rollcall.internal.http.BalancedClients;
 import io.rollcall.internal.http.ServiceNames;
@@ -355,18 +356,20 @@ class BalancedHttpClientTest {
     }
 
     @Test
-    @DisplayName("F32 a body of unknown length is sent once, one of known length to the next instance too")
-    void aBodyOfUnknownLengthIsSentOnce() throws Exception {
+    @DisplayName("F32 a large body of unknown length is sent once, a small one to the next instance too")
+    void largeBodyOfUnknownLengthIsSentOnce() throws Exception {
         HttpInstance one = unavailable("u-1");
         HttpInstance other = unavailable("u-2");
         offer(one, other);
-        HttpRequest streamed = to("/").PUT(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(new byte[10])))
+        HttpRequest streamed = to("/").PUT(BodyPublishers.ofInputStream(
+                        () -> new ByteArrayInputStream(new byte[BodyRecorder.MAX_BYTES + 1])))
                 .build();
 
         assertThat(client.send(streamed, BodyHandlers.ofString()).statusCode()).isEqualTo(503);
         assertThat(one.requests().size() + other.requests().size()).isOne();
 
-        client.send(to("/").PUT(BodyPublishers.ofString("again")).build(), BodyHandlers.ofString());
+        InputStream once = new ByteArrayInputStream(new byte[10]);
+        client.send(to("/").PUT(BodyPublishers.ofInputStream(() -> once)).build(), BodyHandlers.ofString());
         assertThat(one.requests().size() + other.requests().size()).isEqualTo(3);
     }
 

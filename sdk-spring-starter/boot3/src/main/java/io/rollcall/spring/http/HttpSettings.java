@@ -5,6 +5,7 @@ import org.springframework.boot.http.client.ClientHttpRequestFactoryBuilder;
 import org.springframework.boot.http.client.ClientHttpRequestFactorySettings;
 import org.springframework.boot.http.client.HttpClientSettings;
 import org.springframework.boot.http.client.HttpRedirects;
+import org.springframework.http.client.ClientHttpRequestFactory;
 
 /** As in the starter for Spring Boot 4, whose class of this name is not in this jar. */
 final class HttpSettings {
@@ -21,8 +22,11 @@ final class HttpSettings {
                 settings.sslBundle());
     }
 
-    /** Boot 3 has no groups of interfaces, whose clients the other class creates late. */
-    static ClientHttpRequestFactoryBuilder<?> late(ClientHttpRequestFactoryBuilder<?> boots) {
-        return boots;
+    /** Creates the request factory that Boot would give a RestClient. */
+    static ClientHttpRequestFactory library(BeanFactory beans) {
+        ClientHttpRequestFactoryBuilder<?> library = beans.getBeanProvider(ClientHttpRequestFactoryBuilder.class)
+                .getIfAvailable(ClientHttpRequestFactoryBuilder::detect);
+        return library.build(
+                beans.getBeanProvider(ClientHttpRequestFactorySettings.class).getIfAvailable());
     }
 }

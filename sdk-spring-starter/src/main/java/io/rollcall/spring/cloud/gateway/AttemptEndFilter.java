@@ -11,9 +11,12 @@ import reactor.core.publisher.Mono;
 final class AttemptEndFilter implements GlobalFilter, Ordered {
     private static final String ATTRIBUTE = SpringAttempt.class.getName();
 
-    /** {@code attempt} is the exchange's last one so far; returns whether there was another one before. */
-    static boolean begun(ServerWebExchange exchange, SpringAttempt attempt) {
-        return exchange.getAttributes().put(ATTRIBUTE, attempt) != null;
+    /**
+     * Records the exchange's newest attempt. Ends the previous one, whose response Gateway's Retry may have dropped.
+     */
+    static void begun(ServerWebExchange exchange, SpringAttempt attempt) {
+        end(exchange);
+        exchange.getAttributes().put(ATTRIBUTE, attempt);
     }
 
     @Override

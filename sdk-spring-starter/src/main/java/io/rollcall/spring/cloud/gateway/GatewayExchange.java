@@ -9,10 +9,12 @@ import io.rollcall.spring.internal.call.BalancedService;
 import io.rollcall.spring.internal.call.BalancedServices;
 import io.rollcall.spring.internal.call.SpringAttempt;
 import io.rollcall.spring.internal.call.SpringCall;
-import java.net.SocketTimeoutException;
+import java.io.IOException;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.ServiceInstance;
@@ -21,24 +23,28 @@ import org.springframework.cloud.client.loadbalancer.RequestData;
 import org.springframework.cloud.gateway.filter.GatewayFilterChain;
 import org.springframework.cloud.gateway.support.NotFoundException;
 import org.springframework.cloud.gateway.support.ServerWebExchangeUtils;
+import org.springframework.core.io.buffer.DataBuffer;
 import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.HttpStatusCode;
-import org.springframework.web.server.ResponseStatusException;
+import org.springframework.http.server.reactive.ServerHttpRequestDecorator;
 import org.springframework.web.server.ServerWebExchange;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
 /**
  * One balanced request of a gateway. An attempt is over when the response's head has arrived. An outer filter writes
  * the body, so nothing has been sent to the gateway's client until then.
+ *
+ * @param scheme what follows {@code lb:} in the route, or null
  */
 record GatewayExchange(
         BalancedService service,
         ServerWebExchange exchange,
         GatewayFilterChain chain,
-        boolean secure,
-        Function<ServiceInstance, URI> url) {
+        @Nullable String scheme) {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayExchange.class);
 
     /** @param use404 whether the status is 404 instead of 503 if no instance is eligible */
@@ -48,22 +54,37 @@ record GatewayExchange(
 
     private Mono<Void> execute(boolean use404, ContextView context) {
         RequestData data = new RequestData(exchange.getRequest(), exchange.getAttributes());
-        SpringCall call = service.call(BalancedServices.parts(data), secure, this::isReplayable);
-        return call.execute(context, this::attempt)
+        boolean secure = "https".equals(scheme) || "wss".equals(scheme);
+        HttpHeaders ownHeaders = new HttpHeaders();
+        exchange.getResponse().getHeaders().forEach(ownHeaders::addAll);
+        AtomicBoolean attempted = new AtomicBoolean();
+        return service.call(BalancedServices.parts(data), secure, this::isReplayable)
+                .execute(context, attempt -> {
+                    if (attempted.getAndSet(true)) {
+                        discardResponse(ownHeaders);
+                    }
+                    return attempt(attempt);
+                })
                 .doOnNext(this::responded)
-                .onErrorMap(SocketTimeoutException.class, GatewayExchange::late)
-                .onErrorMap(ServiceCallException.class, e -> call.isBegun() ? call.unavailable(e) : notFound(e, use404))
+                .onErrorMap(IOException.class, e -> error(e, use404))
                 .then();
     }
 
-    private NotFoundException notFound(ServiceCallException e, boolean use404) {
-        LOG.warn("{}", e.getMessage());
-        return NotFoundException.create(
-                use404, "Unable to find instance for " + service.service().name());
+    private Throwable error(IOException e, boolean use404) {
+        if (SpringCall.hasNoInstance(e)) {
+            LOG.warn("{}", e.getMessage());
+            return NotFoundException.create(
+                    use404, "Unable to find instance for " + service.service().name());
+        }
+        return ServiceCallException.find(e)
+                .<Throwable>map(call -> SpringCall.gatewayError(call, e))
+                .orElse(e);
     }
 
-    private static ResponseStatusException late(SocketTimeoutException e) {
-        return new ResponseStatusException(HttpStatus.GATEWAY_TIMEOUT, e.getMessage(), e);
+    /** Gateway's reset removes the instance's headers by name, and with them the gateway's own values. */
+    private void discardResponse(HttpHeaders ownHeaders) {
+        ServerWebExchangeUtils.reset(exchange);
+        ownHeaders.forEach((name, values) -> exchange.getResponse().getHeaders().put(name, new ArrayList<>(values)));
     }
 
     /** A body comes from the gateway's client, once. A filter may have responded itself. */
@@ -75,19 +96,36 @@ record GatewayExchange(
     }
 
     private Mono<SpringAttempt> attempt(SpringAttempt attempt) {
-        if (AttemptEndFilter.begun(exchange, attempt)) {
-            ServerWebExchangeUtils.reset(exchange);
-        }
+        AttemptEndFilter.begun(exchange, attempt);
         ServiceInstance instance = new BalancedInstance(attempt.instance());
-        exchange.getAttributes().put(GATEWAY_REQUEST_URL_ATTR, url.apply(instance));
+        URI received = exchange.getRequest().getURI();
+        exchange.getAttributes()
+                .put(GATEWAY_REQUEST_URL_ATTR, scheme == null ? attempt.url(received) : attempt.url(scheme, received));
         exchange.getAttributes().put(GATEWAY_LOADBALANCER_RESPONSE_ATTR, new DefaultResponse(instance));
-        return chain.filter(withHeaders(attempt.headers())).then(Mono.fromSupplier(() -> {
+        return chain.filter(tracked(withHeaders(attempt.headers()), attempt)).then(Mono.fromSupplier(() -> {
             HttpStatusCode status = exchange.getResponse().getStatusCode();
             attempt.responded(
                     status == null ? HttpStatus.OK.value() : status.value(),
                     exchange.getResponse().getHeaders());
             return attempt;
         }));
+    }
+
+    /** Tells {@code attempt} when the body is read, which Reactor Netty does once it has a connection. */
+    private static ServerWebExchange tracked(ServerWebExchange sent, SpringAttempt attempt) {
+        if (HttpMethod.GET.equals(sent.getRequest().getMethod())) {
+            return sent;
+        }
+        attempt.body(SpringAttempt.Body.UNTOUCHED);
+        return sent.mutate()
+                .request(new ServerHttpRequestDecorator(sent.getRequest()) {
+                    @Override
+                    public Flux<DataBuffer> getBody() {
+                        // Not WRITTEN, because a later filter may read a cached body before there is a connection.
+                        return super.getBody().doOnSubscribe(started -> attempt.body(SpringAttempt.Body.UNKNOWN));
+                    }
+                })
+                .build();
     }
 
     private ServerWebExchange withHeaders(Map<String, String> headers) {

@@ -8,12 +8,9 @@ import io.rollcall.spring.internal.call.BalancedService;
 import io.rollcall.spring.internal.call.BalancedServices;
 import java.net.URI;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.gateway.config.GatewayLoadBalancerProperties;
 import org.springframework.cloud.gateway.filter.GatewayFilterChain;
 import org.springframework.cloud.gateway.filter.ReactiveLoadBalancerClientFilter;
-import org.springframework.cloud.gateway.support.DelegatingServiceInstance;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.web.server.ServerWebExchange;
 import reactor.core.publisher.Mono;
@@ -48,20 +45,6 @@ final class RollcallLoadBalancerClientFilter extends ReactiveLoadBalancerClientF
         }
         addOriginalRequestUrl(exchange, url);
         String scheme = prefix == null ? null : url.getScheme();
-        return new GatewayExchange(
-                        service.get(), exchange, chain, isSecure(scheme), instance -> url(exchange, instance, scheme))
-                .execute(properties.isUse404());
-    }
-
-    private static boolean isSecure(@Nullable String scheme) {
-        return "https".equals(scheme) || "wss".equals(scheme);
-    }
-
-    /** @param scheme what follows {@code lb:} in the route, or null */
-    private URI url(ServerWebExchange exchange, ServiceInstance instance, @Nullable String scheme) {
-        String instances = instance.isSecure() ? "https" : "http";
-        return reconstructURI(
-                new DelegatingServiceInstance(instance, scheme == null ? instances : scheme),
-                exchange.getRequest().getURI());
+        return new GatewayExchange(service.get(), exchange, chain, scheme).execute(properties.isUse404());
     }
 }

@@ -54,7 +54,7 @@ public record BalancedService(DiscoveredService service, AttemptListener listene
             Mono<ServiceSnapshot> ready = Mono.fromFuture(known);
             Duration limit = known.isDone()
                     ? null
-                    : TimeLimit.of(service.policy().retry().totalTimeout(), ReactiveCaller.deadline(context))
+                    : TimeLimit.of(service.policy().timeout(), ReactiveCaller.deadline(context))
                             .bound();
             return limit == null ? ready : ready.timeout(limit, Mono.error(() -> late(service, limit)));
         });

@@ -50,7 +50,7 @@ public final class BalancedStream extends FilterInputStream {
     }
 
     private IOException broken(IOException e) {
-        attempt.failed(e);
+        attempt.bodyFailed(e);
         return e;
     }
 }

@@ -1,53 +1,65 @@
 package io.rollcall.spring.internal.call;
 
+import io.rollcall.spring.internal.propagation.PropagatedHeaders;
 import java.io.IOException;
+import java.net.URI;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpRequest;
 import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.http.client.support.HttpRequestWrapper;
 
-/** One balanced call of a RestClient or RestTemplate, whose body Spring has buffered. Runs on the caller's thread. */
+/** Makes the balanced calls of a RestClient or RestTemplate, on the caller's thread. Stateless. */
 public final class RestExchange {
-    private final BalancedService service;
-    private final HttpRequest request;
-    private final Sender sender;
-
-    /** Sends {@code request}, whose URL names the service, to the instance of {@code attempt}. */
+    /** Sends {@code request}, which has the address and headers of {@code attempt}. */
     public interface Sender {
         ClientHttpResponse send(HttpRequest request, SpringAttempt attempt) throws IOException;
     }
 
-    public RestExchange(BalancedService service, HttpRequest request, Sender sender) {
-        this.service = service;
-        this.request = request;
-        this.sender = sender;
-    }
+    private RestExchange() {}
 
-    /** The response to the last attempt. */
-    public ClientHttpResponse execute() throws IOException {
+    /**
+     * Returns the response to the last attempt.
+     *
+     * @param replayable whether the request's body can be written once more, asked after each attempt
+     */
+    public static ClientHttpResponse execute(
+            BalancedService service, HttpRequest request, BooleanSupplier replayable, Sender sender)
+            throws IOException {
+        addPropagatedHeaders(request);
         RequestParts parts = new RequestParts(
                 request.getMethod(), request.getURI(), request.getHeaders(), Map.of(), request.getAttributes());
-        BalancedResponse response = service.call(parts, () -> true).execute(this::send);
+        BalancedResponse response = service.call(parts, replayable).execute(attempt -> {
+            ClientHttpResponse received = sender.send(new AttemptRequest(request, attempt), attempt);
+            attempt.responded(received.getStatusCode().value(), received.getHeaders());
+            return new BalancedResponse(received, attempt);
+        });
         response.shortenWait();
         return response;
     }
 
-    private BalancedResponse send(SpringAttempt attempt) throws IOException {
-        HttpRequest own = new OwnHeaders(request);
-        attempt.headers().forEach(own.getHeaders()::set);
-        ClientHttpResponse response = sender.send(own, attempt);
-        attempt.responded(response.getStatusCode().value(), response.getHeaders());
-        return new BalancedResponse(response, attempt);
+    /** Adds the propagated headers of the request being served, except for those that {@code request} has. */
+    public static void addPropagatedHeaders(HttpRequest request) {
+        HttpHeaders headers = request.getHeaders();
+        PropagatedHeaders.current().addTo(name -> headers.getFirst(name) != null, headers::set);
     }
 
-    /** The request of one attempt: headers that transformers add to it are not in the next one. */
-    private static final class OwnHeaders extends HttpRequestWrapper {
+    /** The request of one attempt. Headers that transformers add to it do not reach the next attempt. */
+    private static final class AttemptRequest extends HttpRequestWrapper {
         private final HttpHeaders headers = new HttpHeaders();
+        private final URI url;
 
-        private OwnHeaders(HttpRequest request) {
+        private AttemptRequest(HttpRequest request, SpringAttempt attempt) {
             super(request);
+            this.url = attempt.url(request.getURI());
             request.getHeaders().forEach(headers::addAll);
+            attempt.headers().forEach(headers::set);
+        }
+
+        @Override
+        public URI getURI() {
+            return url;
         }
 
         @Override

@@ -3,14 +3,16 @@ package io.rollcall.spring.internal.call;
 import io.rollcall.call.AttemptFailure;
 import io.rollcall.call.CallAttempt;
 import io.rollcall.internal.call.ConnectionFailures;
+import io.rollcall.internal.call.UnmadeConnection;
 import io.rollcall.model.ServiceInstance;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
-import org.springframework.web.util.UriComponentsBuilder;
 
 /**
  * One attempt of a call: reported to Rollcall, and to the application's beans. Close it when the response was read.
@@ -22,6 +24,22 @@ public final class SpringAttempt implements AutoCloseable {
     private final AttemptListener listener;
     private final AtomicBoolean complete = new AtomicBoolean();
 
+    private volatile Body body = Body.UNKNOWN;
+
+    /**
+     * What the HTTP library did with the request's body. After a connection failure, this shows whether it was sent.
+     */
+    public enum Body {
+        /** The body is empty, or Rollcall does not supply it. */
+        UNKNOWN,
+
+        /** The library has not asked for the body, so no instance can have processed the request. */
+        UNTOUCHED,
+
+        /** The library has taken at least part of the body, which it does only when it has a connection. */
+        WRITTEN
+    }
+
     SpringAttempt(CallAttempt attempt, AttemptListener listener) {
         this.attempt = attempt;
         attempt.keepOpen();
@@ -32,15 +50,31 @@ public final class SpringAttempt implements AutoCloseable {
         return attempt.instance();
     }
 
-    /** {@code url}, which names a service or another instance, with the address of this attempt's instance. */
+    /** Returns {@code url} with the scheme and address of this attempt's instance, and everything else unchanged. */
     public URI url(URI url) {
-        String host = instance().host();
-        return URI.create(UriComponentsBuilder.fromUri(url)
-                .scheme(instance().secure() ? "https" : "http")
-                .host(host.indexOf(':') < 0 ? host : "[" + host + "]")
-                .port(instance().port())
-                .build()
-                .toUriString());
+        return url(instance().secure() ? "https" : "http", url);
+    }
+
+    /** Returns {@code url} with the given scheme and the address of this attempt's instance. */
+    public URI url(String scheme, URI url) {
+        // Spring's UriComponentsBuilder would encode the query again, join slashes and reorder parameters.
+        return URI.create(scheme + "://"
+                + (url.getRawUserInfo() == null ? "" : url.getRawUserInfo() + "@")
+                + instance().authority()
+                + url.getRawPath()
+                + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery()));
+    }
+
+    /** Returns how long this attempt may wait for the response headers, or null if there is no limit. */
+    public @Nullable Duration timeout() {
+        return attempt.timeout();
+    }
+
+    /** Records what happened to the request's body. {@link Body#WRITTEN} is final. */
+    public void body(Body state) {
+        if (body != Body.WRITTEN) {
+            body = state;
+        }
     }
 
     /** Headers to set on this attempt's request, by name. */
@@ -73,14 +107,18 @@ public final class SpringAttempt implements AutoCloseable {
         }
     }
 
-    /** There is no response, or its body broke. */
-    public void failed(Throwable cause) {
-        failed(ConnectionFailures.of(cause), cause);
+    /** Reports that the response's body broke off. */
+    public void bodyFailed(Throwable cause) {
+        attempt.failed(ConnectionFailures.of(cause), cause);
     }
 
-    /** There is no response. */
-    public void failed(AttemptFailure failure, Throwable cause) {
-        attempt.failed(failure, cause);
+    /** Reports that the client threw {@code cause}. Without evidence from the body, the SDK classifies it. */
+    void failed(Throwable cause) {
+        if (body != Body.UNKNOWN
+                && ConnectionFailures.of(cause) == AttemptFailure.NOT_SENT
+                && !UnmadeConnection.isAboutOther(cause, instance())) {
+            attempt.failed(body == Body.WRITTEN ? AttemptFailure.BROKEN : AttemptFailure.NOT_SENT, cause);
+        }
         if (complete.compareAndSet(false, true)) {
             listener.failed(cause);
         }

@@ -3,6 +3,7 @@ package io.rollcall.spring.internal.call;
 import io.rollcall.DiscoveredService;
 import io.rollcall.call.CallAttempt;
 import io.rollcall.http.ServiceCallException;
+import io.rollcall.http.ServiceCallException.Reason;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.spring.internal.propagation.PropagatedHeaders;
 import io.rollcall.spring.internal.propagation.ReactiveCaller;
@@ -57,7 +58,7 @@ public final class SpringCall {
                     throw e;
                 }
             });
-        } catch (ServiceCallException e) {
+        } catch (IOException e) {
             discard();
             throw e;
         }
@@ -74,7 +75,7 @@ public final class SpringCall {
                                 .contextWrite(context)
                                 .toFuture();
                     }))
-                    .doOnError(ServiceCallException.class, e -> discard());
+                    .doOnError(IOException.class, e -> discard());
         }
     }
 
@@ -86,20 +87,31 @@ public final class SpringCall {
     }
 
     private void discard() {
-        if (!isBegun()) {
+        if (previous == null) {
             listener.begun(request, null).discarded();
         }
     }
 
-    /** Whether there was an attempt. */
-    public boolean isBegun() {
-        return previous != null;
+    /** Returns whether {@code thrown} means that there was no instance to call. Spring Cloud responds with 503 then. */
+    public static boolean hasNoInstance(Throwable thrown) {
+        return thrown instanceof ServiceCallException call
+                && (call.reason() == Reason.NO_INSTANCE || call.reason() == Reason.REGISTRY_UNAVAILABLE);
     }
 
-    /** The failure of a gateway's call, whose clients do not see addresses. */
-    public ResponseStatusException unavailable(ServiceCallException e) {
-        LOG.warn("{}", e.getMessage());
+    /**
+     * Returns the error that a gateway responds with after {@code thrown}. Its message has no addresses.
+     *
+     * @param call what happened, as found in {@code thrown}
+     */
+    public static ResponseStatusException gatewayError(ServiceCallException call, Throwable thrown) {
+        LOG.warn("{}", call.getMessage());
+        if (call.reason() == Reason.TIMEOUT || call.reason() == Reason.DEADLINE_EXCEEDED) {
+            return new ResponseStatusException(
+                    HttpStatus.GATEWAY_TIMEOUT, call.service() + " did not respond in time", thrown);
+        }
         return new ResponseStatusException(
-                HttpStatus.SERVICE_UNAVAILABLE, "No instance of " + service.name() + " answered", e);
+                call.mayHaveBeenProcessed() ? HttpStatus.BAD_GATEWAY : HttpStatus.SERVICE_UNAVAILABLE,
+                "No instance of " + call.service() + " responded",
+                thrown);
     }
 }

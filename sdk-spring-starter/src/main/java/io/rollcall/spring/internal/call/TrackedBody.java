@@ -18,7 +18,7 @@ import reactor.core.publisher.Mono;
  *
  * <p><em>Concurrency:</em> attempts follow each other; the fields are volatile.
  */
-final class TrackedBody implements BodyInserter<Object, ClientHttpRequest> {
+final class TrackedBody {
     private final BodyInserter<?, ? super ClientHttpRequest> body;
     private volatile boolean read;
     private volatile byte @Nullable [] kept;
@@ -33,30 +33,45 @@ final class TrackedBody implements BodyInserter<Object, ClientHttpRequest> {
         return !read;
     }
 
-    @Override
-    public Mono<Void> insert(ClientHttpRequest request, Context context) {
-        byte[] known = kept;
-        if (known == null) {
-            read = body != BodyInserters.empty();
-            return body.insert(new Tracked(request), context);
-        }
-        headers.forEach(request.getHeaders()::putIfAbsent);
-        return request.writeWith(Mono.just(request.bufferFactory().wrap(known)));
+    /** Returns the inserter for {@code attempt}, which it tells how far the HTTP library got with the body. */
+    BodyInserter<Object, ClientHttpRequest> forAttempt(SpringAttempt attempt) {
+        attempt.body(SpringAttempt.Body.UNTOUCHED);
+        return (request, context) -> {
+            attempt.body(SpringAttempt.Body.UNKNOWN); // Some libraries connect only now, and the body may be empty.
+            Tracked tracked = new Tracked(request, attempt);
+            byte[] known = kept;
+            if (known == null) {
+                read = body != BodyInserters.empty();
+                return body.insert(tracked, context);
+            }
+            headers.forEach(request.getHeaders()::putIfAbsent);
+            return tracked.write(known);
+        };
     }
 
     private final class Tracked extends ClientHttpRequestDecorator {
-        private Tracked(ClientHttpRequest request) {
+        private final SpringAttempt attempt;
+
+        private Tracked(ClientHttpRequest request, SpringAttempt attempt) {
             super(request);
+            this.attempt = attempt;
         }
 
         @Override
         public Mono<Void> writeWith(Publisher<? extends DataBuffer> values) {
             return values instanceof Mono<? extends DataBuffer> value
-                    ? value.map(this::keep)
-                            .defaultIfEmpty(new byte[0])
-                            .flatMap(bytes ->
-                                    super.writeWith(Mono.just(bufferFactory().wrap(bytes))))
+                    ? value.map(this::keep).defaultIfEmpty(new byte[0]).flatMap(this::write)
                     : super.writeWith(unread(values));
+        }
+
+        private Mono<Void> write(byte[] bytes) {
+            if (bytes.length > 0) {
+                attempt.body(SpringAttempt.Body.UNTOUCHED);
+            }
+            return super.writeWith(Mono.fromSupplier(() -> {
+                attempt.body(SpringAttempt.Body.WRITTEN);
+                return bufferFactory().wrap(bytes);
+            }));
         }
 
         private byte[] keep(DataBuffer buffer) {
@@ -76,7 +91,10 @@ final class TrackedBody implements BodyInserter<Object, ClientHttpRequest> {
 
         private <T> Flux<T> unread(Publisher<T> values) {
             read = false;
-            return Flux.from(values).doOnSubscribe(started -> read = true);
+            return Flux.from(values).doOnSubscribe(started -> {
+                read = true;
+                attempt.body(SpringAttempt.Body.WRITTEN);
+            });
         }
     }
 }

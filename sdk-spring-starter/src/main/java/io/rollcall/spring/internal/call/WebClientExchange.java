@@ -1,15 +1,14 @@
 package io.rollcall.spring.internal.call;
 
-import io.rollcall.loadbalancer.NoInstanceException;
-import io.rollcall.registry.RegistryException;
 import io.rollcall.spring.internal.propagation.PropagatedHeaders;
 import io.rollcall.spring.internal.propagation.ReactiveCaller;
 import java.io.IOException;
-import java.net.URI;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.http.HttpStatus;
+import org.springframework.http.client.reactive.ClientHttpRequest;
+import org.springframework.web.reactive.function.BodyInserter;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.ClientResponse;
 import org.springframework.web.reactive.function.client.ExchangeFunction;
@@ -29,8 +28,8 @@ public final class WebClientExchange {
     private final ExchangeFunction exchange;
 
     public interface Requests {
-        /** @param request the request with the attempt's headers and body; {@code url} names the service */
-        ClientRequest to(SpringAttempt attempt, URI url, ClientRequest.Builder request);
+        /** @param request the request with the attempt's address, headers and body */
+        ClientRequest to(SpringAttempt attempt, ClientRequest request);
     }
 
     public WebClientExchange(
@@ -71,12 +70,18 @@ public final class WebClientExchange {
     }
 
     private ClientRequest request(TrackedBody body, SpringAttempt attempt) {
-        return requests.to(
+        BodyInserter<Object, ClientHttpRequest> tracked = body.forAttempt(attempt);
+        ClientRequest sent = requests.to(
                 attempt,
-                request.url(),
                 ClientRequest.from(request)
+                        .url(attempt.url(request.url()))
                         .headers(headers -> attempt.headers().forEach(headers::set))
-                        .body(body));
+                        .body(tracked)
+                        .build());
+        if (sent.body() != tracked) { // A transformer has replaced it.
+            attempt.body(SpringAttempt.Body.UNKNOWN);
+        }
+        return sent;
     }
 
     /** Converts a failure to WebClient's own exception. */
@@ -85,7 +90,7 @@ public final class WebClientExchange {
     }
 
     private Mono<ClientResponse> unavailable(IOException e) {
-        if (!(e.getCause() instanceof NoInstanceException || e.getCause() instanceof RegistryException)) {
+        if (!SpringCall.hasNoInstance(e)) {
             return Mono.error(failure(e));
         }
         LOG.warn("{}", e.getMessage());
@@ -101,7 +106,7 @@ public final class WebClientExchange {
         private ClientResponse response() {
             ClientResponse.Builder balanced = received.mutate()
                     .body(body -> body.doOnNext(part -> attempt.transferred(part.readableByteCount()))
-                            .doOnError(attempt::failed)
+                            .doOnError(attempt::bodyFailed)
                             .doFinally(signal -> attempt.close()));
             attempt.shortenWait((name, value) -> balanced.headers(headers -> headers.set(name, value)));
             return balanced.build();

@@ -24,7 +24,7 @@ class BalancedServiceTest {
                 Rollcall rollcall = Rollcall.builder()
                         .registry("http://127.0.0.1:" + silent.getLocalPort())
                         .requestTimeout(Duration.ofMinutes(5))
-                        .service("bounded", policy -> policy.retry(retry -> retry.totalTimeout(LIMIT)))
+                        .service("bounded", policy -> policy.timeout(LIMIT))
                         .build()) {
             Context served = Context.of(ReactiveCaller.DEADLINE, Deadline.in(LIMIT));
 

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import io.rollcall.internal.http.jdk.BalancedHttpClient;
-import io.rollcall.loadbalancer.policy.RetryPolicy;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.testing.HttpInstance;
@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import okhttp3.Call;
 import okhttp3.OkHttpClient;
 import okhttp3.Response;
@@ -87,7 +87,7 @@ class CallBoundsTest {
     @EnumSource(Bound.class)
     @DisplayName("F54 a bound of the call holds over all attempts")
     void boundOfTheCallHoldsOnce(Bound bound) {
-        on(retry -> retry.attempts(MANY).perAttemptTimeout(Duration.ofMillis(400)));
+        on(policy -> policy.retry(retry -> retry.attempts(MANY)).attemptTimeout(Duration.ofMillis(400)));
         startHanging();
 
         assertThat(failureOf(bound.on(users.client())))
@@ -148,7 +148,7 @@ class CallBoundsTest {
     @Test
     @DisplayName("F54 the timeout of a JDK request holds over all attempts")
     void timeoutOfAJdkRequestHoldsOnce() {
-        on(retry -> retry.attempts(MANY).perAttemptTimeout(Duration.ofMillis(400)));
+        on(policy -> policy.retry(retry -> retry.attempts(MANY)).attemptTimeout(Duration.ofMillis(400)));
         startHanging();
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://users/"))
                 .timeout(BOUND)
@@ -233,7 +233,7 @@ class CallBoundsTest {
     @Test
     @DisplayName("F54 an interrupted wait before a retry ends the call")
     void interruptedWaitEndsTheCall() throws InterruptedException {
-        on(retry -> retry.backoff(Duration.ofHours(1), Duration.ofHours(1)));
+        on(policy -> policy.backoff(Duration.ofHours(1), Duration.ofHours(1)));
         HttpInstance first = users.start(503);
         users.start();
         CompletableFuture<Throwable> failure = new CompletableFuture<>();
@@ -296,15 +296,11 @@ class CallBoundsTest {
     }
 
     private void separately(boolean callsOfTheirOwn) {
-        on(retry -> {
-            if (callsOfTheirOwn) {
-                retry.perAttemptTimeout(Duration.ofHours(1));
-            }
-        });
+        on(policy -> policy.attemptTimeout(callsOfTheirOwn ? Duration.ofHours(1) : null));
     }
 
-    private void on(Consumer<RetryPolicy.Builder> retry) {
+    private void on(UnaryOperator<ServicePolicy.Builder> policy) {
         users.close();
-        users = TestedService.on(CallRuntime.real(), policy -> policy.retry(retry));
+        users = TestedService.on(CallRuntime.real(), policy);
     }
 }

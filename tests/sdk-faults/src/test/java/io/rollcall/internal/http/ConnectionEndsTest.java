@@ -128,9 +128,8 @@ class ConnectionEndsTest {
 
             ServicePolicy patient = users.balancer.policy();
             if (cell.end() == End.SILENT) {
-                users.balancer.setPolicy(patient.toBuilder()
-                        .retry(retry -> retry.perAttemptTimeout(cell.wire().patience))
-                        .build());
+                users.balancer.setPolicy(
+                        patient.toBuilder().attemptTimeout(cell.wire().patience).build());
             }
 
             // A GET before may have been read by both: a reset can overtake the response to it.

@@ -200,7 +200,7 @@ class StaleConnectionTest {
                 CallRuntime.real(),
                 p -> hedged
                         ? p.hedging(io.rollcall.loadbalancer.policy.Hedging.after(Duration.ofHours(1)))
-                        : p.retry(r -> r.perAttemptTimeout(Duration.ofMinutes(1))))) {
+                        : p.attemptTimeout(Duration.ofMinutes(1)))) {
             ClosingServer server = remember(ClosingServer.afterEachResponse());
             bounded.offer(server.instance("users").id("i-0").build());
 

@@ -43,9 +43,7 @@ final class RollcallCaller implements Caller {
         this.rollcall = Rollcall.builder()
                 .registry(registry.uri().toString())
                 .ownService(CALLERS)
-                .service(
-                        SERVICE,
-                        policy -> policy.locality(Locality.auto(zone)).retry(retry -> retry.totalTimeout(PATIENCE)))
+                .service(SERVICE, policy -> policy.locality(Locality.auto(zone)).timeout(PATIENCE))
                 .listener(new RollcallListener() {
                     @Override
                     public void onTransferred(ServiceInstance instance, long bytes) {

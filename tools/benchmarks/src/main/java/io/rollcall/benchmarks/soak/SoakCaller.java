@@ -80,8 +80,8 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
                 .discoveryTtl(SoakConfig.DISCOVERY_TTL)
                 .retainLostInstances(SoakConfig.LOST_RETAINED)
                 .defaultPolicy(policy -> policy.strategy(strategy)
-                        .retry(retry ->
-                                retry.attempts(SoakConfig.ATTEMPTS).perAttemptTimeout(SoakConfig.ATTEMPT_TIMEOUT)))
+                        .retry(retry -> retry.attempts(SoakConfig.ATTEMPTS))
+                        .attemptTimeout(SoakConfig.ATTEMPT_TIMEOUT))
                 .listener(this)
                 .build();
         this.client = http2

@@ -37,7 +37,7 @@ record BalancedWebSocketClient(WebSocketClient client) implements WebSocketClien
 
     private Mono<WebSocketSession> open(
             SpringAttempt attempt, WebSocketHandler handler, @Nullable WebSocketHttpHeaders headers, URI url) {
-        URI instance = URI.create(attempt.url(url).toString().replaceFirst("http", "ws"));
+        URI instance = attempt.url(attempt.instance().secure() ? "wss" : "ws", url);
         WebSocketHandler counted = new WebSocketHandlerDecorator(handler) {
             @Override
             public void afterConnectionClosed(WebSocketSession session, CloseStatus status) throws Exception {

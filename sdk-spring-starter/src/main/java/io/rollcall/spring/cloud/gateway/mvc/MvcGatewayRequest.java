@@ -58,6 +58,12 @@ final class MvcGatewayRequest extends HttpServletRequestWrapper {
         return !read;
     }
 
+    /** Returns whether the client asked for the body, which is not empty, but has not read it. */
+    boolean hasUnreadBody() {
+        ServletInputStream known = body;
+        return known != null && !read && !known.isFinished();
+    }
+
     /** It will be sent by {@code prepared}. A filter may prepare another one: the last counts. */
     void call(SpringCall prepared) {
         call = prepared;

@@ -1,7 +1,7 @@
 package io.rollcall.spring.cloud.gateway.mvc;
 
-import io.rollcall.call.AttemptFailure;
 import io.rollcall.http.ServiceCallException;
+import io.rollcall.spring.internal.call.AttemptInterrupter;
 import io.rollcall.spring.internal.call.BalancedStream;
 import io.rollcall.spring.internal.call.SpringAttempt;
 import io.rollcall.spring.internal.call.SpringCall;
@@ -46,18 +46,25 @@ final class RollcallProxyExchange implements ProxyExchange {
             Sent sent = call.execute(attempt -> send(request, balanced, attempt));
             sent.attempt().shortenWait(sent.response().headers()::set);
             return sent.response();
-        } catch (ServiceCallException e) {
-            throw call.unavailable(e);
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            throw error(e, new UncheckedIOException(e));
+        } catch (RuntimeException e) { // The client's own timeout.
+            throw error(e, e);
         }
     }
 
-    private Sent send(Request request, MvcGatewayRequest balanced, SpringAttempt attempt) {
+    private static RuntimeException error(Exception thrown, RuntimeException otherwise) {
+        return ServiceCallException.find(thrown)
+                .<RuntimeException>map(call -> SpringCall.gatewayError(call, thrown))
+                .orElse(otherwise);
+    }
+
+    private Sent send(Request request, MvcGatewayRequest balanced, SpringAttempt attempt) throws IOException {
         MvcUtils.putAttribute(request.getServerRequest(), MvcUtils.CLIENT_RESPONSE_ATTR, null);
         balanced.begun(attempt);
         try {
-            ServerResponse response = exchange.exchange(requestTo(request, attempt));
+            ServerResponse response =
+                    AttemptInterrupter.run(attempt, () -> exchange.exchange(requestTo(request, attempt)));
             ClientHttpResponse received =
                     MvcUtils.getAttribute(request.getServerRequest(), MvcUtils.CLIENT_RESPONSE_ATTR);
             attempt.responded(
@@ -65,8 +72,10 @@ final class RollcallProxyExchange implements ProxyExchange {
             track(request.getServerRequest(), attempt);
             return new Sent(response, received, attempt);
         } catch (RuntimeException e) {
-            if (!balanced.isReplayable()) { // A client may have buffered the body before it connected.
-                attempt.failed(AttemptFailure.BROKEN, e);
+            if (!balanced.isReplayable()) { // Even if a client only buffered it, the body is gone.
+                attempt.body(SpringAttempt.Body.WRITTEN);
+            } else if (balanced.hasUnreadBody()) {
+                attempt.body(SpringAttempt.Body.UNTOUCHED);
             }
             throw e;
         }

@@ -2,13 +2,15 @@ package io.rollcall.spring.cloud.loadbalancer.blocking;
 
 import io.rollcall.spring.cloud.loadbalancer.RollcallLoadBalancerAutoConfiguration;
 import io.rollcall.spring.internal.call.BalancedServices;
-import java.util.ArrayList;
-import java.util.List;
+import io.rollcall.spring.internal.call.LoadBalancedBeans;
+import java.util.function.Supplier;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.restclient.RestTemplateBuilder;
 import org.springframework.cloud.client.loadbalancer.BlockingLoadBalancerInterceptor;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerAutoConfiguration;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
@@ -17,9 +19,13 @@ import org.springframework.cloud.client.loadbalancer.LoadBalancerRequestFactory;
 import org.springframework.cloud.client.loadbalancer.RestTemplateCustomizer;
 import org.springframework.cloud.loadbalancer.config.BlockingLoadBalancerClientAutoConfiguration;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Primary;
-import org.springframework.http.client.ClientHttpRequestInterceptor;
+import org.springframework.core.Ordered;
+import org.springframework.util.function.SingletonSupplier;
+import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
+import org.springframework.web.client.support.RestClientHttpServiceGroupConfigurer;
 
 /**
  * The calls of {@code @LoadBalanced} RestClients and RestTemplates, and of HTTP service groups over RestClient:
@@ -55,10 +61,50 @@ final class RollcallBlockingLoadBalancerAutoConfiguration {
     @ConditionalOnBean(RollcallLoadBalancerInterceptor.class)
     @ConditionalOnMissingBean
     RestTemplateCustomizer rollcallRestTemplateCustomizer(RollcallLoadBalancerInterceptor interceptor) {
-        return restTemplate -> {
-            List<ClientHttpRequestInterceptor> interceptors = new ArrayList<>(restTemplate.getInterceptors());
-            interceptors.add(interceptor);
-            restTemplate.setInterceptors(interceptors);
-        };
+        return template -> BalancedRestTemplate.balance(template, () -> interceptor);
+    }
+
+    @Bean
+    @ConditionalOnBean(RollcallLoadBalancerInterceptor.class)
+    static LoadBalancedBeans<RestClient.Builder> rollcallLoadBalancedRestClients(ListableBeanFactory beans) {
+        return new LoadBalancedBeans<>(RestClient.Builder.class, beans, InterceptorChain::proxy);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(RestTemplateBuilder.class)
+    static class TemplateBuilders {
+        @Bean
+        static LoadBalancedBeans<RestTemplateBuilder> rollcallLoadBalancedRestTemplateBuilders(
+                ListableBeanFactory beans) {
+            Supplier<RollcallLoadBalancerInterceptor> balancer =
+                    SingletonSupplier.of(() -> beans.getBean(RollcallLoadBalancerInterceptor.class));
+            return new LoadBalancedBeans<>(
+                    RestTemplateBuilder.class,
+                    beans,
+                    builder ->
+                            beans.getBeanNamesForType(RollcallLoadBalancerInterceptor.class, false, false).length == 0
+                                    ? builder
+                                    : builder.additionalCustomizers(
+                                            template -> BalancedRestTemplate.balance(template, balancer)));
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(RestClientHttpServiceGroupConfigurer.class)
+    static class ServiceGroups {
+        @Bean
+        RestClientHttpServiceGroupConfigurer rollcallInterceptorOrderOfGroups() {
+            return new RestClientHttpServiceGroupConfigurer() {
+                @Override
+                public void configureGroups(Groups<RestClient.Builder> groups) {
+                    groups.forEachClient((group, builder) -> InterceptorChain.applyTo(builder));
+                }
+
+                @Override
+                public int getOrder() {
+                    return Ordered.LOWEST_PRECEDENCE;
+                }
+            };
+        }
     }
 }

@@ -1,11 +1,11 @@
 package io.rollcall.spring.cloud.loadbalancer.blocking;
 
+import io.rollcall.spring.internal.call.AttemptInterrupter;
 import io.rollcall.spring.internal.call.BalancedInstance;
 import io.rollcall.spring.internal.call.BalancedService;
 import io.rollcall.spring.internal.call.BalancedServices;
 import io.rollcall.spring.internal.call.RestExchange;
 import io.rollcall.spring.internal.call.SpringAttempt;
-import io.rollcall.spring.internal.propagation.PropagatedHeaders;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -14,7 +14,6 @@ import org.springframework.cloud.client.loadbalancer.BlockingLoadBalancerInterce
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerInterceptor;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerRequestFactory;
-import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpRequest;
 import org.springframework.http.client.ClientHttpRequestExecution;
 import org.springframework.http.client.ClientHttpResponse;
@@ -43,17 +42,30 @@ final class RollcallLoadBalancerInterceptor extends LoadBalancerInterceptor {
     @Override
     public ClientHttpResponse intercept(HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
             throws IOException {
-        HttpHeaders headers = request.getHeaders();
-        PropagatedHeaders.current().addTo(name -> headers.getFirst(name) != null, headers::set);
-        Optional<BalancedService> service = services.find(request.getURI().getHost());
-        return service.isPresent()
-                ? new RestExchange(service.get(), request, (own, attempt) -> send(own, body, execution, attempt))
-                        .execute()
-                : notBalanced(request, body, execution);
+        Optional<BalancedService> service = serviceOf(request);
+        if (service.isEmpty()) {
+            RestExchange.addPropagatedHeaders(request);
+            return notBalanced(request, body, execution);
+        }
+        return RestExchange.execute(
+                service.get(),
+                request,
+                () -> true,
+                (own, attempt) -> transformed(
+                        own,
+                        body,
+                        attempt,
+                        (sent, bytes) -> AttemptInterrupter.run(attempt, () -> execution.execute(sent, bytes))));
     }
 
-    private ClientHttpResponse send(
-            HttpRequest request, byte[] body, ClientHttpRequestExecution execution, SpringAttempt attempt)
+    /** Returns the service that {@code request} is for, if Rollcall balances it. */
+    Optional<BalancedService> serviceOf(HttpRequest request) {
+        return services.find(request.getURI().getHost());
+    }
+
+    /** Applies Spring Cloud's request transformers, and executes the request of {@code attempt}. */
+    ClientHttpResponse transformed(
+            HttpRequest request, byte[] body, SpringAttempt attempt, ClientHttpRequestExecution execution)
             throws IOException {
         try {
             return requests.createRequest(request, body, execution).apply(new BalancedInstance(attempt.instance()));

@@ -4,16 +4,17 @@ import feign.Client;
 import feign.Request;
 import feign.Response;
 import io.rollcall.http.ServiceCallException;
-import io.rollcall.loadbalancer.NoInstanceException;
-import io.rollcall.registry.RegistryException;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.spring.internal.call.BalancedInstance;
 import io.rollcall.spring.internal.call.BalancedService;
 import io.rollcall.spring.internal.call.BalancedServices;
 import io.rollcall.spring.internal.call.SpringAttempt;
+import io.rollcall.spring.internal.call.SpringCall;
 import io.rollcall.spring.internal.propagation.PropagatedHeaders;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
-import org.springframework.cloud.client.loadbalancer.LoadBalancerUriTools;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.cloud.openfeign.loadbalancer.FeignBlockingLoadBalancerClient;
 import org.springframework.cloud.openfeign.loadbalancer.LoadBalancerFeignRequestTransformer;
@@ -66,7 +66,17 @@ final class RollcallFeignClient extends FeignBlockingLoadBalancerClient {
             return springs.execute(request, options);
         }
         try {
-            return new FeignExchange(service.get(), request, attempt -> send(request, url, options, attempt))
+            return new FeignExchange(
+                            service.get(),
+                            request,
+                            attempt -> send(
+                                    request,
+                                    url,
+                                    limited(
+                                            options,
+                                            attempt,
+                                            service.get().service().policy()),
+                                    attempt))
                     .execute(url);
         } catch (ServiceCallException e) {
             return unavailable(request, e);
@@ -98,13 +108,37 @@ final class RollcallFeignClient extends FeignBlockingLoadBalancerClient {
     private Response send(Request unbound, URI url, Request.Options options, SpringAttempt attempt) throws IOException {
         Request request = withHeaders(attempt.headers(), Map::put, unbound);
         ServiceInstance instance = new BalancedInstance(attempt.instance());
-        String address = LoadBalancerUriTools.reconstructURI(instance, url).toString();
+        String address = attempt.url(url).toString();
         return getDelegate().execute(buildRequest(request, address, instance), options);
+    }
+
+    /** Returns {@code options} with timeouts that do not exceed the attempt's. */
+    private static Request.Options limited(Request.Options options, SpringAttempt attempt, ServicePolicy policy) {
+        Duration left = attempt.timeout();
+        if (left == null) {
+            return options;
+        }
+        // A constant, because Feign creates one JDK client for each connect timeout.
+        Duration configured = policy.attemptTimeout() == null ? policy.timeout() : policy.attemptTimeout();
+        return new Request.Options(
+                shorter(options.connectTimeoutMillis(), configured),
+                shorter(options.readTimeoutMillis(), left),
+                options.isFollowRedirects());
+    }
+
+    /** @param millis Feign's timeout, or 0 for none */
+    private static Duration shorter(int millis, @Nullable Duration limit) {
+        Duration own = Duration.ofMillis(millis);
+        if (limit == null) {
+            return own;
+        }
+        Duration roundedUp = Duration.ofMillis(Math.min(limit.toMillis() + 1, Integer.MAX_VALUE));
+        return millis == 0 || roundedUp.compareTo(own) < 0 ? roundedUp : own;
     }
 
     /** Like Spring Cloud, returns 503 if there is no instance. */
     private static Response unavailable(Request request, ServiceCallException e) throws ServiceCallException {
-        if (!(e.getCause() instanceof NoInstanceException || e.getCause() instanceof RegistryException)) {
+        if (!SpringCall.hasNoInstance(e)) {
             throw e;
         }
         LOG.warn("{}", e.getMessage());

@@ -3,11 +3,9 @@ package io.rollcall.spring.cloud.loadbalancer.reactive;
 import io.rollcall.spring.internal.call.BalancedInstance;
 import io.rollcall.spring.internal.call.SpringAttempt;
 import io.rollcall.spring.internal.call.WebClientExchange;
-import java.net.URI;
 import java.util.List;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerProperties;
-import org.springframework.cloud.client.loadbalancer.LoadBalancerUriTools;
 import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancerClientRequestTransformer;
 import org.springframework.cloud.client.loadbalancer.reactive.ReactiveLoadBalancer;
 import org.springframework.util.StringUtils;
@@ -22,28 +20,29 @@ record AttemptRequests(
         implements WebClientExchange.Requests {
 
     @Override
-    public ClientRequest to(SpringAttempt attempt, URI url, ClientRequest.Builder request) {
+    public ClientRequest to(SpringAttempt attempt, ClientRequest request) {
         ServiceInstance instance = new BalancedInstance(attempt.instance());
-        addCookie(instance, request);
-        ClientRequest built =
-                request.url(LoadBalancerUriTools.reconstructURI(instance, url)).build();
+        ClientRequest built = withCookie(instance, request);
         for (LoadBalancerClientRequestTransformer transformer : transformers) {
             built = transformer.transformRequest(built, instance);
         }
         return built;
     }
 
-    private void addCookie(ServiceInstance instance, ClientRequest.Builder request) {
+    private ClientRequest withCookie(ServiceInstance instance, ClientRequest request) {
         LoadBalancerProperties properties = factory.getProperties(instance.getServiceId());
         if (properties == null) {
-            return;
+            return request;
         }
         LoadBalancerProperties.StickySession sticky = properties.getStickySession();
         String id = instance.getInstanceId();
         if (id != null
                 && sticky.isAddServiceInstanceCookie()
                 && StringUtils.hasLength(sticky.getInstanceIdCookieName())) {
-            request.cookie(sticky.getInstanceIdCookieName(), id);
+            return ClientRequest.from(request)
+                    .cookie(sticky.getInstanceIdCookieName(), id)
+                    .build();
         }
+        return request;
     }
 }

@@ -2,20 +2,28 @@ package io.rollcall.spring.cloud.loadbalancer.reactive;
 
 import io.rollcall.spring.cloud.loadbalancer.RollcallLoadBalancerAutoConfiguration;
 import io.rollcall.spring.internal.call.BalancedServices;
+import io.rollcall.spring.internal.call.BuilderProxy;
+import io.rollcall.spring.internal.call.LoadBalancedBeans;
+import java.util.Comparator;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.loadbalancer.reactive.DeferringLoadBalancerExchangeFilterFunction;
 import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancedExchangeFilterFunction;
 import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancerClientRequestTransformer;
 import org.springframework.cloud.client.loadbalancer.reactive.ReactiveLoadBalancer;
 import org.springframework.cloud.client.loadbalancer.reactive.ReactorLoadBalancerClientAutoConfiguration;
 import org.springframework.cloud.client.loadbalancer.reactive.ReactorLoadBalancerExchangeFilterFunction;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Primary;
+import org.springframework.core.Ordered;
 import org.springframework.web.reactive.function.client.WebClient;
+import org.springframework.web.reactive.function.client.support.WebClientHttpServiceGroupConfigurer;
 
 /**
  * The calls of {@code @LoadBalanced} WebClients, and of HTTP service groups over WebClient: attempts are made by
@@ -45,5 +53,44 @@ final class RollcallReactiveLoadBalancerAutoConfiguration {
                         .filter(filter -> !(filter instanceof RollcallExchangeFilterFunction))
                         .findFirst()
                         .orElse(null));
+    }
+
+    @Bean
+    @ConditionalOnBean(RollcallExchangeFilterFunction.class)
+    static LoadBalancedBeans<WebClient.Builder> rollcallLoadBalancedWebClients(ListableBeanFactory beans) {
+        return new LoadBalancedBeans<>(
+                WebClient.Builder.class,
+                beans,
+                builder -> BuilderProxy.of(WebClient.Builder.class, builder, new BuilderProxy.Hooks<>() {
+                    @Override
+                    public WebClient.Builder beforeBuild(WebClient.Builder built) {
+                        return balanceLast(built.clone());
+                    }
+                }));
+    }
+
+    /** Moves Spring Cloud's filter behind the application's, so that these run once per call. */
+    private static WebClient.Builder balanceLast(WebClient.Builder builder) {
+        return builder.filters(
+                all -> all.sort(Comparator.comparing(DeferringLoadBalancerExchangeFilterFunction.class::isInstance)));
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(WebClientHttpServiceGroupConfigurer.class)
+    static class ServiceGroups {
+        @Bean
+        WebClientHttpServiceGroupConfigurer rollcallFilterOrderOfGroups() {
+            return new WebClientHttpServiceGroupConfigurer() {
+                @Override
+                public void configureGroups(Groups<WebClient.Builder> groups) {
+                    groups.forEachClient((group, builder) -> balanceLast(builder));
+                }
+
+                @Override
+                public int getOrder() {
+                    return Ordered.LOWEST_PRECEDENCE;
+                }
+            };
+        }
     }
 }

@@ -117,7 +117,7 @@ class RollcallBlockingLoadBalancerTest {
                 .isInstanceOf(ResourceAccessException.class)
                 .cause()
                 .isInstanceOf(ServiceCallException.class)
-                .hasMessageContaining("No instance of user-service answered GET http://user-service/...")
+                .hasMessageContaining("GET http://user-service/... got no response from user-service")
                 .hasMessageContaining("u-1 127.0.0.1")
                 .hasMessageContaining("u-2 127.0.0.1"));
     }

@@ -241,7 +241,7 @@ class RollcallReactiveLoadBalancerTest {
                     .service("slow")
                     .setPolicy(ServicePolicy.builder()
                             .strategy("round-robin")
-                            .retry(retry -> retry.perAttemptTimeout(Duration.ofSeconds(2)))
+                            .attemptTimeout(Duration.ofSeconds(2))
                             .build());
             for (int call = 0; call < 2; call++) { // A busy machine may answer one too late as well.
                 await().atMost(SOON).ignoreExceptions().until(() -> "u-2".equals(get(context, "slow")));

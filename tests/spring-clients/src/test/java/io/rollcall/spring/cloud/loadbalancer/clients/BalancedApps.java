@@ -26,12 +26,15 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.springframework.cloud.client.loadbalancer.RestTemplateCustomizer;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClient;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
+import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
 
 /**
@@ -69,6 +72,14 @@ final class BalancedApps implements AutoCloseable {
     /** Builds balanced clients. */
     RestClient.Builder restClient() {
         return clients.getBean(RestClient.Builder.class);
+    }
+
+    /** Returns a RestTemplate that is balanced like a {@code @LoadBalanced} bean. */
+    RestTemplate restTemplate(ClientHttpRequestFactory library) {
+        RestTemplate template = new RestTemplate(library);
+        template.setErrorHandler(response -> false);
+        clients.getBean(RestTemplateCustomizer.class).customize(template);
+        return template;
     }
 
     /** Builds balanced clients that do not block. */

@@ -127,10 +127,7 @@ class BalancedClientsTest {
         Fleet users = fleet(ClientKind.GATEWAY);
         users.add("1.0.0", exchange -> answerAfter(end, exchange));
         follow(ClientKind.GATEWAY, users, 1);
-        policy(
-                ClientKind.GATEWAY,
-                users,
-                policy -> policy.retry(retry -> retry.perAttemptTimeout(Duration.ofMillis(300))));
+        policy(ClientKind.GATEWAY, users, policy -> policy.attemptTimeout(Duration.ofMillis(300)));
 
         assertThat(client(ClientKind.GATEWAY).get(users.service()).status()).isGreaterThanOrEqualTo(500);
         end.countDown();

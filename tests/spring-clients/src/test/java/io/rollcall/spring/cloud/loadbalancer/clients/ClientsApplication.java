@@ -41,6 +41,7 @@ import org.springframework.http.client.reactive.JdkClientHttpConnector;
 import org.springframework.http.client.reactive.ReactorClientHttpConnector;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.client.ResponseErrorHandler;
@@ -134,6 +135,9 @@ class ClientsApplication {
 
         @PostMapping
         Response post(URI uri, @RequestHeader Map<String, String> headers, @RequestBody String body);
+
+        @PutMapping
+        Response put(URI uri, @RequestHeader Map<String, String> headers, @RequestBody String body);
     }
 
     /** The client of this kind in {@code app}. */
@@ -175,7 +179,7 @@ class ClientsApplication {
         };
     }
 
-    private static TestedClient restTemplate(RestTemplate client) {
+    static TestedClient restTemplate(RestTemplate client) {
         return (method, service, path, headers, body) -> {
             RequestEntity.BodyBuilder request = RequestEntity.method(
                             HttpMethod.valueOf(method), URI.create("http://" + service + path))
@@ -241,7 +245,9 @@ class ClientsApplication {
     private static TestedClient feign(FeignUsers users) {
         return (method, service, path, headers, body) -> {
             URI uri = URI.create("http://" + service + path);
-            try (Response response = body == null ? users.get(uri, headers) : users.post(uri, headers, body)) {
+            try (Response response = body == null
+                    ? users.get(uri, headers)
+                    : method.equals("PUT") ? users.put(uri, headers, body) : users.post(uri, headers, body)) {
                 byte[] bytes = response.body().asInputStream().readAllBytes();
                 String retryAfter = response.headers().getOrDefault(RETRY_AFTER, List.of()).stream()
                         .findFirst()

@@ -1,4 +1,4 @@
-package io.rollcall.spring.load;
+package io.rollcall.spring.internal.propagation;
 
 import jakarta.servlet.AsyncEvent;
 import jakarta.servlet.AsyncListener;
@@ -10,9 +10,10 @@ import java.io.IOException;
 import java.util.function.IntConsumer;
 
 /** Notifies once when a request is complete, an asynchronous one too. Immutable. */
-record RequestEnd(HttpServletResponse response, IntConsumer ended) implements AsyncListener {
+public record RequestEnd(HttpServletResponse response, IntConsumer ended) implements AsyncListener {
     /** @param ended receives the status when the request is complete */
-    static void serve(HttpServletRequest request, HttpServletResponse response, FilterChain chain, IntConsumer ended)
+    public static void serve(
+            HttpServletRequest request, HttpServletResponse response, FilterChain chain, IntConsumer ended)
             throws ServletException, IOException {
         int status = HttpServletResponse.SC_INTERNAL_SERVER_ERROR;
         try {

@@ -1,0 +1,50 @@
+package io.rollcall.loadbalancer.policy;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the concurrent calls to one service, so that a slow service cannot use up the threads that calls to other
+ * services need. Calls above the limit wait in a queue, in order, until their timeout. If the queue is full, a call is
+ * rejected immediately. The pattern is from Michael Nygard's <em>Release It!</em>
+ *
+ * <pre>{@code
+ * ServicePolicy.builder().bulkhead(Bulkhead.defaults().withMaxConcurrentCalls(50).withMaxQueuedCalls(100))
+ * }</pre>
+ *
+ * <p>Immutable and threadsafe. Start from {@link #defaults()}; the constructor may change.
+ *
+ * @param maxConcurrentCalls the maximum number of running calls, or null for the default
+ * @param maxQueuedCalls the maximum number of waiting calls, or null for the default
+ * @since 0.1
+ */
+public record Bulkhead(
+        @Nullable Integer maxConcurrentCalls, @Nullable Integer maxQueuedCalls) {
+    private static final Bulkhead DEFAULTS = new Bulkhead(null, null);
+
+    /**
+     * Returns the default bulkhead, which limits only asynchronous calls that occupy one of Rollcall's threads. Each
+     * service may have 1,024 such calls, or 16,384 with virtual threads (JDK 24 and later). A call is rejected only if
+     * 10,000 calls are waiting and none has started for a minute.
+     */
+    public static Bulkhead defaults() {
+        return DEFAULTS;
+    }
+
+    /**
+     * Returns a copy that limits the running calls of all HTTP clients together, including blocking calls.
+     *
+     * @throws IllegalArgumentException if {@code calls} is less than 1
+     */
+    public Bulkhead withMaxConcurrentCalls(int calls) {
+        return new Bulkhead(PolicyChecks.atLeast("maxConcurrentCalls", calls, 1), maxQueuedCalls);
+    }
+
+    /**
+     * Returns a copy that rejects a call if this many calls are already waiting. With 0, no call waits.
+     *
+     * @throws IllegalArgumentException if {@code calls} is negative
+     */
+    public Bulkhead withMaxQueuedCalls(int calls) {
+        return new Bulkhead(maxConcurrentCalls, PolicyChecks.atLeast("maxQueuedCalls", calls, 0));
+    }
+}

@@ -1,0 +1,69 @@
+package io.rollcall.internal.call;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a copy of a small request body that can be produced only once, so that a retry can replay it.
+ *
+ * <p><em>Concurrency:</em> one thread at a time writes. Any thread may ask whether the body is replayable.
+ */
+public final class BodyRecorder {
+    /** The size of the largest body that is kept in memory, in bytes. */
+    public static final int MAX_BYTES = 1024 * 1024;
+
+    private volatile byte @Nullable [] recorded;
+
+    /** Produces a body. */
+    public interface Source {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    /** Returns whether the whole body has been recorded. */
+    public boolean isRecorded() {
+        return recorded != null;
+    }
+
+    /** Writes the recorded body to {@code out}. If there is none, writes and records the body of {@code source}. */
+    public void write(Source source, OutputStream out) throws IOException {
+        byte[] known = recorded;
+        if (known != null) {
+            out.write(known);
+            return;
+        }
+        Tee tee = new Tee(out);
+        source.writeTo(tee);
+        recorded = tee.copy == null ? null : tee.copy.toByteArray();
+    }
+
+    private static final class Tee extends OutputStream {
+        private final OutputStream out;
+        private @Nullable ByteArrayOutputStream copy = new ByteArrayOutputStream();
+
+        Tee(OutputStream out) {
+            this.out = out;
+        }
+
+        @Override
+        public void write(int b) throws IOException {
+            write(new byte[] {(byte) b}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            if (copy != null && length <= MAX_BYTES - copy.size()) {
+                copy.write(bytes, offset, length);
+            } else {
+                copy = null;
+            }
+            out.write(bytes, offset, length);
+        }
+
+        @Override
+        public void flush() throws IOException {
+            out.flush();
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.rollcall.internal.call;
+
+import static java.util.stream.Collectors.joining;
+
+import io.rollcall.http.ServiceCallException;
+import io.rollcall.http.ServiceCallException.Reason;
+import io.rollcall.model.Outcome;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The attempts of one call, including those before a redirect. Creates the call's {@link ServiceCallException}.
+ *
+ * <p><em>Concurrency:</em> threadsafe. Hedges start on other threads, and a timer may create the exception while an
+ * attempt is still running.
+ */
+public final class CallHistory {
+    private final List<AttemptReport> attempts = new ArrayList<>(1);
+    private volatile boolean redirected;
+
+    synchronized void add(AttemptReport attempt) {
+        attempts.add(attempt);
+    }
+
+    synchronized List<AttemptReport> attempts() {
+        return List.copyOf(attempts);
+    }
+
+    /** Records that a server responded with a redirect, and so may have processed the request. */
+    public void redirected() {
+        redirected = true;
+    }
+
+    /**
+     * Creates the exception for a call that fails now.
+     *
+     * @param summary the start of the message, without a period; the attempts are appended
+     * @param cause the exception's cause; all other failures of attempts become suppressed exceptions
+     */
+    public ServiceCallException failure(String service, Reason reason, String summary, @Nullable Throwable cause) {
+        return failure(service, reason, summary, cause, cause);
+    }
+
+    /** Returns a {@link SocketTimeoutException} that is caused by {@code failure}. */
+    public static IOException asTimeout(ServiceCallException failure) {
+        IOException timeout = new SocketTimeoutException(failure.getMessage());
+        timeout.initCause(failure);
+        return timeout;
+    }
+
+    /** @param omitted a failure that must not be suppressed, because it is the cause or carries the new exception */
+    ServiceCallException failure(
+            String service, Reason reason, String summary, @Nullable Throwable cause, @Nullable Throwable omitted) {
+        List<AttemptReport> all = attempts();
+        Outcome unfinished = reason == Reason.CLOSED ? Outcome.CANCELLED : Outcome.TIMEOUT;
+        boolean processed = redirected || all.stream().anyMatch(AttemptReport::mayHaveBeenProcessed);
+        String tried = all.stream().map(AttemptReport::toString).collect(joining("; ", " Tried ", "."));
+        ServiceCallException failure = new ServiceCallException(
+                service,
+                reason,
+                all.stream().map(attempt -> attempt.summary(unfinished)).toList(),
+                processed,
+                (summary.endsWith(".") ? summary : summary + ".")
+                        + (all.isEmpty() ? "" : tried)
+                        + (processed ? " The request may have been processed." : ""),
+                cause);
+        all.stream()
+                .map(AttemptReport::failure)
+                .filter(Objects::nonNull)
+                .filter(earlier -> earlier != omitted)
+                .forEach(failure::addSuppressed);
+        return failure;
+    }
+}

@@ -1,0 +1,194 @@
+package io.rollcall.internal.http;
+
+import io.rollcall.call.Deadline;
+import io.rollcall.http.ServiceCallException.Reason;
+import io.rollcall.internal.call.Bulkheads;
+import io.rollcall.internal.call.CallEnvironment;
+import io.rollcall.internal.call.TimeLimit;
+import io.rollcall.loadbalancer.policy.Bulkhead;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import okhttp3.Call;
+import okhttp3.Dispatcher;
+import okhttp3.HttpUrl;
+import okhttp3.OkHttpClient;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the asynchronous calls of a balanced client, each within the bulkhead of its service.
+ *
+ * <p>OkHttp's dispatcher has one limit for all hosts, and cannot fail a call while it is queued. So the dispatcher gets
+ * no limits, and hands each call to this executor immediately. If a call is rejected, or times out or is cancelled in
+ * the queue, it is marked and run without a place in the bulkhead. It then fails in the {@link BalancingInterceptor}.
+ *
+ * <p>Libraries shut down the executor of a client that they were given, as OkHttp's documentation advises. That has no
+ * effect here, because the whole application shares this executor.
+ *
+ * <p><em>Concurrency:</em> threadsafe.
+ */
+public final class DispatcherExecutor extends AbstractExecutorService {
+    /** The call that this thread has just started. OkHttp's tasks do not reveal their calls. */
+    private static final ThreadLocal<@Nullable Call> STARTING = new ThreadLocal<>();
+
+    /** The bulkhead for tasks whose call is unknown, because a derived client replaced the event listener. */
+    private static final String UNKNOWN_CALLS = "";
+
+    private final Executor threads;
+    private final boolean virtual;
+    private final Executor failures;
+    private final Function<HttpUrl, Target> targets;
+    private final CallEnvironment calls;
+
+    /** The service or plain host that a URL names, and its policy. */
+    record Target(String name, boolean isService, ServicePolicy policy) {}
+
+    /** The tag of a request whose caller blocks a thread of its own. By default, no bulkhead limits such calls. */
+    public enum Blocking {
+        CALLER
+    }
+
+    /**
+     * @param virtual whether {@code threads} are virtual threads
+     * @param failures runs the calls that only have to fail; it never rejects a task
+     */
+    DispatcherExecutor(
+            Executor threads,
+            boolean virtual,
+            Executor failures,
+            Function<HttpUrl, Target> targets,
+            CallEnvironment calls) {
+        this.threads = threads;
+        this.virtual = virtual;
+        this.failures = failures;
+        this.targets = targets;
+        this.calls = calls;
+    }
+
+    /** Returns the executor for other tasks than calls, which must not wait in a bulkhead. */
+    public static Executor threadsOf(OkHttpClient client) {
+        Executor executor = client.dispatcher().executorService();
+        return executor instanceof DispatcherExecutor limited ? limited.threads : executor;
+    }
+
+    /** Records the call that this thread starts, or that it has none to hand over. */
+    static void starting(@Nullable Call call) {
+        STARTING.set(call);
+    }
+
+    /** Returns a dispatcher that leaves all queueing to this executor. */
+    Dispatcher dispatcher() {
+        Dispatcher dispatcher = new Dispatcher(this);
+        dispatcher.setMaxRequests(Integer.MAX_VALUE);
+        dispatcher.setMaxRequestsPerHost(Integer.MAX_VALUE);
+        return dispatcher;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        Call call = STARTING.get();
+        starting(null);
+        if (call == null) {
+            Bulkheads.Ticket ticket = calls.bulkheads().enterWithThread(UNKNOWN_CALLS, Bulkhead.defaults(), virtual);
+            if (ticket.isRejected()) {
+                throw new RejectedExecutionException(Bulkheads.FULL);
+            }
+            ticket.admitted().thenRun(() -> run(task, ticket, () -> failures.execute(task)));
+            return;
+        }
+        CallerTag caller = CallerTag.of(call, calls.runtime().time().nanoTime());
+        Target target = targets.apply(call.request().url());
+        if (target.isService()) {
+            caller.enqueued(target.name());
+        }
+        Runnable closed = () -> abort(task, caller, Reason.CLOSED);
+        if (call.request().tag(Blocking.class) != null) {
+            run(task, calls.bulkheads().unlimited(), closed);
+            return;
+        }
+        Bulkheads.Ticket ticket =
+                calls.bulkheads().enterWithThread(target.name(), target.policy().bulkhead(), virtual);
+        admission(call, ticket, target.policy().timeout(), caller.deadline()).thenAccept(failure -> {
+            if (failure == null) {
+                caller.admit();
+                run(task, ticket, closed);
+            } else {
+                ticket.close();
+                abort(task, caller, failure);
+            }
+        });
+    }
+
+    /** Returns a future that completes with null when {@code call} may start, or with the reason why it fails. */
+    private CompletableFuture<@Nullable Reason> admission(
+            Call call, Bulkheads.Ticket ticket, @Nullable Duration timeout, Deadline deadline) {
+        CompletableFuture<@Nullable Reason> result =
+                ticket.admitted().thenApply(admitted -> admitted ? null : Reason.BULKHEAD_FULL);
+        if (result.isDone()) {
+            return result;
+        }
+        // The interceptor reports a call that the application cancelled as such, whatever the reason here.
+        Cancellation.of(call).then(() -> result.complete(Reason.CLOSED));
+        TimeLimit limit = TimeLimit.of(timeout, deadline);
+        Duration bound = limit.bound();
+        if (bound != null) {
+            ResponseTimer timer = new ResponseTimer(
+                    () -> result.complete(limit.reason()),
+                    bound,
+                    calls.runtime().scheduler());
+            result.thenRun(timer::met);
+        }
+        return result;
+    }
+
+    private void run(Runnable task, Bulkheads.Ticket ticket, Runnable ifShutDown) {
+        try {
+            threads.execute(() -> {
+                try (ticket) {
+                    task.run();
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            ifShutDown.run();
+            failures.execute(ticket::close); // On this thread, closing would recurse through the whole queue.
+        }
+    }
+
+    private void abort(Runnable task, CallerTag caller, Reason reason) {
+        caller.abort(reason);
+        failures.execute(task);
+    }
+
+    @Override
+    public void shutdown() {}
+
+    @Override
+    public List<Runnable> shutdownNow() {
+        return List.of();
+    }
+
+    /** Does nothing. From JDK 19 on, this overrides a method that would wait for termination forever. */
+    @SuppressWarnings("MissingOverride")
+    public void close() {}
+
+    @Override
+    public boolean isShutdown() {
+        return false;
+    }
+
+    @Override
+    public boolean isTerminated() {
+        return false;
+    }
+
+    @Override
+    public boolean awaitTermination(long timeout, TimeUnit unit) {
+        return false;
+    }
+}

@@ -1,0 +1,23 @@
+package io.rollcall.internal.runtime;
+
+import java.util.concurrent.ThreadFactory;
+
+/** Creates virtual threads. This takes reflection, because Rollcall is compiled for Java 17. Stateless. */
+public final class VirtualThreads {
+    /** Before JDK 24 (JEP 491), waiting on one of OkHttp's monitors pins the carrier thread. */
+    public static final boolean ARE_USED = Runtime.version().feature() >= 24;
+
+    private VirtualThreads() {}
+
+    /** Returns a factory for virtual threads whose names start with {@code prefix}. Requires {@link #ARE_USED}. */
+    public static ThreadFactory named(String prefix) {
+        try {
+            Class<?> type = Class.forName("java.lang.Thread$Builder");
+            Object builder = Thread.class.getMethod("ofVirtual").invoke(null);
+            type.getMethod("name", String.class, long.class).invoke(builder, prefix + "-", 1L);
+            return (ThreadFactory) type.getMethod("factory").invoke(builder);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("This JDK has no virtual threads.", e);
+        }
+    }
+}

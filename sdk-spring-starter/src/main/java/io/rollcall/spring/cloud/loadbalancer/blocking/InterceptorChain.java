@@ -1,0 +1,79 @@
+package io.rollcall.spring.cloud.loadbalancer.blocking;
+
+import io.rollcall.spring.internal.call.BuilderProxy;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.springframework.cloud.client.loadbalancer.DeferringLoadBalancerInterceptor;
+import org.springframework.http.HttpRequest;
+import org.springframework.http.client.ClientHttpRequestExecution;
+import org.springframework.http.client.ClientHttpRequestInterceptor;
+import org.springframework.http.client.ClientHttpResponse;
+import org.springframework.web.client.RestClient;
+
+/**
+ * Runs all interceptors of a {@code @LoadBalanced} RestClient, with the balancing one last. So the application's
+ * interceptors run once per call, and attempts happen below them.
+ *
+ * <p>Sorting the interceptors is not enough. In Spring Framework 6, an interceptor that executes a request a second
+ * time, for example with a new token, skips all later ones. Threadsafe.
+ */
+record InterceptorChain(List<ClientHttpRequestInterceptor> interceptors) implements ClientHttpRequestInterceptor {
+
+    /** Returns a builder like {@code builder} whose clients have such a chain. */
+    static RestClient.Builder proxy(RestClient.Builder builder) {
+        return BuilderProxy.of(RestClient.Builder.class, builder, new BuilderProxy.Hooks<>() {
+            @Override
+            public RestClient.Builder beforeBuild(RestClient.Builder built) {
+                return built.clone().requestInterceptors(InterceptorChain::join);
+            }
+
+            @Override
+            public void mutated(RestClient.Builder copy) {
+                copy.requestInterceptors(InterceptorChain::split);
+            }
+        });
+    }
+
+    /** Gives {@code builder} such a chain, if it has a balancing interceptor. */
+    static void applyTo(RestClient.Builder builder) {
+        // Even an empty list of interceptors would make Spring buffer all bodies, so this looks at a copy.
+        AtomicBoolean balanced = new AtomicBoolean();
+        builder.clone().requestInterceptors(all -> balanced.set(all.stream().anyMatch(InterceptorChain::balances)));
+        if (balanced.get()) {
+            builder.requestInterceptors(InterceptorChain::join);
+        }
+    }
+
+    private static void join(List<ClientHttpRequestInterceptor> all) {
+        List<ClientHttpRequestInterceptor> sorted = all.stream()
+                .sorted(Comparator.comparing(InterceptorChain::balances))
+                .toList();
+        all.clear();
+        all.add(new InterceptorChain(sorted));
+    }
+
+    private static void split(List<ClientHttpRequestInterceptor> all) {
+        List<ClientHttpRequestInterceptor> joined = new ArrayList<>(all);
+        all.clear();
+        joined.forEach(one -> all.addAll(one instanceof InterceptorChain chain ? chain.interceptors : List.of(one)));
+    }
+
+    private static boolean balances(ClientHttpRequestInterceptor interceptor) {
+        return interceptor instanceof DeferringLoadBalancerInterceptor;
+    }
+
+    @Override
+    public ClientHttpResponse intercept(HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
+            throws IOException {
+        return from(0, execution).execute(request, body);
+    }
+
+    private ClientHttpRequestExecution from(int index, ClientHttpRequestExecution library) {
+        return index == interceptors.size()
+                ? library
+                : (request, body) -> interceptors.get(index).intercept(request, body, from(index + 1, library));
+    }
+}

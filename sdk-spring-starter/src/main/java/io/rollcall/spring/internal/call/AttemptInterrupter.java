@@ -1,0 +1,105 @@
+package io.rollcall.spring.internal.call;
+
+import io.rollcall.time.TimeSource;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.core.NestedExceptionUtils;
+
+/**
+ * Enforces an attempt's timeout on a blocking HTTP library by interrupting the caller's thread, because Spring has no
+ * timeout for a single request. The interrupt is cleared before the application's code runs again.
+ *
+ * <p><em>Concurrency:</em> this object's monitor ensures that the timer interrupts only while the library runs.
+ */
+public final class AttemptInterrupter {
+    private static final Logger LOG = LoggerFactory.getLogger(AttemptInterrupter.class);
+
+    /** A library that returns later than this after the interrupt has ignored it. */
+    private static final Duration GRACE = Duration.ofMillis(100);
+
+    private static final Set<String> WARNED_SERVICES = ConcurrentHashMap.newKeySet();
+
+    private final Thread caller = Thread.currentThread();
+    private boolean finished;
+    private boolean interrupted;
+    private long interruptedNanos;
+
+    /** Sends a request, and blocks until the response headers arrive. */
+    public interface Exchange<R> {
+        R execute() throws IOException;
+    }
+
+    private AttemptInterrupter() {}
+
+    /**
+     * Runs {@code exchange} within the timeout of {@code attempt}. A response that arrives late is still returned.
+     *
+     * @throws SocketTimeoutException if the exchange fails after the timeout has expired
+     */
+    public static <R> R run(SpringAttempt attempt, Exchange<R> exchange) throws IOException {
+        Duration timeout = attempt.timeout();
+        return timeout == null ? exchange.execute() : new AttemptInterrupter().run(attempt, exchange, timeout);
+    }
+
+    private <R> R run(SpringAttempt attempt, Exchange<R> exchange, Duration timeout) throws IOException {
+        CompletableFuture<Boolean> expired =
+                new CompletableFuture<Boolean>().completeOnTimeout(true, timeout.toNanos(), TimeUnit.NANOSECONDS);
+        expired.thenRun(this::interrupt);
+        try {
+            R response = exchange.execute();
+            if (finish()) {
+                warnIfIgnored(attempt, timeout);
+            }
+            return response;
+        } catch (IOException | RuntimeException e) {
+            if (!finish()) {
+                throw e;
+            }
+            if (!(NestedExceptionUtils.getMostSpecificCause(e) instanceof InterruptedException)) {
+                warnIfIgnored(attempt, timeout);
+            }
+            // The interrupt is not the cause: some frameworks interrupt the thread again when they find one.
+            throw new SocketTimeoutException("No response within " + timeout);
+        } finally {
+            finish();
+            expired.complete(false);
+        }
+    }
+
+    private synchronized void interrupt() {
+        if (!finished && !caller.isInterrupted()) {
+            interrupted = true;
+            interruptedNanos = TimeSource.system().nanoTime();
+            caller.interrupt();
+        }
+    }
+
+    /** Stops the timer from interrupting, clears its interrupt, and returns whether there was one. */
+    private synchronized boolean finish() {
+        if (!finished && interrupted) {
+            Thread.interrupted();
+        }
+        finished = true;
+        return interrupted;
+    }
+
+    private synchronized void warnIfIgnored(SpringAttempt attempt, Duration timeout) {
+        String service = attempt.instance().service();
+        if (TimeSource.system().nanoTime() - interruptedNanos > GRACE.toNanos() && WARNED_SERVICES.add(service)) {
+            LOG.warn(
+                    "A call to {} exceeded its timeout of {}, because its HTTP library ignores interrupts, as Apache"
+                            + " HttpClient and HttpURLConnection do. Next: set the library's own timeout with"
+                            + " spring.http.clients.read-timeout (Spring Boot 3: spring.http.client.read-timeout), or"
+                            + " with setReadTimeout on the request factory.",
+                    service,
+                    timeout);
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package io.rollcall.spring.internal.call;
+
+import java.util.function.UnaryOperator;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.cloud.client.loadbalancer.LoadBalanced;
+
+/** Replaces the {@code @LoadBalanced} beans of one type, after Spring Cloud has added its interceptor or filter. */
+public class LoadBalancedBeans<T> implements BeanPostProcessor {
+    private final Class<T> type;
+    private final ListableBeanFactory beans;
+    private final UnaryOperator<T> replace;
+
+    public LoadBalancedBeans(Class<T> type, ListableBeanFactory beans, UnaryOperator<T> replace) {
+        this.type = type;
+        this.beans = beans;
+        this.replace = replace;
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        return type.isInstance(bean) && beans.findAnnotationOnBean(name, LoadBalanced.class) != null
+                ? replace.apply(type.cast(bean))
+                : bean;
+    }
+}

@@ -1,0 +1,157 @@
+package io.rollcall.spring.internal.call;
+
+import io.rollcall.internal.call.BodyRecorder;
+import java.io.ByteArrayOutputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpRequest;
+import org.springframework.http.StreamingHttpOutputMessage;
+import org.springframework.http.StreamingHttpOutputMessage.Body;
+import org.springframework.http.client.ClientHttpRequest;
+import org.springframework.http.client.ClientHttpRequestFactory;
+import org.springframework.http.client.ClientHttpResponse;
+
+/**
+ * The body of a blocking request. Up to {@link BodyRecorder#MAX_BYTES} are kept in memory for retries. A larger body is
+ * streamed, and is replayable only if Spring can write it again, as it can a file.
+ *
+ * <p><em>Concurrency:</em> attempts follow each other, but a library may write the body on another thread.
+ */
+public final class RequestContent {
+    private final byte @Nullable [] bytes;
+    private final Body body;
+    private final BodyRecorder recorder = new BodyRecorder();
+    private volatile boolean consumed;
+
+    private RequestContent(byte @Nullable [] bytes, Body body) {
+        this.bytes = bytes;
+        this.body = body;
+    }
+
+    static RequestContent of(byte[] bytes) {
+        return new RequestContent(bytes, out -> out.write(bytes));
+    }
+
+    /** Buffers {@code body} now if it is known to be small, or if it can be written again should it prove large. */
+    static RequestContent of(Body body, HttpHeaders headers) throws IOException {
+        long length = headers.getContentLength();
+        if (length > BodyRecorder.MAX_BYTES || (length < 0 && !body.repeatable())) {
+            return new RequestContent(null, body);
+        }
+        BoundedBuffer buffer = new BoundedBuffer();
+        try {
+            body.writeTo(buffer);
+        } catch (IOException | RuntimeException e) { // Converters wrap the buffer's exception.
+            if (!buffer.overflowed || !body.repeatable()) {
+                throw e;
+            }
+        }
+        return buffer.overflowed ? new RequestContent(null, body) : of(buffer.bytes.toByteArray());
+    }
+
+    /** Returns the body if it is in memory, or else an empty array. */
+    public byte[] bytes() {
+        return bytes == null ? new byte[0] : bytes;
+    }
+
+    public boolean isReplayable() {
+        return isRepeatable() || !consumed || recorder.isRecorded();
+    }
+
+    private boolean isRepeatable() {
+        return bytes != null || body.repeatable();
+    }
+
+    /** Sends {@code request} with this body through {@code library}. */
+    public ClientHttpResponse send(ClientHttpRequestFactory library, HttpRequest request) throws IOException {
+        return send(library, request, state -> {});
+    }
+
+    /** Sends {@code request} with this body through {@code library}, within the timeout of {@code attempt}. */
+    public ClientHttpResponse send(ClientHttpRequestFactory library, HttpRequest request, SpringAttempt attempt)
+            throws IOException {
+        return AttemptInterrupter.run(attempt, () -> send(library, request, attempt::body));
+    }
+
+    private ClientHttpResponse send(
+            ClientHttpRequestFactory library, HttpRequest request, Consumer<SpringAttempt.Body> progress)
+            throws IOException {
+        ClientHttpRequest sent = library.createRequest(request.getURI(), request.getMethod());
+        request.getHeaders().forEach(sent.getHeaders()::addAll);
+        sent.getAttributes().putAll(request.getAttributes());
+        if (bytes != null && bytes.length == 0) {
+            return sent.execute();
+        }
+        if (bytes != null) {
+            sent.getHeaders().setContentLength(bytes.length);
+        }
+        if (sent instanceof StreamingHttpOutputMessage streaming) {
+            progress.accept(SpringAttempt.Body.UNTOUCHED);
+            streaming.setBody(new TrackedBody(progress));
+        } else {
+            write(sent.getBody());
+        }
+        return sent.execute();
+    }
+
+    private void write(OutputStream out) throws IOException {
+        consumed = true;
+        if (isRepeatable()) {
+            body.writeTo(out);
+        } else {
+            recorder.write(body::writeTo, out);
+        }
+    }
+
+    /** Reports how far a library got with the body. */
+    private final class TrackedBody implements Body {
+        private final Consumer<SpringAttempt.Body> progress;
+
+        TrackedBody(Consumer<SpringAttempt.Body> progress) {
+            this.progress = progress;
+        }
+
+        @Override
+        public boolean repeatable() {
+            return isRepeatable();
+        }
+
+        @Override
+        public void writeTo(OutputStream out) throws IOException {
+            // Jetty asks for the body before it connects, and then fails the first write.
+            progress.accept(SpringAttempt.Body.UNKNOWN);
+            write(new FilterOutputStream(out) {
+                @Override
+                public void write(byte[] part, int offset, int length) throws IOException {
+                    out.write(part, offset, length);
+                    if (length > 0) {
+                        progress.accept(SpringAttempt.Body.WRITTEN);
+                    }
+                }
+            });
+        }
+    }
+
+    private static final class BoundedBuffer extends OutputStream {
+        private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        private boolean overflowed;
+
+        @Override
+        public void write(int b) throws IOException {
+            write(new byte[] {(byte) b}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] part, int offset, int length) throws IOException {
+            if (length > BodyRecorder.MAX_BYTES - bytes.size()) {
+                overflowed = true;
+                throw new IOException("The request's body is longer than its Content-Length.");
+            }
+            bytes.write(part, offset, length);
+        }
+    }
+}

@@ -1,0 +1,321 @@
+package io.rollcall.spring.cloud.loadbalancer.clients;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import io.rollcall.DiscoveredService;
+import io.rollcall.event.CallAttemptEvent;
+import io.rollcall.http.ServiceCallException;
+import io.rollcall.http.ServiceCallException.Reason;
+import io.rollcall.loadbalancer.policy.RetryPolicy;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.model.Outcome;
+import io.rollcall.spring.testing.Fleet;
+import io.rollcall.testing.HttpInstance;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Checks the tables of docs/timeouts.md, docs/retries.md and docs/errors.md against every client, with real sockets.
+ */
+@ExtendWith(BalancedApps.Started.class)
+@Execution(ExecutionMode.CONCURRENT)
+class CallContractTest {
+    private static final String CLIENTS = "clients";
+    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofMillis(400);
+    private static final AtomicInteger SERVICES = new AtomicInteger();
+
+    private final BalancedApps apps;
+    private final String service = "users-contract-" + SERVICES.incrementAndGet();
+    private final Fleet users;
+    private final CountDownLatch end = new CountDownLatch(1);
+    private final List<AutoCloseable> sockets = new CopyOnWriteArrayList<>();
+
+    CallContractTest(BalancedApps apps) {
+        this.apps = apps;
+        this.users = Fleet.start(apps.registry(), service);
+    }
+
+    static List<ContractClient> clients() {
+        return ContractClient.ALL;
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        end.countDown();
+        users.close();
+        for (AutoCloseable socket : sockets) {
+            socket.close();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(CLIENTS)
+    void stopsAtTimeoutEvenWithoutRetries(ContractClient client) throws Exception {
+        boolean stops = isYes(client.documented("timeouts", "Stops at the timeout"));
+        users.add("1.0.0", exchange -> respondAfter(stops ? SOON : TIMEOUT.multipliedBy(2), exchange));
+        configure(client, 1, policy -> policy.timeout(TIMEOUT).retry(RetryPolicy.off()));
+
+        if (stops) {
+            assertFails(client, "Timeout", Reason.TIMEOUT, true);
+        } else {
+            assertThat(post(client).status()).isEqualTo(200);
+        }
+        assertThat(Thread.interrupted()).isFalse();
+    }
+
+    @ParameterizedTest
+    @MethodSource(CLIENTS)
+    void attemptTimeoutMovesGetToAnotherInstance(ContractClient client) throws Exception {
+        boolean stops = isYes(client.documented("timeouts", "Stops at the timeout"));
+        AtomicInteger requests = new AtomicInteger();
+        HttpHandler firstHangs = exchange -> respondAfter(
+                requests.incrementAndGet() > 1 ? Duration.ZERO : stops ? SOON : TIMEOUT.multipliedBy(2), exchange);
+        Stream.generate(() -> firstHangs).limit(5).forEach(handler -> users.add("1.0.0", handler));
+        configure(client, 5, policy -> policy.attemptTimeout(TIMEOUT).retry(retry -> retry.attempts(5)));
+
+        assertThat(client.client().apply(apps).get(service).status()).isEqualTo(200);
+        assertThat(requests.get() > 1).isEqualTo(stops);
+    }
+
+    @ParameterizedTest
+    @MethodSource(CLIENTS)
+    void bodyMayPauseLongerThanTimeout(ContractClient client) throws Exception {
+        users.add("1.0.0", exchange -> {
+            exchange.sendResponseHeaders(200, 2);
+            exchange.getResponseBody().write('o');
+            exchange.getResponseBody().flush();
+            pause(TIMEOUT.multipliedBy(2));
+            exchange.getResponseBody().write('k');
+        });
+        configure(client, 1, policy -> policy.timeout(TIMEOUT));
+        TestedClient caller = client.client().apply(apps);
+
+        if (isYes(client.documented("timeouts", "The body may pause longer"))) {
+            // On a busy machine, the headers of a call may be late.
+            await().atMost(SOON)
+                    .pollDelay(Duration.ZERO)
+                    .ignoreExceptions()
+                    .until(() -> caller.get(service).body().equals("ok"));
+        } else {
+            assertThatThrownBy(() -> caller.get(service)).hasMessageContaining("timed out");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(CLIENTS)
+    void postMovesFromDeadInstanceToLiveOne(ContractClient client) throws Exception {
+        Stream.generate(() -> "1.0.0").limit(3).forEach(users::add);
+        users.kill(1);
+        users.kill(2);
+        configure(client, 3, policy -> policy.strategy("round-robin"));
+
+        for (String body : List.of("order", "", "order")) {
+            assertThat(client.client()
+                            .apply(apps)
+                            .send("POST", service, "/", Map.of("Content-Type", "text/plain"), body)
+                            .status())
+                    .isEqualTo(200);
+        }
+        assertThat(users.requests()).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @MethodSource(CLIENTS)
+    void postIsStoredOnceWhenTargetOfRedirectIsDead(ContractClient client) throws Exception {
+        String dead = deadUrl();
+        HttpHandler redirecting = exchange -> {
+            exchange.getResponseHeaders().set("Location", dead);
+            HttpInstance.answer(exchange, 303, "stored");
+        };
+        Stream.generate(() -> redirecting).limit(3).forEach(handler -> users.add("1.0.0", handler));
+        configure(client, 3, policy -> policy);
+
+        Throwable thrown = catchThrowable(() -> post(client));
+
+        assertThat(users.requests()).isOne();
+        if (thrown != null) { // Some clients do not follow the redirect of a POST.
+            assertThat(ServiceCallException.find(thrown).orElseThrow().mayHaveBeenProcessed())
+                    .isTrue();
+        }
+        assertThat(apps.attempts(client.app(), service))
+                .extracting(CallAttemptEvent::outcome)
+                .doesNotContain(Outcome.CONNECTION_REFUSED, Outcome.UNREACHABLE);
+    }
+
+    @ParameterizedTest
+    @MethodSource(CLIENTS)
+    void onlyProbeIsFooledByInstanceThatStopsAfterRedirecting(ContractClient client) throws Exception {
+        AtomicInteger orders = new AtomicInteger();
+        String dead = deadUrl();
+        startOneShotInstance(orders, dead);
+        startOneShotInstance(orders, dead);
+        configure(client, 2, policy -> policy);
+
+        catchThrowable(() -> post(client));
+
+        boolean probes = client.documented("retries", "Evidence that a POST was not sent")
+                .contains("probe");
+        assertThat(orders).hasValueBetween(1, probes ? 2 : 1);
+    }
+
+    @ParameterizedTest
+    @MethodSource(CLIENTS)
+    void putWithSmallBodyIsRetried(ContractClient client) throws Exception {
+        List<String> bodies = new CopyOnWriteArrayList<>();
+        HttpHandler unavailable = exchange -> {
+            bodies.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+            HttpInstance.answer(exchange, 503, "unavailable");
+        };
+        users.add("1.0.0", unavailable);
+        users.add("1.0.0", unavailable);
+        configure(client, 2, policy -> policy);
+
+        Reply reply =
+                client.client().apply(apps).send("PUT", service, "/", Map.of("Content-Type", "text/plain"), "note");
+
+        assertThat(reply.status()).isEqualTo(503);
+        assertThat(bodies)
+                .containsOnly("note")
+                .hasSize(isYes(client.documented("retries", "Retries a PUT with a small body")) ? 2 : 1);
+    }
+
+    @ParameterizedTest
+    @MethodSource(CLIENTS)
+    void reportsMissingInstance(ContractClient client) throws Exception {
+        assertFails(client, "No instance", Reason.NO_INSTANCE, false);
+    }
+
+    @ParameterizedTest
+    @MethodSource(CLIENTS)
+    void reportsRefusedConnection(ContractClient client) throws Exception {
+        users.add("1.0.0").close();
+        configure(client, 1, policy -> policy);
+
+        assertFails(client, "Connection refused", Reason.CONNECT_FAILED, false);
+    }
+
+    @ParameterizedTest
+    @MethodSource(CLIENTS)
+    void reportsLostConnection(ContractClient client) throws Exception {
+        HttpHandler breaking = exchange -> {
+            exchange.getRequestBody().readAllBytes();
+            HttpInstance.breakOff(exchange);
+        };
+        users.add("1.0.0", breaking);
+        users.add("1.0.0", breaking);
+        configure(client, 2, policy -> policy);
+
+        assertFails(client, "Connection lost", Reason.CONNECTION_LOST, true);
+        assertThat(users.requests()).isOne();
+    }
+
+    /** Sends a POST, and compares the result with a column of docs/errors.md. */
+    private void assertFails(ContractClient client, String column, Reason reason, boolean processed) throws Exception {
+        String documented = client.documented("errors", column);
+        if (documented.startsWith("status ")) {
+            assertThat("status " + post(client).status()).isEqualTo(documented);
+            return;
+        }
+        Throwable thrown = catchThrowable(() -> post(client));
+        assertThat(thrown).isNotNull();
+        assertThat("`" + thrown.getClass().getSimpleName() + "`")
+                .isEqualTo(documented.equals("the client's timeout exception") ? "`HttpTimeoutException`" : documented);
+        ServiceCallException call = ServiceCallException.find(thrown).orElseThrow(() -> new AssertionError(thrown));
+        assertThat(call.service()).isEqualTo(service);
+        if (reason == Reason.TIMEOUT && users.requests() == 0) {
+            return; // A busy machine did not even send the request in time.
+        }
+        assertThat(call.reason()).isEqualTo(reason);
+        assertThat(call.mayHaveBeenProcessed()).isEqualTo(processed);
+        assertThat(call.attempts()).hasSize(reason == Reason.NO_INSTANCE ? 0 : 1);
+    }
+
+    private Reply post(ContractClient client) throws Exception {
+        return client.client().apply(apps).post(service, "order");
+    }
+
+    private void configure(ContractClient client, int instances, UnaryOperator<ServicePolicy.Builder> policy) {
+        DiscoveredService called = apps.rollcall(client.app()).service(service);
+        called.awaitInstances(instances, SOON);
+        called.setPolicy(policy.apply(ServicePolicy.builder()).build());
+    }
+
+    private static boolean isYes(String cell) {
+        assertThat(cell).isIn("yes", "no");
+        return cell.equals("yes");
+    }
+
+    private void respondAfter(Duration delay, HttpExchange exchange) throws IOException {
+        pause(delay);
+        HttpInstance.answer(exchange, 200, "late");
+    }
+
+    private void pause(Duration delay) throws IOException {
+        try {
+            end.await(delay.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            throw new IOException("The test is over.", e);
+        }
+    }
+
+    private String deadUrl() throws IOException {
+        Socket bound = new Socket();
+        sockets.add(bound);
+        bound.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        return "http://127.0.0.1:" + bound.getLocalPort() + "/receipt";
+    }
+
+    /** Starts an instance that stores one order, stops listening, and then redirects to {@code target}. */
+    private void startOneShotInstance(AtomicInteger orders, String target) throws IOException {
+        ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        sockets.add(server);
+        apps.registry()
+                .register(RegistrationRequest.of(service, "127.0.0.1", server.getLocalPort())
+                        .build());
+        new Thread(() -> {
+                    try (Socket socket = server.accept()) {
+                        server.close();
+                        StringBuilder request = new StringBuilder();
+                        for (int next = 0; next >= 0 && request.indexOf("order") < 0; ) {
+                            next = socket.getInputStream().read();
+                            request.append((char) next);
+                        }
+                        orders.incrementAndGet();
+                        socket.getOutputStream()
+                                .write(("HTTP/1.1 303 See Other\r\nLocation: " + target
+                                                + "\r\nContent-Length: 0\r\nConnection: close\r\n\r\n")
+                                        .getBytes(UTF_8));
+                        socket.getInputStream().readAllBytes();
+                    } catch (IOException e) {
+                        // The test is over, or the client has reset the connection.
+                    }
+                })
+                .start();
+    }
+}

@@ -1,0 +1,238 @@
+package io.rollcall.spring.cloud.loadbalancer.clients;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.rollcall.DiscoveredService;
+import io.rollcall.Rollcall;
+import io.rollcall.call.CallAttempt;
+import io.rollcall.call.CallRequest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.hc.client5.http.impl.async.HttpAsyncClients;
+import org.apache.hc.client5.http.impl.classic.HttpClients;
+import org.springframework.http.client.ClientHttpRequestFactory;
+import org.springframework.http.client.HttpComponentsClientHttpRequestFactory;
+import org.springframework.http.client.JdkClientHttpRequestFactory;
+import org.springframework.http.client.JettyClientHttpRequestFactory;
+import org.springframework.http.client.ReactorClientHttpRequestFactory;
+import org.springframework.http.client.SimpleClientHttpRequestFactory;
+import org.springframework.http.client.reactive.ClientHttpConnector;
+import org.springframework.http.client.reactive.HttpComponentsClientHttpConnector;
+import org.springframework.http.client.reactive.JdkClientHttpConnector;
+import org.springframework.http.client.reactive.JettyClientHttpConnector;
+import org.springframework.http.client.reactive.ReactorClientHttpConnector;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * A client of {@link CallContractTest}, and its row in the table of each page. All libraries follow redirects.
+ *
+ * @param app the kind of client whose application makes the calls
+ */
+record ContractClient(
+        String name,
+        String timeoutsRow,
+        String retriesRow,
+        String errorsRow,
+        ClientKind app,
+        Function<BalancedApps, TestedClient> client) {
+    private static final String INTERRUPTIBLE =
+            "`RestClient` and `RestTemplate` over the JDK's client, Jetty or Reactor Netty";
+    private static final String UNINTERRUPTIBLE =
+            "`RestClient` and `RestTemplate` over Apache HttpClient or `HttpURLConnection`";
+    private static final String BELOW_INTERCEPTORS =
+            "`@RollcallBalanced RestClient` over another library, `@LoadBalanced RestTemplate`";
+    private static final String REST = "`RestClient` and `RestTemplate`";
+    private static final String DELEGATED = "`service.call` and `service.callAsync`";
+
+    private static final HttpClient JDK = HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .followRedirects(HttpClient.Redirect.NORMAL)
+            .build();
+    private static final reactor.netty.http.client.HttpClient NETTY = reactor.netty.http.client.HttpClient.create()
+            .followRedirect((request, response) -> response.status().code() == 303);
+    private static final Supplier<org.eclipse.jetty.client.HttpClient> JETTY = SingletonSupplier.of(() -> {
+        org.eclipse.jetty.client.HttpClient client = new org.eclipse.jetty.client.HttpClient();
+        org.eclipse.jetty.util.component.LifeCycle.start(client);
+        return client;
+    });
+
+    static final List<ContractClient> ALL = all();
+
+    private static List<ContractClient> all() {
+        List<ContractClient> all = new ArrayList<>();
+        all.add(named(
+                "`httpClient()`",
+                apps -> ClientsApplication.client(rollcall(apps).httpClient())));
+        all.add(named(
+                "`javaHttpClient()`",
+                apps -> ClientsApplication.client(rollcall(apps).javaHttpClient())));
+        String own = "`@RollcallBalanced RestClient`";
+        all.add(new ContractClient(
+                own,
+                own,
+                own,
+                REST,
+                ClientKind.FEIGN,
+                apps -> ClientsApplication.client(apps.ownRestClient().build())));
+        all.addAll(over("JDK", INTERRUPTIBLE, () -> new JdkClientHttpRequestFactory(JDK)));
+        all.addAll(over("Jetty", INTERRUPTIBLE, () -> new JettyClientHttpRequestFactory(JETTY.get())));
+        all.addAll(over("Netty", INTERRUPTIBLE, () -> new ReactorClientHttpRequestFactory(NETTY)));
+        all.addAll(over(
+                "Apache",
+                UNINTERRUPTIBLE,
+                () -> new HttpComponentsClientHttpRequestFactory(
+                        HttpClients.custom().disableAutomaticRetries().build())));
+        all.addAll(over("HttpURLConnection", UNINTERRUPTIBLE, SimpleClientHttpRequestFactory::new));
+        all.add(new ContractClient(
+                "RestTemplate over JDK",
+                INTERRUPTIBLE,
+                BELOW_INTERCEPTORS,
+                REST,
+                ClientKind.FEIGN,
+                apps -> ClientsApplication.restTemplate(apps.restTemplate(new JdkClientHttpRequestFactory(JDK)))));
+        all.add(webClient("JDK", () -> new JdkClientHttpConnector(JDK)));
+        all.add(webClient("Jetty", () -> new JettyClientHttpConnector(JETTY.get())));
+        all.add(webClient("Netty", () -> new ReactorClientHttpConnector(NETTY)));
+        all.add(webClient(
+                "Apache",
+                () -> new HttpComponentsClientHttpConnector(
+                        HttpAsyncClients.custom().disableAutomaticRetries().build())));
+        all.add(named("Feign", apps -> apps.client(ClientKind.FEIGN)));
+        all.add(gateway("Gateway (WebFlux)", ClientKind.GATEWAY));
+        all.add(gateway("Gateway (MVC)", ClientKind.GATEWAY_MVC));
+        all.add(delegated("`service.call`", false));
+        all.add(delegated("`service.callAsync`", true));
+        return all;
+    }
+
+    private static Rollcall rollcall(BalancedApps apps) {
+        return apps.rollcall(ClientKind.FEIGN);
+    }
+
+    private static ContractClient named(String row, Function<BalancedApps, TestedClient> client) {
+        return new ContractClient(row, row, row, row, ClientKind.FEIGN, client);
+    }
+
+    private static List<ContractClient> over(
+            String name, String timeoutsRow, Supplier<ClientHttpRequestFactory> library) {
+        Supplier<ClientHttpRequestFactory> shared = SingletonSupplier.of(library);
+        return List.of(
+                new ContractClient(
+                        "@RollcallBalanced RestClient over " + name,
+                        timeoutsRow,
+                        BELOW_INTERCEPTORS,
+                        REST,
+                        ClientKind.FEIGN,
+                        apps -> ClientsApplication.client(apps.ownRestClient()
+                                .requestFactory(shared.get())
+                                .build())),
+                new ContractClient(
+                        "@LoadBalanced RestClient over " + name,
+                        timeoutsRow,
+                        "`@LoadBalanced RestClient`",
+                        REST,
+                        ClientKind.FEIGN,
+                        apps -> ClientsApplication.client(apps.restClient()
+                                .clone()
+                                .requestFactory(shared.get())
+                                .build())));
+    }
+
+    private static ContractClient webClient(String name, Supplier<ClientHttpConnector> library) {
+        Supplier<ClientHttpConnector> shared = SingletonSupplier.of(library);
+        String row = "`WebClient`";
+        return new ContractClient(
+                "WebClient over " + name,
+                row,
+                row,
+                row,
+                ClientKind.FEIGN,
+                apps -> ClientsApplication.client(
+                        apps.webClient().clone().clientConnector(shared.get()).build()));
+    }
+
+    private static ContractClient gateway(String row, ClientKind kind) {
+        return new ContractClient(row, row, row, "Gateways", kind, apps -> apps.client(kind));
+    }
+
+    private static ContractClient delegated(String row, boolean async) {
+        return new ContractClient(
+                row, row, DELEGATED, row, ClientKind.FEIGN, apps -> (method, service, path, headers, body) -> {
+                    DiscoveredService called = rollcall(apps).service(service);
+                    CallRequest call = CallRequest.http(method, path);
+                    Function<CallAttempt, HttpRequest.Builder> request = attempt -> HttpRequest.newBuilder(
+                                    URI.create("http://" + attempt.instance().authority() + path))
+                            .method(method, body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
+                    if (!async) {
+                        return reply(called.call(call, attempt -> {
+                            HttpRequest.Builder limited = request.apply(attempt);
+                            if (attempt.timeout() != null) {
+                                limited.timeout(attempt.timeout().plusMillis(1));
+                            }
+                            return reported(attempt, JDK.send(limited.build(), BodyHandlers.ofInputStream()));
+                        }));
+                    }
+                    try {
+                        CompletableFuture<HttpResponse<InputStream>> response = called.callAsync(
+                                call,
+                                attempt -> JDK.sendAsync(request.apply(attempt).build(), BodyHandlers.ofInputStream())
+                                        .thenApply(received -> reported(attempt, received)));
+                        return reply(response.get());
+                    } catch (ExecutionException e) {
+                        throw e.getCause() instanceof IOException cause ? cause : e;
+                    }
+                });
+    }
+
+    private static HttpResponse<InputStream> reported(CallAttempt attempt, HttpResponse<InputStream> response) {
+        attempt.responded(response.statusCode());
+        return response;
+    }
+
+    private static Reply reply(HttpResponse<InputStream> response) throws IOException {
+        try (InputStream body = response.body()) {
+            return new Reply(response.statusCode(), new String(body.readAllBytes(), UTF_8));
+        }
+    }
+
+    /** Returns the cell of this client in the table of {@code page} that has the given column. */
+    String documented(String page, String column) throws IOException {
+        String row = switch (page) {
+            case "timeouts" -> timeoutsRow;
+            case "retries" -> retriesRow;
+            default -> errorsRow;
+        };
+        List<List<String>> table = Files.readAllLines(Path.of("../../docs", page + ".md")).stream()
+                .dropWhile(line -> !(line.startsWith("| Client |") && line.contains(column)))
+                .takeWhile(line -> line.startsWith("|"))
+                .map(line -> Stream.of(line.substring(1).split("\\|"))
+                        .map(String::strip)
+                        .toList())
+                .toList();
+        return table.stream()
+                .filter(cells -> cells.get(0).equals(row))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("docs/" + page + ".md has no row " + row))
+                .get(table.get(0).indexOf(column));
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}
