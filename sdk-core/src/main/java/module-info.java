@@ -8,7 +8,7 @@ module io.rollcall.core {
     requires static micrometer.observation;
     requires transitive io.github.resilience4j.circuitbreaker;
     requires io.github.resilience4j.core;
-    requires io.github.resilience4j.retry;
+    requires transitive io.github.resilience4j.retry;
     requires transitive okhttp3;
     requires transitive java.net.http;
     requires jdk.httpserver;

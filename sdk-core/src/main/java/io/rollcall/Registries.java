@@ -12,6 +12,7 @@ import io.rollcall.internal.lease.Registrar;
 import io.rollcall.internal.lease.Registrars;
 import io.rollcall.internal.registry.guard.AllowedInstances;
 import io.rollcall.internal.registry.guard.GuardedRegistry;
+import io.rollcall.internal.registry.guard.ReadRetry;
 import io.rollcall.internal.runtime.SdkThreads;
 import io.rollcall.registry.Capability;
 import io.rollcall.registry.RegistryBackend;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Registries implements AutoCloseable {
     private final List<Connected> connected = new ArrayList<>();
+    private final ReadRetry retry;
 
     private record Connected(RegistrySettings.Role role, String endpoints, DiscoverySource source) {
         private RegistryBackend registry() {
@@ -51,11 +53,12 @@ final class Registries implements AutoCloseable {
         ObjIntConsumer<String> refused = (service, count) -> listeners.notify(
                 RollcallListener::onEntriesRefused, new EntriesRefusedEvent(service.isEmpty() ? null : service, count));
         List<RegistrySettings.Opened> opened = from.registry.open(from.time, refused);
+        this.retry = new ReadRetry(from.registryRetry, from.retryRegistry, from.randomness);
         for (RegistrySettings.Opened one : opened) {
             List<RegistryBackend> endpoints = one.endpoints();
             AllowedInstances allowed = new AllowedInstances(from.calls.networks(), endpoints.toString(), refused);
             RegistryBackend registry = new GuardedRegistry(
-                    endpoints, from.time, from.randomness, Pause.by(threads.scheduler()), listeners);
+                    endpoints, from.time, from.randomness, Pause.by(threads.scheduler()), retry, listeners);
             SnapshotDirectory directory = directory(from, endpoints, allowed);
             Executor io = opened.size() == 1 ? threads.io() : threads.ownIo();
             connected.add(new Connected(
@@ -164,5 +167,6 @@ final class Registries implements AutoCloseable {
     @Override
     public void close() {
         connected.forEach(one -> one.registry().close());
+        retry.close();
     }
 }

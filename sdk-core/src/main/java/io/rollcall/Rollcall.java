@@ -6,6 +6,7 @@ import io.rollcall.event.ServiceForgottenEvent;
 import io.rollcall.internal.SdkRuntime;
 import io.rollcall.internal.call.CallDrain;
 import io.rollcall.internal.call.CallObservers;
+import io.rollcall.internal.call.CircuitBreakers;
 import io.rollcall.internal.discovery.Discovery;
 import io.rollcall.internal.discovery.DiscoveryConfig;
 import io.rollcall.internal.event.Listeners;
@@ -83,6 +84,7 @@ public final class Rollcall implements AutoCloseable {
     private final ServiceBalancers balancers;
     private final Discovery discovery;
     private final Map<String, DiscoveredService> services = new ConcurrentHashMap<>();
+    private final CircuitBreakers breakers;
     private final BalancedClients clients;
     private final Duration outgoingCallsTimeout;
     private final Duration closeBound;
@@ -108,17 +110,19 @@ public final class Rollcall implements AutoCloseable {
                 threads.health(),
                 listeners);
         this.balancers = new ServiceBalancers(balancerFactory(from), from.policies, from.ownService, listeners);
+        this.breakers = new CircuitBreakers(from.circuitBreaker, from.circuitBreakers, from.circuitBreakerRegistry);
         this.discovery = new Discovery(
                 registries.sources(),
                 runtime,
                 DiscoveryConfig.of(from.discoveryTtl, from.lookupTimeout, from.retainLostInstances),
                 balancers::of,
-                listeners.after(new ForgottenServices(), balancers));
+                listeners.after(new ForgottenServices(), balancers, breakers));
         this.clients = new BalancedClients(
                 new FollowedBalancers(),
                 new ServiceNames(from.declaredServices(), services::keySet, registries::services),
                 runtime,
                 from.calls
+                        .withCircuitBreaker(breakers.isEnabled() ? breakers : null)
                         .withAttempts(
                                 from.listeners.isEmpty()
                                         ? null
@@ -399,6 +403,7 @@ public final class Rollcall implements AutoCloseable {
         }
         discovery.close();
         clients.close();
+        breakers.close();
         registries.close();
         ProbeServer server = probes;
         if (server != null) {

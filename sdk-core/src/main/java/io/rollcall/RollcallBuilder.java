@@ -1,6 +1,9 @@
 package io.rollcall;
 
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
+import io.github.resilience4j.retry.RetryConfig;
+import io.github.resilience4j.retry.RetryRegistry;
 import io.rollcall.call.CallObserver;
 import io.rollcall.call.Deadline;
 import io.rollcall.event.RollcallListener;
@@ -27,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +82,20 @@ public final class RollcallBuilder {
 
     @Nullable
     String ownService;
+
+    final Map<String, CircuitBreakerConfig> circuitBreakers = new HashMap<>();
+
+    @Nullable
+    CircuitBreakerConfig circuitBreaker;
+
+    @Nullable
+    CircuitBreakerRegistry circuitBreakerRegistry;
+
+    @Nullable
+    RetryConfig registryRetry;
+
+    @Nullable
+    RetryRegistry retryRegistry;
 
     private final List<String> preferredNetworks = new ArrayList<>();
     private @Nullable String networkInterface;
@@ -516,7 +534,49 @@ public final class RollcallBuilder {
      * options apply, and an application can use the configuration that it has.
      */
     public RollcallBuilder circuitBreaker(CircuitBreakerConfig config) {
-        calls = calls.withCircuitBreaker(config);
+        circuitBreaker = config;
+        return this;
+    }
+
+    /**
+     * Gives each instance of {@code service} a circuit breaker, as {@link #circuitBreaker(CircuitBreakerConfig)} does
+     * for all services. This configuration takes precedence.
+     *
+     * @throws IllegalArgumentException if the name of the service is invalid
+     */
+    public RollcallBuilder circuitBreaker(String service, CircuitBreakerConfig config) {
+        circuitBreakers.put(ServiceInstance.named(service).port(1).build().service(), config);
+        return this;
+    }
+
+    /**
+     * Sets the resilience4j registry in which circuit breakers are created, so that its metrics and event consumers see
+     * them. A breaker is named {@code service:id}. It is added with the first call to its instance, and removed with
+     * the instance. This method enables no breakers, and the registry's default configuration does not apply. Default:
+     * none.
+     */
+    public RollcallBuilder circuitBreakerRegistry(CircuitBreakerRegistry registry) {
+        circuitBreakerRegistry = registry;
+        return this;
+    }
+
+    /**
+     * Sets how reads from the service registry are retried after all of its endpoints failed. The number of attempts,
+     * the delays and the exception predicate apply. Permanent failures, such as wrong credentials, are never retried.
+     * Default: one retry after 50 to 250 ms.
+     */
+    public RollcallBuilder registryRetry(RetryConfig config) {
+        registryRetry = config;
+        return this;
+    }
+
+    /**
+     * Sets the resilience4j registry that contains the retry for reads from the service registry, so that its metrics
+     * and event consumers see it. The retry is named {@code rollcall-registry}, and replaces one of that name. Only
+     * {@link #registryRetry} configures it, never the registry's default configuration. Default: none.
+     */
+    public RollcallBuilder retryRegistry(RetryRegistry registry) {
+        retryRegistry = registry;
         return this;
     }
 

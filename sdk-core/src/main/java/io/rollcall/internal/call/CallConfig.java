@@ -1,6 +1,5 @@
 package io.rollcall.internal.call;
 
-import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.rollcall.call.CallObserver;
 import io.rollcall.call.Deadline;
 import io.rollcall.event.CallAttemptEvent;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param attempts receives each attempt, or null if there is no listener
  * @param observer follows each call, or null if there is none
  * @param deadlineHeaders tell an instance how long its caller still waits
- * @param circuitBreaker the configuration of each instance's circuit breaker, or null for none
+ * @param circuitBreaker creates the circuit breakers of instances, or null if no service has any
  */
 public record CallConfig(
         ThreadFactory threads,
@@ -32,7 +31,7 @@ public record CallConfig(
         @Nullable Consumer<CallAttemptEvent> attempts,
         @Nullable CallObserver observer,
         List<String> deadlineHeaders,
-        @Nullable CircuitBreakerConfig circuitBreaker) {
+        @Nullable CircuitBreakers circuitBreaker) {
     /** Below what servers usually keep: 20 s (Tomcat) to 75 s (nginx). */
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(15);
 
@@ -79,7 +78,7 @@ public record CallConfig(
                 threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker);
     }
 
-    public CallConfig withCircuitBreaker(@Nullable CircuitBreakerConfig circuitBreaker) {
+    public CallConfig withCircuitBreaker(@Nullable CircuitBreakers circuitBreaker) {
         return new CallConfig(
                 threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker);
     }

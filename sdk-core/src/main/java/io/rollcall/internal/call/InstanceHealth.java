@@ -32,17 +32,21 @@ final class InstanceHealth {
     private final AtomicInteger broken = new AtomicInteger();
 
     private InstanceHealth(CallEnvironment calls, ServiceInstance instance) {
-        CircuitBreakerConfig config = calls.config().circuitBreaker();
-        this.breaker = config == null ? null : breaker(config, calls.runtime().time(), instance);
+        CircuitBreakers breakers = calls.config().circuitBreaker();
+        CircuitBreakerConfig config = breakers == null ? null : breakers.config(instance.service());
+        this.breaker = breakers == null || config == null
+                ? null
+                : breaker(breakers, config, calls.runtime().time(), instance);
     }
 
     static InstanceHealth of(Selection selection, CallEnvironment calls) {
         return selection.memory(InstanceHealth.class, () -> new InstanceHealth(calls, selection.instance()));
     }
 
-    private CircuitBreaker breaker(CircuitBreakerConfig config, TimeSource time, ServiceInstance instance) {
-        CircuitBreaker made = CircuitBreaker.of(
-                instance.id(),
+    private CircuitBreaker breaker(
+            CircuitBreakers breakers, CircuitBreakerConfig config, TimeSource time, ServiceInstance instance) {
+        CircuitBreaker made = breakers.create(
+                instance,
                 CircuitBreakerConfig.from(config)
                         .clock(MonotonicClock.of(time))
                         .currentTimestampFunction(clock -> time.nanoTime(), TimeUnit.NANOSECONDS)

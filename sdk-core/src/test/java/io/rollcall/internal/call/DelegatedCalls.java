@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +74,7 @@ abstract class DelegatedCalls {
         CallConfig config = CallConfig.on(Thread::new)
                 .withAttempts(attempts::add)
                 .withObserver(CallObservers.of(observers))
-                .withCircuitBreaker(breaker);
+                .withCircuitBreaker(breaker == null ? null : new CircuitBreakers(breaker, Map.of(), null));
         CallEnvironment calls = CallEnvironment.of(runtime, Runnable::run, config);
         return new DelegatedCall(balancer, new Request(idempotent, replayable, secure), calls);
     }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.rollcall.http.ServiceCallException;
+import io.rollcall.internal.call.CircuitBreakers;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.testing.HttpInstance;
 import io.rollcall.testing.VirtualScheduler;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import okhttp3.Call;
@@ -33,7 +35,9 @@ class CircuitBreakerTest {
 
     private final VirtualScheduler time = new VirtualScheduler();
     private final TestedService users = TestedService.on(
-            CallRuntime.virtual(time), CallRuntime.config().withCircuitBreaker(TWO_OF_TWO), policy -> policy);
+            CallRuntime.virtual(time),
+            CallRuntime.config().withCircuitBreaker(new CircuitBreakers(TWO_OF_TWO, Map.of(), null)),
+            policy -> policy);
     private int status = 500;
 
     @AfterEach

@@ -10,6 +10,7 @@ import io.rollcall.internal.SdkRuntime;
 import io.rollcall.internal.event.Listeners;
 import io.rollcall.internal.health.Health;
 import io.rollcall.internal.registry.guard.GuardedRegistry;
+import io.rollcall.internal.registry.guard.ReadRetry;
 import io.rollcall.internal.registry.http.HttpRegistryProvider;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.clock.VirtualClock;
@@ -54,6 +55,7 @@ class LiveRegistryTest {
             TimeSource.system(),
             Randomness.perThread(),
             Pause.by(scheduler),
+            new ReadRetry(null, null, Randomness.seeded(1)),
             new Listeners(List.of()));
     private final Registrar registrar = registrar(backend, ofSeconds(30));
 
@@ -180,6 +182,7 @@ class LiveRegistryTest {
                         TimeSource.system(),
                         () -> -1L,
                         Pause.by(scheduler),
+                        new ReadRetry(null, null, Randomness.seeded(1)),
                         new Listeners(List.of()));
                 Registrar other = registrar(both, ofSeconds(30))) {
             List<? extends LeaseLoop> all = IntStream.rangeClosed(1, 100)

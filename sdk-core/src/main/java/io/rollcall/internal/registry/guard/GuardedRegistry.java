@@ -1,7 +1,6 @@
 package io.rollcall.internal.registry.guard;
 
 import io.github.resilience4j.retry.Retry;
-import io.github.resilience4j.retry.RetryConfig;
 import io.rollcall.event.RegistryCallEvent;
 import io.rollcall.event.RegistryCallEvent.Operation;
 import io.rollcall.event.RollcallListener;
@@ -37,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Retries:
  *
  * <ul>
- *   <li><b>Reads</b> (fetch, services): after all endpoints failed, one retry after 50 to 250 ms. While every breaker
- *       is open, they fail without a request.
+ *   <li><b>Reads</b> (fetch, services): after all endpoints failed, retried as {@link ReadRetry} says. While every
+ *       breaker is open, they fail without a request.
  *   <li><b>Register, renew, deregister, watch</b>: never retried here, since their callers schedule them against the
  *       lease or with their own backoff. While every breaker is open, one endpoint is called anyway: a due attempt is
  *       never skipped, and its success closes the breaker.
@@ -50,14 +49,10 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 public final class GuardedRegistry implements RegistryBackend {
-    private static final int READ_ATTEMPTS = 2;
-    private static final long MIN_PAUSE_MILLIS = 50;
-    private static final long PAUSE_SPREAD_MILLIS = 200;
-
     private final List<GuardedEndpoint> endpoints;
     private final TimeSource time;
     private final Pause pause;
-    private final Randomness randomness;
+    private final ReadRetry retry;
     private final Listeners listeners;
     private final AtomicInteger forcedCalls = new AtomicInteger();
     /** The last transient failure. */
@@ -73,6 +68,7 @@ public final class GuardedRegistry implements RegistryBackend {
             TimeSource time,
             Randomness randomness,
             Pause pause,
+            ReadRetry retry,
             Listeners listeners) {
         if (backends.isEmpty()) {
             throw new IllegalArgumentException("registry: no endpoint (expected: at least one URL)");
@@ -84,7 +80,7 @@ public final class GuardedRegistry implements RegistryBackend {
         this.endpoints = List.copyOf(order);
         this.time = time;
         this.pause = pause;
-        this.randomness = randomness;
+        this.retry = retry;
         this.listeners = listeners;
     }
 
@@ -158,36 +154,16 @@ public final class GuardedRegistry implements RegistryBackend {
     }
 
     private <T> T read(String service, Function<RegistryBackend, T> call) {
-        try {
-            return firstOf(service, call, true);
-        } catch (RegistryException e) {
-            return readAgain(e, service, call);
-        }
-    }
-
-    /** Apart from the first attempt: most processes never need a retry, nor its classes. */
-    private <T> T readAgain(RegistryException failure, String service, Function<RegistryBackend, T> call) {
-        Retry.AsyncContext<T> attempts = Retry.of("registry reads", retries()).asyncContext();
-        RegistryException last = failure;
+        Retry.AsyncContext<T> attempts = retry.start();
         while (true) {
-            waitBeforeNext(attempts.onError(last), last);
             try {
                 T result = firstOf(service, call, true);
                 attempts.onComplete();
                 return result;
             } catch (RegistryException e) {
-                last = e;
+                waitBeforeNext(attempts.onError(e), e);
             }
         }
-    }
-
-    private RetryConfig retries() {
-        return RetryConfig.custom()
-                .maxAttempts(READ_ATTEMPTS)
-                .intervalFunction(attempt -> MIN_PAUSE_MILLIS + (long) (randomness.unit() * PAUSE_SPREAD_MILLIS))
-                .retryOnException(
-                        e -> e instanceof RegistryException r && r.kind().isTransient())
-                .build();
     }
 
     /** @param millis negative if no attempt is left */

@@ -40,6 +40,7 @@ class GuardedRegistryTest {
                     pauses.add(duration);
                     time.advance(duration);
                 },
+                new ReadRetry(null, null, inGivenOrder()),
                 new Listeners(List.of()));
     }
 
@@ -223,9 +224,14 @@ class GuardedRegistryTest {
         Set<String> orders = new HashSet<>();
         for (int seed = 0; seed < 50; seed++) {
             List<ScriptedEndpoint> endpoints = List.of(a, b, new ScriptedEndpoint("c"));
-            orders.add(
-                    new GuardedRegistry(endpoints, time, Randomness.seeded(seed), pause -> {}, new Listeners(List.of()))
-                            .toString());
+            orders.add(new GuardedRegistry(
+                            endpoints,
+                            time,
+                            Randomness.seeded(seed),
+                            pause -> {},
+                            new ReadRetry(null, null, inGivenOrder()),
+                            new Listeners(List.of()))
+                    .toString());
         }
 
         assertThat(orders).hasSize(6);

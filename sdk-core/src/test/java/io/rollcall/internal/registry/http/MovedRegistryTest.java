@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.rollcall.internal.Pause;
 import io.rollcall.internal.event.Listeners;
 import io.rollcall.internal.registry.guard.GuardedRegistry;
+import io.rollcall.internal.registry.guard.ReadRetry;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.random.Randomness;
@@ -82,7 +83,12 @@ class MovedRegistryTest {
                 Duration.ofSeconds(15),
                 this::lookup);
         return new GuardedRegistry(
-                List.of(endpoint), time, Randomness.seeded(1), Pause.by(time), new Listeners(List.of()));
+                List.of(endpoint),
+                time,
+                Randomness.seeded(1),
+                Pause.by(time),
+                new ReadRetry(null, null, Randomness.seeded(1)),
+                new Listeners(List.of()));
     }
 
     private List<InetAddress> lookup(String host) throws UnknownHostException {

@@ -1,0 +1,63 @@
+package io.rollcall.internal.registry.guard;
+
+import io.github.resilience4j.retry.Retry;
+import io.github.resilience4j.retry.RetryConfig;
+import io.github.resilience4j.retry.RetryRegistry;
+import io.rollcall.random.Randomness;
+import io.rollcall.registry.RegistryException;
+import org.jspecify.annotations.Nullable;
+
+/** The resilience4j {@link Retry} for reads from service registries. Thread-safe. */
+public final class ReadRetry implements AutoCloseable {
+    private static final String NAME = "rollcall-registry";
+    private static final int DEFAULT_ATTEMPTS = 2;
+    private static final long MIN_DELAY_MILLIS = 50;
+    private static final long DELAY_SPREAD_MILLIS = 200;
+
+    private final Retry retry;
+    private final @Nullable RetryRegistry registry;
+
+    /**
+     * @param config the attempts and the delays between them, or null for one retry after 50 to 250 ms
+     * @param registry contains the retry until this object is closed, or null
+     */
+    public ReadRetry(@Nullable RetryConfig config, @Nullable RetryRegistry registry, Randomness randomness) {
+        RetryConfig transientOnly = transientOnly(config == null ? defaults(randomness) : config);
+        this.registry = registry;
+        if (registry == null) {
+            this.retry = Retry.of(NAME, transientOnly);
+        } else {
+            registry.remove(NAME); // An existing one may have inherited the application's default configuration.
+            this.retry = registry.retry(NAME, transientOnly);
+        }
+    }
+
+    private static RetryConfig defaults(Randomness randomness) {
+        return RetryConfig.custom()
+                .maxAttempts(DEFAULT_ATTEMPTS)
+                .intervalFunction(attempt -> MIN_DELAY_MILLIS + (long) (randomness.unit() * DELAY_SPREAD_MILLIS))
+                .build();
+    }
+
+    private static RetryConfig transientOnly(RetryConfig config) {
+        return RetryConfig.custom()
+                .maxAttempts(config.getMaxAttempts())
+                .intervalBiFunction(config.getIntervalBiFunction())
+                .retryOnException(e -> e instanceof RegistryException failure
+                        && failure.kind().isTransient()
+                        && config.getExceptionPredicate().test(e))
+                .build();
+    }
+
+    /** Starts one read. The asynchronous context returns each delay, so the caller can wait on its own clock. */
+    <T> Retry.AsyncContext<T> start() {
+        return retry.asyncContext();
+    }
+
+    @Override
+    public void close() {
+        if (registry != null && registry.find(NAME).filter(retry::equals).isPresent()) {
+            registry.remove(NAME);
+        }
+    }
+}
