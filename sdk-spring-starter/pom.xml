@@ -395,6 +395,11 @@
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <groupId>com.tngtech.archunit</groupId>
+          <artifactId>archunit-junit5</artifactId>
+          <scope>test</scope>
+        </dependency>
         <!-- Child processes that are instances. -->
         <dependency>
           <groupId>io.rollcall</groupId>

@@ -13,7 +13,7 @@ import org.springframework.context.ApplicationListener;
  * <p>Only {@link org.springframework.boot.SpringApplication} announces readiness: a context that was started without it
  * is UP at once.
  */
-final class Readiness implements ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
+class Readiness implements ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
     /** A bean that SpringApplication adds to each context that it starts. */
     private static final String ARGUMENTS = "springApplicationArguments";
 

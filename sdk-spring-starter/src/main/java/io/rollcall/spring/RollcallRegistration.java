@@ -29,7 +29,7 @@ import org.springframework.context.SmartLifecycle;
  *
  * @since 0.1
  */
-public final class RollcallRegistration implements SmartLifecycle {
+public class RollcallRegistration implements SmartLifecycle {
     /** Starts after web servers, and stops before them. */
     private static final int PHASE = WebServerApplicationContext.GRACEFUL_SHUTDOWN_PHASE + 512;
 

@@ -21,7 +21,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
  * applications may share a configuration, with their own keys or keys of other versions. Environment variables are not
  * checked, because other programs use the same prefix.
  */
-final class UnknownKeys implements SmartInitializingSingleton {
+class UnknownKeys implements SmartInitializingSingleton {
     private static final Logger LOG = LoggerFactory.getLogger(UnknownKeys.class);
     private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("rollcall");
 

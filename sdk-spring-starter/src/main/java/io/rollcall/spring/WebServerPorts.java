@@ -12,13 +12,14 @@ import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.core.env.Environment;
+import org.springframework.web.context.WebApplicationContext;
 
 /**
  * The ports of the web servers that Boot starts: the application's own port, and the port of Actuator's child context.
  *
  * <p><b>Concurrency.</b> The ports are written by the thread that starts the context and read by any.
  */
-final class WebServerPorts implements ListeningPorts, ApplicationListener<WebServerInitializedEvent> {
+class WebServerPorts implements ListeningPorts, ApplicationListener<WebServerInitializedEvent> {
     private static final String MANAGEMENT = "management";
     private static final String ACTUATOR = "/actuator";
     /** What stands before Actuator's path if it has no port of its own. */
@@ -55,7 +56,7 @@ final class WebServerPorts implements ListeningPorts, ApplicationListener<WebSer
 
     @Override
     public boolean isOthers() {
-        return main == 0 && context.containsBean("servletContext");
+        return main == 0 && context.containsBean(WebApplicationContext.SERVLET_CONTEXT_BEAN_NAME);
     }
 
     /** Not a loopback address: if others call this application, a proxy on its host takes their calls. */

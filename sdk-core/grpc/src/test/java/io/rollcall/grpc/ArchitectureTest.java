@@ -5,9 +5,13 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import io.rollcall.testing.rules.HouseRules;
+import io.rollcall.testing.rules.SpringRules;
 
 @AnalyzeClasses(packages = "io.rollcall.grpc", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     @ArchTest
     static final ArchTests house = ArchTests.in(HouseRules.class);
+
+    @ArchTest
+    static final ArchTests spring = ArchTests.in(SpringRules.class);
 }

@@ -15,7 +15,13 @@ import org.springframework.boot.actuate.info.InfoContributor;
  * and whether the registry responds. Addresses and metadata are only in {@code /actuator/rollcall}. Threadsafe. Only
  * asks the registry if nothing is registered.
  */
-record RollcallInfoContributor(Rollcall rollcall) implements InfoContributor {
+class RollcallInfoContributor implements InfoContributor {
+    private final Rollcall rollcall;
+
+    RollcallInfoContributor(Rollcall rollcall) {
+        this.rollcall = rollcall;
+    }
+
     @Override
     public void contribute(Info.Builder info) {
         List<Registration> registrations = rollcall.registrations();

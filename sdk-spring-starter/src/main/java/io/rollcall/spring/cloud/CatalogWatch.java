@@ -19,7 +19,7 @@ import org.springframework.context.SmartLifecycle;
  * <p><b>Concurrency.</b> One separate thread makes the requests and publishes the events while this runs: listeners may
  * block, and no thread of the SDK waits for them.
  */
-final class CatalogWatch implements SmartLifecycle {
+class CatalogWatch implements SmartLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(CatalogWatch.class);
 
     private final CloudCatalog catalog;

@@ -16,7 +16,7 @@ import org.springframework.cloud.client.serviceregistry.Registration;
  * <p><b>Concurrency.</b> Threadsafe, except for the metadata while the registration starts: it may be changed then, by
  * the thread that starts it.
  */
-final class OwnCloudRegistration implements Registration, AutoServiceRegistration {
+class OwnCloudRegistration implements Registration, AutoServiceRegistration {
     private final RollcallRegistration registration;
     private volatile @Nullable Map<String, String> starting;
 

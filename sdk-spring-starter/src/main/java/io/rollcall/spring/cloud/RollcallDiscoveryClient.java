@@ -5,7 +5,15 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
 /** Spring Cloud's blocking discovery client. Threadsafe. */
-record RollcallDiscoveryClient(CloudCatalog catalog, int order) implements DiscoveryClient {
+class RollcallDiscoveryClient implements DiscoveryClient {
+    private final CloudCatalog catalog;
+    private final int order;
+
+    RollcallDiscoveryClient(CloudCatalog catalog, int order) {
+        this.catalog = catalog;
+        this.order = order;
+    }
+
     @Override
     public String description() {
         return "Rollcall";

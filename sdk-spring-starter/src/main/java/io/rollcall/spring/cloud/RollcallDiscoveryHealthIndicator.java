@@ -8,7 +8,13 @@ import org.springframework.cloud.client.discovery.health.DiscoveryHealthIndicato
  * stays UNKNOWN in applications that only call others. An outage of the registry changes nothing here, because known
  * instances can still be called.
  */
-record RollcallDiscoveryHealthIndicator(CloudCatalog catalog) implements DiscoveryHealthIndicator {
+class RollcallDiscoveryHealthIndicator implements DiscoveryHealthIndicator {
+    private final CloudCatalog catalog;
+
+    RollcallDiscoveryHealthIndicator(CloudCatalog catalog) {
+        this.catalog = catalog;
+    }
+
     @Override
     public String getName() {
         return "rollcall";

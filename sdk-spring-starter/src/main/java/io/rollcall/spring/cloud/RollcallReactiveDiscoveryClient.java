@@ -7,7 +7,15 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /** Spring Cloud's reactive discovery client: no subscriber's thread waits for the registry. Threadsafe. */
-record RollcallReactiveDiscoveryClient(CloudCatalog catalog, int order) implements ReactiveDiscoveryClient {
+class RollcallReactiveDiscoveryClient implements ReactiveDiscoveryClient {
+    private final CloudCatalog catalog;
+    private final int order;
+
+    RollcallReactiveDiscoveryClient(CloudCatalog catalog, int order) {
+        this.catalog = catalog;
+        this.order = order;
+    }
+
     @Override
     public String description() {
         return "Rollcall";

@@ -18,7 +18,7 @@ import org.springframework.util.ClassUtils;
  * Spring Cloud's service registry: registers any Spring Cloud registration. {@link RollcallRegistration} handles the
  * application's own registration. Statuses are {@link InstanceStatus}, and OUT_OF_SERVICE for DRAINING. Threadsafe.
  */
-final class RollcallServiceRegistry implements ServiceRegistry<Registration> {
+class RollcallServiceRegistry implements ServiceRegistry<Registration> {
     private static final String OUT_OF_SERVICE = "OUT_OF_SERVICE";
     private static final boolean HAS_WEB = ClassUtils.isPresent(
             "org.springframework.web.ErrorResponse", RollcallServiceRegistry.class.getClassLoader());

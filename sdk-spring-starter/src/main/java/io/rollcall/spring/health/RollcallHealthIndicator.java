@@ -18,7 +18,7 @@ import org.springframework.boot.health.contributor.Status;
  * <p>If the application is registered, its heartbeats show whether the registry responds, and no request is made;
  * otherwise each check lists the registry's services.
  */
-final class RollcallHealthIndicator extends AbstractHealthIndicator {
+class RollcallHealthIndicator extends AbstractHealthIndicator {
     private final Rollcall rollcall;
     private final Optional<RollcallRegistration> registration;
 

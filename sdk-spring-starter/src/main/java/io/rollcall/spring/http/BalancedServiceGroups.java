@@ -8,16 +8,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
-import org.springframework.beans.factory.config.ConstructorArgumentValues;
-import org.springframework.beans.factory.config.ConstructorArgumentValues.ValueHolder;
-import org.springframework.beans.factory.config.RuntimeBeanReference;
-import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.http.client.ClientHttpRequestFactoryBuilder;
 import org.springframework.boot.http.client.autoconfigure.HttpClientProperties;
 import org.springframework.boot.http.client.autoconfigure.HttpClientSettingsPropertyMapper;
 import org.springframework.boot.ssl.SslBundles;
@@ -47,7 +41,6 @@ class BalancedServiceGroups {
     private static final int AFTER_PROPERTIES = -1;
 
     private static final String BALANCED = "lb://";
-    private static final String BOOTS = "restClientPropertiesHttpServiceGroupConfigurer";
 
     /** Without Boot's settings. */
     @Bean
@@ -76,29 +69,6 @@ class BalancedServiceGroups {
                                 new BalancedGroups.Group(url, () -> ConfiguredClient.of(rollcall, settings.map(own))))
                         : Optional.empty();
             };
-        }
-
-        /**
-         * Boot creates an HTTP client for each group when the application starts, and reads all trusted certificates
-         * for it; but groups that call a service have Rollcall's client.
-         */
-        @Bean
-        static BeanFactoryPostProcessor rollcallLateClients() {
-            return beans -> {
-                if (beans.containsBeanDefinition(BOOTS)) {
-                    RuntimeBeanReference late = new RuntimeBeanReference("rollcallLateClient");
-                    ConstructorArgumentValues boots =
-                            beans.getBeanDefinition(BOOTS).getConstructorArgumentValues();
-                    boots.addGenericArgumentValue(new ValueHolder(late, null, "requestFactoryBuilder"));
-                }
-            };
-        }
-
-        @Bean(autowireCandidate = false)
-        ObjectProvider<?> rollcallLateClient(ObjectProvider<ClientHttpRequestFactoryBuilder<?>> usual) {
-            ClientHttpRequestFactoryBuilder<?> boots = usual.getIfAvailable(ClientHttpRequestFactoryBuilder::detect);
-            return new StaticListableBeanFactory(Map.of("late", HttpSettings.late(boots)))
-                    .getBeanProvider(ClientHttpRequestFactoryBuilder.class);
         }
     }
 

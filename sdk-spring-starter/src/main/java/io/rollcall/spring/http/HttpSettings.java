@@ -1,7 +1,6 @@
 package io.rollcall.spring.http;
 
 import org.springframework.beans.factory.BeanFactory;
-import org.springframework.boot.http.client.ClientHttpRequestFactoryBuilder;
 import org.springframework.boot.http.client.HttpClientSettings;
 
 /**
@@ -13,12 +12,5 @@ final class HttpSettings {
 
     static HttpClientSettings of(BeanFactory beans) {
         return beans.getBeanProvider(HttpClientSettings.class).getIfAvailable(HttpClientSettings::defaults);
-    }
-
-    /** Clients created for their first call, unless they have an SSL bundle: what is wrong with that ends the start. */
-    static ClientHttpRequestFactoryBuilder<?> late(ClientHttpRequestFactoryBuilder<?> boots) {
-        return settings -> settings == null || settings.sslBundle() == null
-                ? BalancedRestCalls.late(() -> boots.build(settings))
-                : boots.build(settings);
     }
 }

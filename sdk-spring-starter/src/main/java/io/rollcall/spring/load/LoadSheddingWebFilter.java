@@ -14,7 +14,13 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.SignalType;
 
 /** Refuses requests above the server's limit with status 503 and without a body. Threadsafe. */
-record LoadSheddingWebFilter(ShedderGate gate) implements WebFilter, Ordered {
+class LoadSheddingWebFilter implements WebFilter, Ordered {
+    private final ShedderGate gate;
+
+    LoadSheddingWebFilter(ShedderGate gate) {
+        this.gate = gate;
+    }
+
     @Override
     public int getOrder() {
         return RollcallLoadSheddingAutoConfiguration.ORDER;

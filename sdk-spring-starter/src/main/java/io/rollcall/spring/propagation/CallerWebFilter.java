@@ -18,10 +18,17 @@ import reactor.core.publisher.Mono;
 /**
  * Puts the deadline and the propagated headers of a request into its reactive context. When its caller leaves before
  * the response begins, the work is cancelled, or refused if that was before; the status is 504. Threadsafe.
- *
- * @param deadline the header with the deadline, or null to ignore it
  */
-record CallerWebFilter(@Nullable String deadline, PropagatedNames names) implements WebFilter, Ordered {
+class CallerWebFilter implements WebFilter, Ordered {
+    private final @Nullable String deadline;
+    private final PropagatedNames names;
+
+    /** @param deadline the header with the deadline, or null to ignore it */
+    CallerWebFilter(@Nullable String deadline, PropagatedNames names) {
+        this.deadline = deadline;
+        this.names = names;
+    }
+
     @Override
     public int getOrder() {
         return Ordered.HIGHEST_PRECEDENCE;

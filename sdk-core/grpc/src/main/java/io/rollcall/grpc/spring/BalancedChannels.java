@@ -15,9 +15,16 @@ import org.springframework.grpc.client.interceptor.DefaultDeadlineSetupClientInt
  * Has Rollcall balance the channels to its targets. The service config that the properties state is kept, with its
  * retries; a load balancing policy in it holds. Threadsafe.
  */
-record BalancedChannels<B extends ManagedChannelBuilder<B>>(
-        Rollcall rollcall, GrpcClientProperties properties, Environment environment)
-        implements GrpcChannelBuilderCustomizer<B> {
+class BalancedChannels<B extends ManagedChannelBuilder<B>> implements GrpcChannelBuilderCustomizer<B> {
+    private final Rollcall rollcall;
+    private final GrpcClientProperties properties;
+    private final Environment environment;
+
+    BalancedChannels(Rollcall rollcall, GrpcClientProperties properties, Environment environment) {
+        this.rollcall = rollcall;
+        this.properties = properties;
+        this.environment = environment;
+    }
 
     /** @param name of the channel in the properties, or its target */
     @Override

@@ -29,7 +29,7 @@ import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
  *
  * <p><em>Concurrency:</em> threadsafe. There is a thread for each server, and only one at a time asks it.
  */
-final class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable {
+class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceTools.class);
 
     /** Within the second for which a stopping server drains: its session must end before. */

@@ -10,7 +10,7 @@ import org.springframework.ai.mcp.McpToolNamePrefixGenerator;
  * {@code -}; a part with others, or a longer one, ends with its hash. The first {@code _} ends the connection's part,
  * so no server can take a name of another one.
  */
-final class ToolNames implements McpToolNamePrefixGenerator {
+class ToolNames implements McpToolNamePrefixGenerator {
     private static final int LONGEST = 64;
     private static final int LONGEST_CONNECTION = 31;
 

@@ -8,7 +8,7 @@ import org.springframework.web.server.ServerWebExchange;
 import reactor.core.publisher.Mono;
 
 /** Ends an exchange's last attempt when the response was written. Before the filter that writes it. Stateless. */
-final class AttemptEndFilter implements GlobalFilter, Ordered {
+class AttemptEndFilter implements GlobalFilter, Ordered {
     private static final String ATTRIBUTE = SpringAttempt.class.getName();
 
     /** {@code attempt} is the exchange's last one so far; returns whether there was another one before. */

@@ -22,7 +22,7 @@ import reactor.core.publisher.Mono;
  * Balances routes to Rollcall's services: the filters after this one run once for each attempt, like after Gateway's
  * own {@code Retry}. Routes to other services are not affected. Threadsafe.
  */
-final class RollcallLoadBalancerClientFilter extends ReactiveLoadBalancerClientFilter {
+class RollcallLoadBalancerClientFilter extends ReactiveLoadBalancerClientFilter {
     private static final String BALANCED = "lb";
 
     private final BalancedServices services;

@@ -11,7 +11,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /** Reports, when the application starts, settings of Spring Cloud LoadBalancer that Rollcall's policies replace. */
-final class IgnoredSettings implements SmartInitializingSingleton {
+class IgnoredSettings implements SmartInitializingSingleton {
     private static final Logger LOG = LoggerFactory.getLogger(IgnoredSettings.class);
     private static final String PREFIX = "spring.cloud.loadbalancer.";
 

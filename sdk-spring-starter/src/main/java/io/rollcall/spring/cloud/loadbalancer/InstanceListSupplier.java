@@ -13,7 +13,15 @@ import reactor.core.publisher.Flux;
  * The instances of a service that accept traffic, for the application's own load balancers. Each list is from the
  * current snapshot; Spring Cloud's list could be 35 s old. Threadsafe; no subscriber's thread waits for the registry.
  */
-record InstanceListSupplier(Rollcall rollcall, String service) implements ServiceInstanceListSupplier {
+class InstanceListSupplier implements ServiceInstanceListSupplier {
+    private final Rollcall rollcall;
+    private final String service;
+
+    InstanceListSupplier(Rollcall rollcall, String service) {
+        this.rollcall = rollcall;
+        this.service = service;
+    }
+
     @Override
     public String getServiceId() {
         return service;

@@ -36,7 +36,7 @@ import reactor.core.publisher.Mono;
  * {@code LoadBalancerClient}. A chosen instance only counts as in flight when its call starts, which is reported to
  * {@link SelectionLifecycle}. Threadsafe; no subscriber's thread waits for the registry.
  */
-final class RollcallLoadBalancer implements ReactorServiceInstanceLoadBalancer, BalancedByRollcall {
+class RollcallLoadBalancer implements ReactorServiceInstanceLoadBalancer, BalancedByRollcall {
     private static final Logger LOG = LoggerFactory.getLogger(RollcallLoadBalancer.class);
 
     private final Rollcall rollcall;

@@ -13,7 +13,7 @@ import org.springframework.context.support.GenericApplicationContext;
  * contexts only for the services that {@code @LoadBalancerClient} names, since no other name was known. Here two more
  * were generated, and every other service gets one of them.
  */
-final class RollcallLoadBalancerClientFactory extends LoadBalancerClientFactory {
+class RollcallLoadBalancerClientFactory extends LoadBalancerClientFactory {
     /** Stands for every service that Rollcall balances. */
     static final String ANY = "any";
     /** Stands for every service that Spring Cloud still balances. */

@@ -20,7 +20,7 @@ import org.springframework.http.HttpHeaders;
  * Counts calls to instances that {@link RollcallLoadBalancer} chose as in flight, and reports their outcome. Clients
  * whose attempts Rollcall makes itself do not use this. Stateless.
  */
-final class SelectionLifecycle implements LoadBalancerLifecycle<Object, Object, ServiceInstance>, BalancedByRollcall {
+class SelectionLifecycle implements LoadBalancerLifecycle<Object, Object, ServiceInstance>, BalancedByRollcall {
 
     @Override
     public void onStart(Request<Object> request) {}

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class Start implements Experiment {
     private static final int ROUNDS = 10;
     /** In ms. */
-    private static final int MOST_OF_MAIN_THREAD = 100;
+    private static final int MAX_MAIN_THREAD_PERCENT = 15;
 
     private static final Path APPLICATION = Path.of("examples/order-service/target/order-service.jar");
     /** Its libraries are those of all clients. */
@@ -175,11 +175,11 @@ final class Start implements Experiment {
                 } else if (figure != Figure.FOUND || kind.isRollcall()) {
                     double more = figure.medianDifference(runs, started.getOrDefault(kind.plain(), List.of()));
                     String text = kind.text + ": more " + figure.text;
-                    boolean hasTarget = kind == Kind.BOOT_ROLLCALL && figure == Figure.MAIN;
-                    figures.add(
-                            hasTarget
-                                    ? atMost(MOST_OF_MAIN_THREAD, text, more, figure.unit)
-                                    : reported(text, more, figure.unit));
+                    figures.add(reported(text, more, figure.unit));
+                    if (kind == Kind.BOOT_ROLLCALL && figure == Figure.MAIN) {
+                        double percent = 100 * more / figure.median(started.getOrDefault(kind.plain(), List.of()));
+                        figures.add(atMost(MAX_MAIN_THREAD_PERCENT, text + ", relative", percent, "%"));
+                    }
                 }
             }
         });

@@ -18,7 +18,12 @@ import reactor.util.context.Context;
  * Opens the WebSockets of balanced routes: a failed connection is tried on another instance, and the attempt is in
  * flight until the WebSocket is closed. Threadsafe.
  */
-record BalancedWebSocketClient(WebSocketClient client) implements WebSocketClient {
+class BalancedWebSocketClient implements WebSocketClient {
+    private final WebSocketClient client;
+
+    BalancedWebSocketClient(WebSocketClient client) {
+        this.client = client;
+    }
 
     @Override
     public CompletableFuture<WebSocketSession> execute(WebSocketHandler handler, String url, Object... variables) {

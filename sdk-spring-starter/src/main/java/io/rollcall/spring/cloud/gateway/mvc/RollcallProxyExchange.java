@@ -21,7 +21,7 @@ import org.springframework.web.servlet.function.ServerResponse;
  * Makes the exchanges of routes whose instance Rollcall chose: a failed connection is tried on another instance. The
  * application's own ProxyExchange makes each attempt, and all other exchanges. Threadsafe.
  */
-final class RollcallProxyExchange implements ProxyExchange {
+class RollcallProxyExchange implements ProxyExchange {
     private final ProxyExchange exchange;
 
     RollcallProxyExchange(ProxyExchange exchange) {

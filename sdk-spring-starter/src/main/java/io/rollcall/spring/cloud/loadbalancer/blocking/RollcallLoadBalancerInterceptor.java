@@ -23,7 +23,7 @@ import org.springframework.http.client.ClientHttpResponse;
  * Balances calls to Rollcall's services, whose body Spring has buffered: a failed connection is tried on another
  * instance. Calls to other services are not affected. Threadsafe.
  */
-final class RollcallLoadBalancerInterceptor extends LoadBalancerInterceptor {
+class RollcallLoadBalancerInterceptor extends LoadBalancerInterceptor {
     private final BalancedServices services;
     private final LoadBalancerRequestFactory requests;
     private final Supplier<@Nullable BlockingLoadBalancerInterceptor> retrying;

@@ -13,10 +13,15 @@ import org.springframework.cloud.openfeign.loadbalancer.RetryableFeignBlockingLo
 /**
  * Replaces Spring Cloud's client by Rollcall's, for every HTTP client, with and without Spring Retry. The application's
  * own client is kept.
- *
- * @param beans asked for what the client needs when there is one: this is created before other beans
  */
-record FeignClientReplacement(BeanFactory beans) implements BeanPostProcessor {
+class FeignClientReplacement implements BeanPostProcessor {
+    private final BeanFactory beans;
+
+    /** @param beans asked for what the client needs when there is one: this is created before other beans */
+    FeignClientReplacement(BeanFactory beans) {
+        this.beans = beans;
+    }
+
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (bean instanceof FeignBlockingLoadBalancerClient springs && !(bean instanceof RollcallFeignClient)) {

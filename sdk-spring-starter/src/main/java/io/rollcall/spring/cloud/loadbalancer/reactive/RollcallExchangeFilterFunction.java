@@ -21,7 +21,7 @@ import reactor.core.publisher.Mono;
  * Balances calls to Rollcall's services: a failed connection is tried on another instance. Calls to other services are
  * not affected. Threadsafe, and never blocks.
  */
-final class RollcallExchangeFilterFunction extends ReactorLoadBalancerExchangeFilterFunction {
+class RollcallExchangeFilterFunction extends ReactorLoadBalancerExchangeFilterFunction {
     private final BalancedServices services;
     private final AttemptRequests requests;
     private final Supplier<@Nullable LoadBalancedExchangeFilterFunction> retrying;
