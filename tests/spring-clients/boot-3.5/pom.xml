@@ -205,7 +205,7 @@
                 <SPRING_CLOUD_GATEWAY_SERVER_WEBFLUX_ENABLED>false</SPRING_CLOUD_GATEWAY_SERVER_WEBFLUX_ENABLED>
               </environmentVariables>
               <includes combine.self="override">
-                <include>io/rollcall/spring/OtherSettingsTest</include>
+                <include>io/rollcall/spring/OldSettingsTest</include>
                 <include>io/rollcall/spring/actuate/RollcallEndpointTest</include>
                 <include>io/rollcall/spring/cloud/ServiceRegistryEndpointTest</include>
                 <include>io/rollcall/spring/metrics/RollcallMetricsAutoConfigurationTest</include>

@@ -7,7 +7,6 @@ import io.rollcall.spring.internal.call.BalancedInstance;
 import java.util.List;
 import java.util.Map;
 import org.apache.commons.logging.Log;
-import org.apache.commons.logging.impl.NoOpLog;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.EnvironmentPostProcessor;
 import org.springframework.boot.SpringApplication;
@@ -107,7 +106,8 @@ final class ConfigServerDiscovery implements EnvironmentPostProcessor, Ordered {
 
         private static List<ServiceInstance> registered(String service, RollcallProperties properties, Binder known) {
             RollcallBuilder builder = Rollcall.builder().closeOnShutdown(false);
-            Binder other = new Binder(new MapConfigurationPropertySource(OtherSettings.in(known, new NoOpLog())));
+            Binder other = new Binder(
+                    new MapConfigurationPropertySource(Translation.of(known).properties()));
             for (RollcallProperties from : List.of(properties, ShorthandBindHandler.bind(other))) {
                 RegistryConnection.apply(from, new PropertySourcesPropertyResolver(null), null, builder);
             }

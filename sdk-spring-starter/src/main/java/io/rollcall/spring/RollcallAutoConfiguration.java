@@ -3,6 +3,7 @@ package io.rollcall.spring;
 import io.rollcall.Rollcall;
 import io.rollcall.RollcallBuilder;
 import io.rollcall.mock.MockRegistry;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -14,6 +15,7 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.io.ResourceLoader;
 
@@ -44,19 +46,25 @@ public final class RollcallAutoConfiguration {
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
     Rollcall rollcall(
-            Environment environment,
+            ConfigurableEnvironment environment,
             RollcallProperties properties,
             RollcallPolicies policies,
+            BeanFactory beans,
             ObjectProvider<SslBundles> bundles,
             ObjectProvider<RollcallConnectionDetails> connections,
             ObjectProvider<DevRegistry> devRegistry) {
         RollcallBuilder builder = Rollcall.builder().closeOnShutdown(false);
         BuilderSettings.apply(properties, builder);
+        Resilience4jSettings.apply(properties.resilience4j(), beans, builder);
         RollcallConnectionDetails connection = connections.getIfAvailable();
         if (connection != null) {
             RegistryConnection.apply(connection, builder);
             policies.applyTo(builder);
         } else {
+            if (!Boolean.TRUE.equals(properties.devRegistry().enabled())) {
+                OldSettingsPropertySource.check(
+                        environment, properties.migration().ignore());
+            }
             RegistryConnection.apply(properties, environment, bundles.getIfUnique(), builder);
             policies.applyTo(builder);
             DevRegistry.apply(properties.devRegistry().enabled(), devRegistry.getIfAvailable(), builder);

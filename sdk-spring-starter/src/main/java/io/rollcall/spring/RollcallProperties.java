@@ -25,6 +25,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     none.
  * @param fallback URLs, such as gossip://10.0.0.1, by which applications find each other while the registry is out of
  *     reach. Default: none.
+ * @param migration Settings of the Eureka, Consul or Nacos client that this application used before.
  * @param devRegistry Registry for development, in this process.
  * @param heartbeat Interval between heartbeats. Default: the registry's interval.
  * @param drainDelay How long this application is DRAINING before it is removed from the registry. Must be less than
@@ -45,6 +46,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param tls TLS of connections to the registry.
  * @param http Connections of balanced calls.
  * @param circuitBreaker Circuit breaker of each called instance, by resilience4j, in addition to outlier detection.
+ * @param resilience4j Use of the application's resilience4j configuration and registries.
  * @param propagation Headers that balanced calls copy from the request being served.
  * @param lanes Preview environments that share the fleet.
  * @param probes Probes of an orchestrator, for applications without a web server.
@@ -69,6 +71,7 @@ public record RollcallProperties(
         @Nullable List<String> alsoRegisterIn,
         @Nullable List<String> alsoDiscoverFrom,
         @Nullable List<String> fallback,
+        @DefaultValue Migration migration,
         @DefaultValue DevRegistry devRegistry,
         @Nullable Duration heartbeat,
         @Nullable Duration drainDelay,
@@ -85,6 +88,7 @@ public record RollcallProperties(
         @DefaultValue Tls tls,
         @DefaultValue Http http,
         @Nullable CircuitBreaker circuitBreaker,
+        @DefaultValue Resilience4j resilience4j,
         @DefaultValue Propagation propagation,
         @DefaultValue Lanes lanes,
         @DefaultValue Probes probes,
@@ -105,6 +109,13 @@ public record RollcallProperties(
     public String toString() {
         return "RollcallProperties";
     }
+
+    /**
+     * Settings of the Eureka, Consul or Nacos client that this application used before.
+     *
+     * @param ignore Unsupported keys of the old client that do not stop startup. They have no effect. Default: none.
+     */
+    public record Migration(@DefaultValue List<String> ignore) {}
 
     /**
      * Registry for development, in this process: rollcall-mock-registry.
@@ -232,6 +243,30 @@ public record RollcallProperties(
             @Nullable Integer minimumNumberOfCalls,
             @Nullable Duration waitDurationInOpenState,
             @Nullable Integer permittedNumberOfCallsInHalfOpenState) {}
+
+    /**
+     * Use of the application's resilience4j configuration and registries.
+     *
+     * @param useApplicationRegistries Whether Rollcall's circuit breakers and retry are in the application's
+     *     CircuitBreakerRegistry and RetryRegistry, where metrics, Actuator endpoints and health indicators see them.
+     * @param circuitBreakerConfigs Names of configurations in resilience4j.circuitbreaker.configs, by service. Each
+     *     instance of such a service has a circuit breaker. Default: none.
+     * @param registryRetry Retries of reads from the service registry.
+     */
+    public record Resilience4j(
+            boolean useApplicationRegistries,
+            @DefaultValue Map<String, String> circuitBreakerConfigs,
+            @Nullable RegistryRetry registryRetry) {}
+
+    /**
+     * Retries of reads from the service registry.
+     *
+     * @param maxAttempts Maximum number of attempts per read, including the first.
+     * @param waitDuration Mean delay between two attempts. Each delay differs randomly by up to 66%.
+     */
+    public record RegistryRetry(
+            @DefaultValue("2") int maxAttempts,
+            @DefaultValue("150ms") Duration waitDuration) {}
 
     /**
      * Headers that balanced calls copy from the request being served.

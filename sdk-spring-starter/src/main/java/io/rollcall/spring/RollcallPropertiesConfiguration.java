@@ -1,9 +1,11 @@
 package io.rollcall.spring;
 
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
  * Declares the bean {@link RollcallProperties}. The auto-configurations that need the bean import this class.
@@ -20,5 +22,10 @@ public final class RollcallPropertiesConfiguration {
     @Bean
     static ConfigurationPropertiesBindHandlerAdvisor rollcallShorthands() {
         return ShorthandBindHandler::new;
+    }
+
+    @Bean
+    static BeanFactoryPostProcessor rollcallOldSettings(ConfigurableEnvironment environment) {
+        return beans -> OldSettingsPropertySource.beforeBinding(environment);
     }
 }

@@ -8,7 +8,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.annotation.Bean;
-import org.springframework.core.env.Environment;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
  * Applies changed properties when Spring Cloud refreshes the environment, for example by {@code /actuator/refresh} or a
@@ -22,7 +22,7 @@ final class RollcallRefreshAutoConfiguration {
 
     @Bean
     SettingsRefresh rollcallSettingsRefresh(
-            Environment environment,
+            ConfigurableEnvironment environment,
             RollcallProperties properties,
             RollcallPolicies policies,
             ObjectProvider<OwnInstance> own,

@@ -67,12 +67,12 @@ public final class RollcallRegistrationAutoConfiguration {
         Environment environment = context.getEnvironment();
         checkDrainDelay(Objects.requireNonNullElse(properties.drainDelay(), DEFAULT_DRAIN_DELAY), environment);
         checkHealthIndicators(properties.registration().healthIndicators());
-        OtherSettings.warnOfTwoInstances(
+        DoubleRegistration.warn(
                 Stream.of(properties.registry(), properties.alsoRegisterIn())
                         .filter(Objects::nonNull)
                         .flatMap(List::stream)
                         .toList(),
-                Binder.get(environment));
+                new OldSettings(Binder.get(environment)));
         return new RollcallRegistration(
                 rollcall,
                 own,

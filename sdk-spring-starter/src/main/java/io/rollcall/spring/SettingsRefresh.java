@@ -9,7 +9,7 @@ import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.ApplicationListener;
-import org.springframework.core.env.Environment;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
  * Applies changed properties at run time: policies of services, rules, and the metadata of the registered instance,
@@ -18,7 +18,7 @@ import org.springframework.core.env.Environment;
  *
  * <p><b>Concurrency.</b> Threadsafe: one refresh at a time.
  */
-final class SettingsRefresh implements ApplicationListener<EnvironmentChangeEvent> {
+class SettingsRefresh implements ApplicationListener<EnvironmentChangeEvent> {
     private static final Logger LOG = LoggerFactory.getLogger(SettingsRefresh.class);
     private static final String PREFIX = "rollcall";
     private static final List<String> REFRESHED = List.of(
@@ -31,7 +31,7 @@ final class SettingsRefresh implements ApplicationListener<EnvironmentChangeEven
             "rollcall.instance.weight",
             "rollcall.instance.metadata");
 
-    private final Environment environment;
+    private final ConfigurableEnvironment environment;
     private final RollcallPolicies policies;
     private final @Nullable OwnInstance own;
     private final @Nullable RollcallRegistration registration;
@@ -40,7 +40,7 @@ final class SettingsRefresh implements ApplicationListener<EnvironmentChangeEven
 
     /** @param own null, as {@code registration}, if this application is not registered */
     SettingsRefresh(
-            Environment environment,
+            ConfigurableEnvironment environment,
             RollcallProperties current,
             RollcallPolicies policies,
             @Nullable OwnInstance own,
@@ -57,6 +57,7 @@ final class SettingsRefresh implements ApplicationListener<EnvironmentChangeEven
     @Override
     public synchronized void onApplicationEvent(EnvironmentChangeEvent event) {
         try {
+            OldSettingsPropertySource.afterRefresh(environment);
             RollcallProperties now = ShorthandBindHandler.bind(Binder.get(environment));
             List<String> changed = Differences.between(current, now, PREFIX);
             if (!changed.isEmpty()) {

@@ -1,0 +1,62 @@
+package io.rollcall.spring;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.handler.IgnoreErrorsBindHandler;
+import org.springframework.util.StringUtils;
+
+/** Reads the settings of an {@link OldClient}, whose classes may be absent. A blank value is treated as not set. */
+record OldSettings(Binder binder) {
+    private static final Pattern SEPARATORS = Pattern.compile("[^a-z0-9]");
+
+    @Nullable
+    String text(String key) {
+        String value = binder.bind(key, String.class).orElse(null);
+        return StringUtils.hasText(value) ? value : null;
+    }
+
+    String text(String key, String byDefault) {
+        String value = text(key);
+        return value == null ? byDefault : value;
+    }
+
+    boolean flag(String key, boolean byDefault) {
+        return binder.bind(key, Boolean.class).orElseGet(() -> byDefault);
+    }
+
+    double number(String key, double byDefault) {
+        return binder.bind(key, Double.class).orElseGet(() -> byDefault);
+    }
+
+    List<String> list(String key) {
+        return binder.bind(key, Bindable.listOf(String.class)).orElseGet(List::of).stream()
+                .filter(StringUtils::hasText)
+                .toList();
+    }
+
+    /** Returns the properties below {@code key}. A value of the key itself, such as YAML's {@code {}}, is ignored. */
+    Map<String, String> map(String key) {
+        return binder.bind(key, Bindable.mapOf(String.class, String.class), new IgnoreErrorsBindHandler())
+                .orElseGet(Map::of);
+    }
+
+    Stream<String> keysBelow(String prefix) {
+        return map(prefix).keySet().stream().map(key -> prefix + "." + key);
+    }
+
+    /** Returns whether {@code key} or a property below it has a value. */
+    boolean isSet(String key) {
+        return text(key) != null || map(key).values().stream().anyMatch(StringUtils::hasText);
+    }
+
+    /** Returns the letters and digits of {@code key}, which are equal in all of its spellings. */
+    static String plain(String key) {
+        return SEPARATORS.matcher(key.toLowerCase(Locale.ROOT)).replaceAll("");
+    }
+}

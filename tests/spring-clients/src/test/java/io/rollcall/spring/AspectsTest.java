@@ -1,0 +1,53 @@
+package io.rollcall.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.mock.MockRegistry;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.junit.jupiter.api.Test;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.support.ComposablePointcut;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.util.ClassUtils;
+
+class AspectsTest {
+    private final Set<String> advised = ConcurrentHashMap.newKeySet();
+
+    @Test
+    void registersAndDiscoversWithAnAspectOnEverySpringInterface() {
+        try (MockRegistry registry = MockRegistry.start()) {
+            try (ConfigurableApplicationContext app = TestApplication.builder("orders", registry.uri())
+                    .initializers((GenericApplicationContext context) -> context.registerBean(
+                            Advisor.class, this::advisor, bean -> bean.setRole(BeanDefinition.ROLE_INFRASTRUCTURE)))
+                    .run()) {
+                DiscoveryClient discovery = app.getBean(DiscoveryClient.class);
+
+                await().atMost(Duration.ofSeconds(60))
+                        .until(() -> discovery.getInstances("orders").size() == 1);
+            }
+
+            assertThat(registry.instances("orders")).isEmpty();
+            assertThat(advised).contains("RollcallDiscoveryClient.getInstances", "RollcallRegistration.start");
+        }
+    }
+
+    private Advisor advisor() {
+        ComposablePointcut ofRollcall =
+                new ComposablePointcut((Class<?> type) -> type.getName().startsWith("io.rollcall.")
+                        && ClassUtils.getAllInterfacesForClassAsSet(type).stream()
+                                .anyMatch(implemented -> implemented.getName().startsWith("org.springframework.")));
+        return new DefaultPointcutAdvisor(ofRollcall, (MethodInterceptor) call -> {
+            advised.add(call.getMethod().getDeclaringClass().getSimpleName() + "."
+                    + call.getMethod().getName());
+            return call.proceed();
+        });
+    }
+}

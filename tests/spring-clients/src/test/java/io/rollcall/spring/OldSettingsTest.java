@@ -1,0 +1,169 @@
+package io.rollcall.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.Rollcall;
+import io.rollcall.mock.MockRegistry;
+import io.rollcall.mock.instance.RegisteredInstance;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.MapPropertySource;
+
+/** Applications whose dependencies have changed, and whose settings are still those of another registry's client. */
+class OldSettingsTest {
+    private static final Duration SOON = Duration.ofSeconds(60);
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "eureka.client.serviceUrl.defaultZone=http://shop:secret@127.0.0.1:PORT/eureka/"
+                        + " eureka.instance.metadataMap.costCentre=7 eureka.instance.instance-id=orders:${random.uuid}",
+                "spring.cloud.consul.port=PORT spring.cloud.consul.discovery.metadata.costCentre=7"
+                        + " spring.cloud.consul.discovery.instance-id=orders:${random.uuid}",
+                "spring.cloud.nacos.server-addr=127.0.0.1:PORT spring.cloud.nacos.discovery.metadata.costCentre=7"
+                        + " spring.cloud.nacos.discovery.instance-id=orders:${random.uuid}"
+            })
+    void registersWhereTheOtherClientWould(String settings) {
+        try (MockRegistry registry = MockRegistry.start();
+                ConfigurableApplicationContext app =
+                        start(settings.replace("PORT", "" + registry.port()).split(" "))) {
+            assertThat(app.getBean(Rollcall.class).registrations()).hasSize(1);
+            await().atMost(SOON).until(() -> registry.instances("orders").size() == 1);
+
+            RegisteredInstance own = registry.instances("orders").get(0);
+            assertThat(own.metadata()).containsEntry("costCentre", "7");
+            assertThat(own.port()).isEqualTo(TestApplication.port(app));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "eureka.client.enabled",
+                "spring.cloud.consul.enabled",
+                "spring.cloud.consul.discovery.enabled",
+                "spring.cloud.nacos.discovery.enabled"
+            })
+    void startsWithoutRollcallWhereATestSwitchesTheOtherClientOff(String property) {
+        try (ConfigurableApplicationContext app = start(property + "=false")) {
+            assertThat(app.getBeanProvider(Rollcall.class).getIfAvailable()).isNull();
+        }
+    }
+
+    @Test
+    void failsWithAnUnsupportedKeyUnlessItIsIgnored() {
+        String unsupported = "spring.cloud.consul.discovery.prefer-agent-address";
+        assertThatThrownBy(() -> small().properties(unsupported + "=true").run())
+                .rootCause()
+                .hasMessageStartingWith(unsupported + ": not supported")
+                .hasMessageContaining("rollcall.instance.host");
+
+        small().properties(
+                        unsupported + "=true", "spring.cloud.consul.port=1", "rollcall.migration.ignore=" + unsupported)
+                .run()
+                .close();
+    }
+
+    /** Spring Cloud's bootstrap adds the properties of a config server in an initializer. */
+    @Test
+    void readsSettingsThatAnInitializerAdds() {
+        try (ConfigurableApplicationContext app = small().initializers(
+                        context -> add(context, "eureka.client.enabled", "false"))
+                .run()) {
+            assertThat(app.getBeanProvider(Rollcall.class).getIfAvailable()).isNull();
+        }
+    }
+
+    /** Apollo's client adds its properties in a post-processor. */
+    @Test
+    void readsSettingsThatAreAddedAfterTheConditions() {
+        try (ConfigurableApplicationContext app = late(
+                        "eureka.client.service-url.defaultZone", "http://127.0.0.1:1/eureka")
+                .run()) {
+            assertThat(app.getBean(RollcallProperties.class).registry()).containsExactly("eureka://127.0.0.1:1/eureka");
+        }
+        assertThatThrownBy(() ->
+                        late("eureka.client.register-with-eureka", "false").run())
+                .hasMessageStartingWith("rollcall.registration.enabled: false, because of old settings");
+    }
+
+    @Test
+    void readsTheTokenWhenItIsUsed() {
+        try (ConfigurableApplicationContext app = small().properties(
+                        "spring.cloud.consul.port=1", "spring.cloud.consul.discovery.aclToken=first")
+                .run()) {
+            add(app, "spring.cloud.consul.discovery.aclToken", "renewed");
+
+            assertThat(app.getEnvironment().getProperty("rollcall.token")).isEqualTo("renewed");
+        }
+    }
+
+    @Test
+    void appliesARefreshButKeepsTheIdAndAcceptsUnsupportedKeys() {
+        try (ConfigurableApplicationContext app = small().properties(
+                        "eureka.client.service-url.defaultZone=http://127.0.0.1:1/eureka",
+                        "eureka.instance.instance-id=orders:${random.value}")
+                .run()) {
+            add(app, "eureka.instance.metadata-map.zone", "eu-1b");
+            add(app, "eureka.client.tls.enabled", "true");
+
+            app.publishEvent(new EnvironmentChangeEvent(Set.of("eureka.instance.metadata-map.zone")));
+
+            assertThat(app.getBean(OwnInstance.class).metadata()).containsEntry("zone", "eu-1b");
+            assertThat(app.getEnvironment().getProperty("rollcall.instance.id"))
+                    .startsWith("orders-")
+                    .isEqualTo(app.getBean(RollcallProperties.class).instance().id());
+        }
+    }
+
+    /** What the bootstrap context translates would also apply in the application's context. */
+    @Test
+    void ignoresTheBootstrapContext() {
+        try (ConfigurableApplicationContext app = small().properties("eureka.instance.prefer-ip-address=true")
+                .initializers(context -> context.getEnvironment()
+                        .getPropertySources()
+                        .addFirst(new MapPropertySource("bootstrap", Map.of())))
+                .run()) {
+            assertThat(app.getEnvironment().getProperty("rollcall.registry")).isNull();
+        }
+    }
+
+    @ImportAutoConfiguration({
+        RollcallAutoConfiguration.class,
+        RollcallRegistrationAutoConfiguration.class,
+        RollcallRefreshAutoConfiguration.class
+    })
+    static class OnlyRollcall {}
+
+    private static SpringApplicationBuilder small() {
+        return new SpringApplicationBuilder(OnlyRollcall.class)
+                .web(WebApplicationType.NONE)
+                .properties("spring.application.name=orders");
+    }
+
+    private static SpringApplicationBuilder late(String key, String value) {
+        return small().initializers(context -> context.addBeanFactoryPostProcessor(beans -> add(context, key, value)));
+    }
+
+    private static void add(ConfigurableApplicationContext context, String key, String value) {
+        context.getEnvironment().getPropertySources().addFirst(new MapPropertySource(key, Map.of(key, value)));
+    }
+
+    private static ConfigurableApplicationContext start(String... settings) {
+        return new SpringApplicationBuilder(TestApplication.class)
+                .properties("spring.application.name=orders", "server.port=0", "server.address=127.0.0.1")
+                .run(Arrays.stream(settings).map(setting -> "--" + setting).toArray(String[]::new));
+    }
+}
