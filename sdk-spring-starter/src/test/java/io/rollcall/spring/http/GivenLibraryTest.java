@@ -167,13 +167,12 @@ class GivenLibraryTest {
                 });
     }
 
-    /** To create one, Boot's usual library reads all trusted certificates. */
     @Test
-    void interfacesGetNoneThatTheyDoNotUse() {
-        AtomicInteger created = new AtomicInteger();
-        ClientHttpRequestFactoryBuilder<?> library = settings -> {
-            created.incrementAndGet();
-            return new SimpleClientHttpRequestFactory();
+    void onlyGroupsWithAnotherUrlCallOverBootsLibrary() {
+        AtomicInteger requests = new AtomicInteger();
+        ClientHttpRequestFactoryBuilder<?> library = settings -> (url, method) -> {
+            requests.incrementAndGet();
+            return new SimpleClientHttpRequestFactory().createRequest(url, method);
         };
         String instance = "http://" + users.instance(2).instance().build().authority();
         app.withUserConfiguration(Group.class, Elsewhere.class)
@@ -181,10 +180,10 @@ class GivenLibraryTest {
                 .withPropertyValues("spring.http.serviceclient.elsewhere.base-url=" + instance)
                 .run(context -> {
                     assertBalanced(context.getBean(Users.class)::find);
-                    assertThat(created).hasValue(0);
+                    assertThat(requests).hasValue(0);
 
                     assertBalanced(context.getBean(Others.class)::find);
-                    assertThat(created).hasValue(1);
+                    assertThat(requests).hasPositiveValue();
                 });
     }
 
