@@ -193,6 +193,14 @@ public final class DiscoveredService {
     }
 
     /**
+     * Returns the instances that {@code request} could go to now, on its first attempt or on a retry. Selects nothing
+     * and never blocks. The list is unmodifiable, and empty until the service is {@linkplain #ready() known}.
+     */
+    public List<ServiceInstance> eligibleInstances(RequestContext request) {
+        return current().balancer().eligibleInstances(request);
+    }
+
+    /**
      * Instances in {@link #instances()} that the registry no longer lists as up: it appears to have lost its data, or
      * their leases ran out together with most others, and they are probably alive. Each is retained for at most
      * {@link RollcallBuilder#retainLostInstances(Duration)}, and dropped when it refuses a connection. See also

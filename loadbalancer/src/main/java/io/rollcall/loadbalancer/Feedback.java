@@ -138,14 +138,18 @@ final class Feedback {
         }
     }
 
+    Selection retryStarted(Selection retry) {
+        failing.retryStarted(retry, clock.nanoTime());
+        return retry;
+    }
+
     boolean isFailingEverywhere(RequestContext request) {
         return failing.contain(request, clock.nanoTime());
     }
 
     private void noteRequest(Selection selection, Outcome outcome) {
-        if (outcome == Outcome.SUCCESS) {
-            failing.succeeded(selection.request());
-        } else if (outcome != Outcome.CANCELLED && selection.attempt() > 1) {
+        failing.completed(selection, outcome);
+        if (outcome != Outcome.SUCCESS && outcome != Outcome.CANCELLED && selection.attempt() > 1) {
             failing.failed(selection.request(), outcome, clock.nanoTime());
         }
         if (outcome.isFailure()) {

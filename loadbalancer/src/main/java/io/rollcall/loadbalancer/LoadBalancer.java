@@ -208,6 +208,18 @@ public final class LoadBalancer {
         }
     }
 
+    /**
+     * Returns the instances that {@code request} could go to now, on its first attempt or on a retry. Does not affect
+     * later picks. The list is unmodifiable.
+     */
+    public List<ServiceInstance> eligibleInstances(RequestContext request) {
+        return plan.get().poolsForRetry(request, PoolKey.ANY).stream()
+                .flatMap(pool -> pool.candidates().stream())
+                .map(TrackedCandidate::instance)
+                .distinct()
+                .toList();
+    }
+
     /** Explains to which instance {@code request} would go now, and why. Does not affect later picks. */
     public Explanation explain(RequestContext request) {
         plan.change(true, inputs -> inputs); // without those who leave
@@ -226,11 +238,13 @@ public final class LoadBalancer {
     Optional<Selection> selectNext(Selection last) {
         Plan now = plan.get();
         TrackedCandidate other = untried.after(last, now);
-        return other == null ? Optional.empty() : Optional.of(begin(now, other, last.request(), last));
+        return other == null
+                ? Optional.empty()
+                : Optional.of(feedback.retryStarted(begin(now, other, last.request(), last)));
     }
 
     Selection selectAgain(Selection last) {
-        return begin(plan.get(), last.candidate(), last.request(), last);
+        return feedback.retryStarted(begin(plan.get(), last.candidate(), last.request(), last));
     }
 
     Feedback feedback() {

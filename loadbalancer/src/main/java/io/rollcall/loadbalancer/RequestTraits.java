@@ -13,11 +13,17 @@ final class RequestTraits {
 
     /**
      * Passes the method with parts of the path: each segment with all before it, except ids, and at its position, then
-     * all segments except ids. Then the key, or that there is none, and each property, alone and with that path.
+     * all segments except ids. Then the key, or that there is none, and each property, alone and with that path. A
+     * request without a path uses its name, whose segments are also separated by spaces and colons.
      */
     static void forEach(RequestContext request, LongConsumer traits) {
         long method = Hash.ofKey(String.valueOf(request.attribute(RequestContext.METHOD)), 0);
-        String path = String.valueOf(request.attribute(RequestContext.PATH));
+        String path = request.attribute(RequestContext.PATH);
+        if (path == null) {
+            path = String.valueOf(request.attribute(RequestContext.NAME))
+                    .replace(' ', '/')
+                    .replace(':', '/');
+        }
         long pattern = method;
         int segment = 0;
         boolean id = false;

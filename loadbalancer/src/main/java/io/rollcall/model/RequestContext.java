@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An adapter for another protocol implements this interface on top of its own request, without copying.
  *
- * <p>Attribute names are lower case, as HTTP header names are compared. Three kinds have fixed names: the
- * {@linkplain #METHOD method}, the {@linkplain #PATH path}, and query parameters, whose names follow
- * {@link #QUERY_PREFIX} and keep their case.
+ * <p>Attribute names are lower case, as HTTP header names are compared. Four kinds have fixed names: the
+ * {@linkplain #METHOD method}, the {@linkplain #PATH path}, the {@linkplain #NAME name}, and query parameters, whose
+ * names follow {@link #QUERY_PREFIX} and keep their case.
  *
  * @since 0.1
  */
@@ -27,6 +27,8 @@ public interface RequestContext {
     String METHOD = ":method";
     /** The attribute that holds the path, without query: {@code /users/42}. */
     String PATH = ":path";
+    /** The attribute that identifies a request without a path, such as the command {@code GET cart:42}. */
+    String NAME = ":name";
     /** The prefix of query parameters: {@code debug} is the attribute {@code ?debug}. */
     String QUERY_PREFIX = "?";
 

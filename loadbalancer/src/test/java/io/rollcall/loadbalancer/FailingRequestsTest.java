@@ -10,7 +10,9 @@ import io.rollcall.model.RequestContext;
 import io.rollcall.random.Randomness;
 import io.rollcall.time.VirtualTime;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
@@ -126,6 +128,69 @@ class FailingRequestsTest {
         assertThat(served).isGreaterThan(550); // Three different ones of five.
     }
 
+    @ParameterizedTest
+    @CsvSource({"4, OVERLOADED", "4, GATEWAY_ERROR", "200, OVERLOADED", "200, GATEWAY_ERROR"})
+    void keepsRetriesWhileSlowInstancesHaveNotResponded(int instances, Outcome failure) {
+        balancer = balancer(instances);
+        for (int i = 0; i < 200; i++) {
+            Selection call = balancer.select(request("POST /reports x-request-id=#", i));
+            while (Integer.parseInt(call.instance().id().substring(1)) % 2 == 0) {
+                call.complete(failure);
+                assertThat(call.isFailingEverywhere()).as("call %d", i).isFalse();
+                call = call.next().orElseThrow();
+            }
+            time.advance(Duration.ofMillis(20));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, random", "200, random", "200, maglev"})
+    void suppressesRetriesThatOverlapAndFailSlowly(int instances, String strategy) {
+        balancer = balancer(instances);
+        balancer.setPolicy(balancer.policy().toBuilder().strategy(strategy).build());
+        RequestContext keyed = RequestContext.of(RequestContext.PATH, "/report").key("customer");
+        Queue<Selection> pending = new ArrayDeque<>();
+        for (int i = 0; i < 100 && !isInVain(keyed); i++) {
+            pending.add(retry(keyed));
+            if (pending.size() > 30) {
+                pending.remove().complete(Outcome.TIMEOUT);
+            }
+            time.advance(Duration.ofMillis(50));
+        }
+
+        assertThat(isInVain(keyed)).isTrue();
+    }
+
+    @Test
+    void waitsForPendingRetryOfSimilarRequest() {
+        Selection pending = retry(REPORT);
+        failOften(REPORT, Outcome.OVERLOADED);
+        assertThat(isInVain(REPORT)).isFalse();
+
+        pending.complete(Outcome.CANCELLED);
+
+        assertThat(isInVain(REPORT)).isTrue();
+    }
+
+    @Test
+    void ignoresPendingRetryOfOtherRequest() {
+        retry(request("GET /events", 0));
+
+        failOften(REPORT, Outcome.OVERLOADED);
+
+        assertThat(isInVain(REPORT)).isTrue();
+    }
+
+    @Test
+    void stopsWaitingForRetryWhoseOutcomeIsNeverReported() {
+        retry(REPORT);
+        time.advance(Duration.ofMinutes(5));
+
+        failOften(REPORT, Outcome.OVERLOADED);
+
+        assertThat(isInVain(REPORT)).isTrue();
+    }
+
     @Test
     void requestsOfOneKindDoNotFillTheMemory() {
         FailingRequests failing = new FailingRequests();
@@ -171,6 +236,12 @@ class FailingRequestsTest {
         for (int i = 0; i < 20; i++) {
             fail(request, outcome);
         }
+    }
+
+    private Selection retry(RequestContext request) {
+        Selection first = balancer.select(request);
+        first.complete(Outcome.GATEWAY_ERROR);
+        return first.next().orElseThrow();
     }
 
     /** At two instances. */

@@ -49,6 +49,14 @@ public interface CallRequest {
     }
 
     /**
+     * Returns whether retries and hedges must stay with the instance of the first attempt, for example because that
+     * instance holds a session. Default: false.
+     */
+    default boolean isPinned() {
+        return false;
+    }
+
+    /**
      * An HTTP request whose body, if it has one, can be written again. Routes see its method and path.
      *
      * @param method in capital letters; {@link Idempotency} decides whether the request is idempotent
@@ -64,14 +72,23 @@ public interface CallRequest {
                 .and(RequestContext.PATH, target.getRawPath());
     }
 
-    /** A request that does no harm if two instances process it. Messages call it {@code name}. */
+    /**
+     * Creates a request that does no harm if two instances process it.
+     *
+     * @param name identifies the request in messages, so it must not contain secrets. If requests with one name fail on
+     *     every instance, only those requests lose their retries
+     */
     static Described repeatable(String name) {
-        return new Described(name, RequestContext.empty(), true, false);
+        return new Described(name, RequestContext.of(RequestContext.NAME, name), true, false);
     }
 
-    /** A request that is not sent again if an instance may have processed it. Messages call it {@code name}. */
+    /**
+     * Creates a request that is not retried if an instance may have processed it.
+     *
+     * @param name identifies the request, as for {@link #repeatable}
+     */
     static Described once(String name) {
-        return new Described(name, RequestContext.empty(), false, false);
+        return new Described(name, RequestContext.of(RequestContext.NAME, name), false, false);
     }
 
     /**
