@@ -5,18 +5,22 @@ import io.rollcall.Rollcall;
 import io.rollcall.http.Idempotency;
 import io.rollcall.http.RefusedRequest;
 import io.rollcall.internal.http.Cancellation;
+import io.rollcall.internal.http.HttpRequestContext;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import okhttp3.CookieJar;
 import okhttp3.Interceptor;
 import okhttp3.MediaType;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
+import okio.BufferedSink;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,8 +55,9 @@ record Questions(Rollcall rollcall, Map<ServiceInstance, ServerLoad> loads) impl
         if (conversation == null) {
             return chain.proceed(request);
         }
+        HttpRequestContext routed = withoutBody(request, chain.getCookieJar());
         rollcall.serviceOf(request.url().uri())
-                .ifPresent(service -> awaitLoads(service, request, Cancellation.futureOf(chain.call())));
+                .ifPresent(service -> awaitLoads(service, routed, Cancellation.futureOf(chain.call())));
         Request.Builder question = request.newBuilder().tag(Questions.class, this);
         if (request.tag(RequestContext.class) == null) {
             question.tag(RequestContext.class, RequestContext.keyed(conversation));
@@ -66,19 +71,27 @@ record Questions(Rollcall rollcall, Map<ServiceInstance, ServerLoad> loads) impl
                 : response;
     }
 
+    /** Drops the body, which may be large, and keeps what routes can match. */
+    private static HttpRequestContext withoutBody(Request request, CookieJar cookies) throws IOException {
+        RequestBody body = Objects.requireNonNull(request.body());
+        Request dropped = request.newBuilder()
+                .method(request.method(), new DroppedBody(body.contentType(), body.contentLength()))
+                .build();
+        return HttpRequestContext.of(dropped, cookies);
+    }
+
     /**
      * While nothing is known of the servers' queues, as at the start or after a long pause, this waits for their pages:
      * not much longer than for the first one, as those of full servers may never come.
      *
      * @param end ends the wait of this caller
      */
-    private void awaitLoads(DiscoveredService service, Request question, CompletableFuture<?> end) {
-        Request withoutBody = question.newBuilder().get().build(); // which may be pictures
+    private void awaitLoads(DiscoveredService service, HttpRequestContext question, CompletableFuture<?> end) {
         service.ready()
                 .thenCompose(known -> {
-                    CompletableFuture<?>[] pages = known.instances().stream()
+                    CompletableFuture<?>[] pages = ServerLoad.recipients(service, question)
                             .limit(MOST_SERVERS)
-                            .map(server -> load(service, server).asked(withoutBody))
+                            .map(server -> load(service, server, question).asked(question))
                             .toArray(CompletableFuture<?>[]::new);
                     CompletableFuture.anyOf(pages)
                             .thenRun(() -> end.completeOnTimeout(null, 300, TimeUnit.MILLISECONDS));
@@ -88,9 +101,10 @@ record Questions(Rollcall rollcall, Map<ServiceInstance, ServerLoad> loads) impl
         end.completeOnTimeout(null, 2, TimeUnit.SECONDS).join();
     }
 
-    private ServerLoad load(DiscoveredService service, ServiceInstance server) {
+    private ServerLoad load(DiscoveredService service, ServiceInstance server, HttpRequestContext question) {
         return loads.computeIfAbsent(
-                server, added -> new ServerLoad(service, added, rollcall.httpClient(), () -> loads.remove(added)));
+                server,
+                added -> new ServerLoad(service, added, question, rollcall.httpClient(), () -> loads.remove(added)));
     }
 
     /** For each attempt: a server that answers a question by 503 is full or loads its model, in whatever words. */
@@ -128,5 +142,30 @@ record Questions(Rollcall rollcall, Map<ServiceInstance, ServerLoad> loads) impl
         String stated = request.header("Content-Type");
         MediaType type = body.contentType() != null || stated == null ? body.contentType() : MediaType.parse(stated);
         return type != null && type.subtype().equals("json");
+    }
+
+    private static final class DroppedBody extends RequestBody {
+        private final @Nullable MediaType type;
+        private final long length;
+
+        DroppedBody(@Nullable MediaType type, long length) {
+            this.type = type;
+            this.length = length;
+        }
+
+        @Override
+        public @Nullable MediaType contentType() {
+            return type;
+        }
+
+        @Override
+        public long contentLength() {
+            return length;
+        }
+
+        @Override
+        public void writeTo(BufferedSink sink) {
+            throw new IllegalStateException("This body only describes a request for routes.");
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.rollcall.models;
 
 import io.rollcall.DiscoveredService;
+import io.rollcall.internal.http.HttpRequestContext;
 import io.rollcall.internal.http.OnlyInstance;
 import io.rollcall.model.ServiceInstance;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import okhttp3.Call;
 import okhttp3.Callback;
 import okhttp3.OkHttpClient;
@@ -20,6 +22,9 @@ import okhttp3.Response;
  * Asks one server how many requests it has, and reports that to the balancer: in the background, from a question until
  * a minute after the last one. vLLM and llama.cpp tell it at {@code /metrics}, llama.cpp also at {@code /slots}; others
  * are seldom asked. Without a queue, only this caller's own calls count, so that conversations return to their server.
+ *
+ * <p>A poll carries the credentials of the latest question. So it is sent only while the server could receive that
+ * question itself, and it follows no redirect.
  *
  * <p><em>Concurrency:</em> threadsafe. There is one round at a time. Requests to the server may overlap: llama.cpp's
  * begins with one that has waited when the next one comes.
@@ -53,14 +58,25 @@ final class ServerLoad implements Runnable, Callback {
     /** Full, until the server says something else. */
     private volatile int load = MOST_GUESSED;
 
-    private volatile Request question = new Request.Builder().url("http://none").build();
+    private volatile HttpRequestContext question;
 
     /** @param end runs when nobody has asked for a minute */
-    ServerLoad(DiscoveredService service, ServiceInstance instance, OkHttpClient client, Runnable end) {
+    ServerLoad(
+            DiscoveredService service,
+            ServiceInstance instance,
+            HttpRequestContext question,
+            OkHttpClient client,
+            Runnable end) {
         this.service = service;
         this.server = new OnlyInstance(instance);
-        this.client = client;
+        this.question = question;
+        this.client = client.newBuilder().followRedirects(false).build();
         this.end = end;
+    }
+
+    /** Returns the servers that could receive {@code question} now. */
+    static Stream<ServiceInstance> recipients(DiscoveredService service, HttpRequestContext question) {
+        return service.eligibleInstances(question).stream().filter(server -> server.secure() || !question.isSecure());
     }
 
     private static Pattern metric(String names) {
@@ -73,7 +89,7 @@ final class ServerLoad implements Runnable, Callback {
      * @param latest the question's request without its body
      * @return completes when the server has told its load for the first time, or does not
      */
-    CompletableFuture<?> asked(Request latest) {
+    CompletableFuture<?> asked(HttpRequestContext latest) {
         question = latest;
         if (rounds.getAndSet(ROUNDS) == 0) {
             run();
@@ -104,15 +120,22 @@ final class ServerLoad implements Runnable, Callback {
     }
 
     private void ask() {
-        Call call = client.newCall(request());
+        HttpRequestContext latest = question;
+        if (recipients(service, latest).noneMatch(server.instance()::equals)) {
+            load = UNKNOWN;
+            known.complete(null);
+            return;
+        }
+        Call call = client.newCall(poll(latest.request()));
         call.timeout().timeout(1, TimeUnit.SECONDS);
         call.enqueue(this);
     }
 
     /** Over a connection that ends with it: some servers keep a thread for each. */
-    private Request request() {
+    private Request poll(Request question) {
         String scheme = server.instance().secure() ? "https://" : "http://";
         return question.newBuilder()
+                .get()
                 .url(scheme + question.url().host() + page)
                 .header("Connection", "close")
                 .tag(OnlyInstance.class, server)

@@ -69,7 +69,7 @@ public final class Admission {
     /** An instance that neither {@code tried} nor an earlier selection used, or null if there is none. */
     @Nullable
     Selection other(Selection tried) {
-        Optional<Selection> next = tried.next();
+        Optional<Selection> next = call.request().isPinned() ? Optional.empty() : tried.next();
         return next.isEmpty() ? null : firstAdmitted(next.get());
     }
 

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cookies the client's cookie jar
  */
-record HttpRequestContext(
+public record HttpRequestContext(
         Request request, CookieJar cookies, @Nullable RequestContext tag) implements RequestContext, CallRequest {
 
-    static HttpRequestContext of(Request request, CookieJar cookies) {
+    public static HttpRequestContext of(Request request, CookieJar cookies) {
         return new HttpRequestContext(request, cookies, request.tag(RequestContext.class));
     }
 
@@ -71,6 +71,11 @@ record HttpRequestContext(
     @Override
     public @Nullable ServiceInstance chosen() {
         return request.tag(ServiceInstance.class);
+    }
+
+    @Override
+    public boolean isPinned() {
+        return request.tag(Pinned.class) != null;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.rollcall.models.spring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rollcall.Rollcall;
+import io.rollcall.internal.http.Pinned;
 import io.rollcall.internal.http.ServerAddress;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps the requests of an MCP session with the instance that began it. When that leaves, the session goes on with
  * another one, and calls in progress end where they are. When it dies, the client hears that the session is unknown,
- * and begins another one by itself.
+ * and begins another one by itself. A rejected request is never retried on another instance, which would not know the
+ * session.
  *
  * <p>Threadsafe.
  *
@@ -58,7 +60,10 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
         }
 
         Request at(Request.Builder request) {
-            return request.header(ID, id).tag(ServiceInstance.class, home).build();
+            return request.header(ID, id)
+                    .tag(ServiceInstance.class, home)
+                    .tag(Pinned.class, Pinned.TAG)
+                    .build();
         }
     }
 
