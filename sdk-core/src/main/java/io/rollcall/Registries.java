@@ -93,6 +93,16 @@ final class Registries implements AutoCloseable {
         return discovering().map(Connected::endpoints).toList();
     }
 
+    /** Whether some registry finds the instances of a service under every spelling of its name. */
+    boolean anyIgnoresCase() {
+        return discovering().anyMatch(one -> one.registry().ignoresCase());
+    }
+
+    /** Whether every spelling of a service's name has the same instances. */
+    boolean allIgnoreCase() {
+        return discovering().allMatch(one -> one.registry().ignoresCase());
+    }
+
     private Stream<Connected> discovering() {
         return connected.stream().filter(one -> one.role().discovers());
     }

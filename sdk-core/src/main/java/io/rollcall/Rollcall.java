@@ -33,6 +33,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -83,6 +84,7 @@ public final class Rollcall implements AutoCloseable {
     private final ServiceBalancers balancers;
     private final Discovery discovery;
     private final Map<String, DiscoveredService> services = new ConcurrentHashMap<>();
+    private final Collection<String> declared;
     private final BalancedClients clients;
     private final Duration outgoingCallsTimeout;
     private final Duration closeBound;
@@ -107,16 +109,18 @@ public final class Rollcall implements AutoCloseable {
                 threads.scheduler(),
                 threads.health(),
                 listeners);
-        this.balancers = new ServiceBalancers(balancerFactory(from), from.policies, from.ownService, listeners);
+        this.balancers = new ServiceBalancers(
+                balancerFactory(from), from.policies, from.ownService, registries.anyIgnoresCase(), listeners);
         this.discovery = new Discovery(
                 registries.sources(),
                 runtime,
                 DiscoveryConfig.of(from.discoveryTtl, from.lookupTimeout, from.retainLostInstances),
                 balancers::of,
                 listeners.after(new ForgottenServices(), balancers));
+        this.declared = from.declaredServices();
         this.clients = new BalancedClients(
                 new FollowedBalancers(),
-                new ServiceNames(from.declaredServices(), services::keySet, registries::services),
+                new ServiceNames(declared, services::keySet, registries::services),
                 runtime,
                 from.calls
                         .withAttempts(
@@ -246,7 +250,8 @@ public final class Rollcall implements AutoCloseable {
     }
 
     /**
-     * The service {@code name}. Never blocks: the first call starts to look it up and follows it from then on.
+     * The service {@code name}. Never blocks: the first call starts to look it up and follows it from then on. If the
+     * registry ignores case, as Eureka, Consul and DNS do, all spellings of a name return the same service.
      *
      * @throws IllegalArgumentException if the name is not 1 to 128 characters of {@code A-Za-z0-9._:@-}
      * @throws IllegalStateException if this is closed
@@ -256,10 +261,24 @@ public final class Rollcall implements AutoCloseable {
         if (known != null) {
             return known;
         }
-        String valid = ServiceInstance.named(name).port(1).build().service();
+        String valid = usualSpelling(ServiceInstance.named(name).port(1).build().service());
+        known = services.get(valid);
+        if (known != null) {
+            return known;
+        }
         DiscoveredService created = new DiscoveredService(valid, discovery, clients.calls());
         DiscoveredService other = services.putIfAbsent(valid, created);
         return other == null ? created : other;
+    }
+
+    /** Returns the spelling that the application declared, or else the one that it used first. */
+    private String usualSpelling(String name) {
+        if (!registries.allIgnoreCase()) {
+            return name;
+        }
+        return ServiceBalancers.spelling(name, declared)
+                .or(() -> ServiceBalancers.spelling(name, services.keySet()))
+                .orElse(name);
     }
 
     /**

@@ -9,8 +9,11 @@ import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.policy.ServicePolicies;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.ServiceInstance;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
@@ -27,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class ServiceBalancers implements RollcallListener {
     private final BiFunction<String, ServicePolicy, LoadBalancer> factory;
     private final @Nullable String ownService;
+    private final boolean ignoresCase;
     private final Listeners listeners;
     private final Set<String> announced = ConcurrentHashMap.newKeySet();
     private final Map<String, LoadBalancer> all = new ConcurrentHashMap<>();
@@ -35,21 +39,24 @@ final class ServiceBalancers implements RollcallListener {
 
     /**
      * @param ownService the service that this process is an instance of, or null if none was declared
+     * @param ignoresCase whether a policy applies to every spelling of its service's name
      * @param listeners are told of each followed service before its balancer is created
      */
     ServiceBalancers(
             BiFunction<String, ServicePolicy, LoadBalancer> factory,
             ServicePolicies policies,
             @Nullable String ownService,
+            boolean ignoresCase,
             Listeners listeners) {
         this.factory = factory;
         this.policies = policies;
         this.ownService = ownService;
+        this.ignoresCase = ignoresCase;
         this.listeners = listeners;
     }
 
     LoadBalancer of(String service) {
-        ServicePolicy policy = policies.of(service);
+        ServicePolicy policy = policyOf(service, policies);
         if (announced.add(service)) {
             listeners.notify(RollcallListener::onServiceFollowed, new ServiceFollowedEvent(service));
         }
@@ -60,7 +67,7 @@ final class ServiceBalancers implements RollcallListener {
             balancer = other == null ? created : other;
         }
         balancer.setCallers(fleet);
-        ServicePolicy now = policies.of(service);
+        ServicePolicy now = policyOf(service, policies);
         if (now != policy && !now.equals(policy)) { // A record makes its equals when it is first called.
             balancer.setPolicy(now);
         }
@@ -72,10 +79,22 @@ final class ServiceBalancers implements RollcallListener {
         ServicePolicies before = policies;
         policies = now;
         all.forEach((service, balancer) -> {
-            if (!now.of(service).equals(before.of(service))) {
-                balancer.setPolicy(now.of(service));
+            ServicePolicy policy = policyOf(service, now);
+            if (!policy.equals(policyOf(service, before))) {
+                balancer.setPolicy(policy);
             }
         });
+    }
+
+    private ServicePolicy policyOf(String service, ServicePolicies from) {
+        return from.of(ignoresCase ? spelling(service, from.services().keySet()).orElse(service) : service);
+    }
+
+    /** Returns the name in {@code known} that equals {@code name}, or else one that differs from it only in case. */
+    static Optional<String> spelling(String name, Collection<String> known) {
+        return known.contains(name)
+                ? Optional.of(name)
+                : known.stream().filter(name::equalsIgnoreCase).min(Comparator.naturalOrder());
     }
 
     @Override

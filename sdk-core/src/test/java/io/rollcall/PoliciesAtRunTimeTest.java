@@ -39,6 +39,12 @@ class PoliciesAtRunTimeTest {
     }
 
     @Test
+    void keepsSpellingsApartIfRegistryIsCaseSensitive() {
+        assertThat(rollcall.service("USERS").policy()).isEqualTo(ServicePolicy.defaults());
+        assertThat(rollcall.service("users").policy().strategy().name()).isEqualTo("random");
+    }
+
+    @Test
     void aPolicyThatIsEqualIsNotAppliedAgain() {
         DiscoveredService users = rollcall.service("users");
         ServicePolicy own = ServicePolicy.builder().strategy("round-robin").build();

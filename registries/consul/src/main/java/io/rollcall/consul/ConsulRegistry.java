@@ -50,6 +50,11 @@ final class ConsulRegistry implements RegistryBackend {
     }
 
     @Override
+    public boolean ignoresCase() {
+        return true;
+    }
+
+    @Override
     public Lease register(ServiceInstance instance) {
         return registrations.register(instance);
     }

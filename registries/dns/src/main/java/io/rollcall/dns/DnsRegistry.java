@@ -53,6 +53,11 @@ final class DnsRegistry implements RegistryBackend {
     }
 
     @Override
+    public boolean ignoresCase() {
+        return true;
+    }
+
+    @Override
     public Optional<ServiceView> fetch(String service, @Nullable ServiceView known) {
         ensureOpen("fetching " + service);
         ServiceView view = lookups.view(lookups.start(service), known);

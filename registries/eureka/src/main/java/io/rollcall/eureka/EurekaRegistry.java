@@ -60,6 +60,11 @@ final class EurekaRegistry implements RegistryBackend {
     }
 
     @Override
+    public boolean ignoresCase() {
+        return true;
+    }
+
+    @Override
     public Lease register(ServiceInstance instance) {
         String operation = "registering " + named(instance);
         Optional<JsonNode> before = registered(operation, instance);

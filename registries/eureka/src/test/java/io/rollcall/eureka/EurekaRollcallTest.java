@@ -3,9 +3,14 @@ package io.rollcall.eureka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
+import io.rollcall.loadbalancer.policy.ServicePolicies;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.InstanceStatus;
+import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration;
 import io.rollcall.testing.Patient;
@@ -13,6 +18,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
 import okhttp3.MediaType;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
@@ -117,5 +123,32 @@ class EurekaRollcallTest {
                         .singleElement()
                         .extracting(instance -> instance.status().name())
                         .isEqualTo(status.name()));
+    }
+
+    @Test
+    void appliesPolicyToEverySpellingOfServiceName() throws IOException {
+        registerForeign("USERS", "prod", 80, ",\"metadata\":{\"env\":\"prod\"}");
+        registerForeign("USERS", "test", 82, ",\"metadata\":{\"env\":\"test\"}");
+        DiscoveredService upperCase = rollcall.service("USERS");
+        upperCase.awaitInstances(2, PATIENCE);
+
+        ServicePolicy prod = ServicePolicy.builder().require(Subset.env("prod")).build();
+        rollcall.setPolicies(ServicePolicies.defaults().with(Map.of("users", prod)));
+
+        assertThat(upperCase.eligibleInstances(RequestContext.empty()))
+                .extracting(ServiceInstance::id)
+                .containsExactly("prod");
+        assertThat(rollcall.service("users")).isSameAs(upperCase);
+    }
+
+    @Test
+    void appliesPolicyToEverySpellingIfOnlyOneOfTwoRegistriesIgnoresCase() {
+        try (Rollcall migrating = Patient.to(registry.uri())
+                .alsoDiscoverFrom("eureka://127.0.0.1:" + registry.port())
+                .service("users", policy -> policy.require(Subset.env("prod")))
+                .build()) {
+            assertThat(migrating.service("USERS").policy().required()).hasToString("[env prod]");
+            assertThat(migrating.service("USERS")).isNotSameAs(migrating.service("users"));
+        }
     }
 }

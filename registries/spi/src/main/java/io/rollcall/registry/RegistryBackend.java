@@ -58,6 +58,14 @@ public interface RegistryBackend extends AutoCloseable {
     Set<Capability> capabilities();
 
     /**
+     * Returns whether the registry treats service names that differ only in case as one service. If so, the SDK applies
+     * a service's policy to every spelling of its name. Default: false.
+     */
+    default boolean ignoresCase() {
+        return false;
+    }
+
+    /**
      * Registers {@code instance}, or replaces the registration of its id. The SDK only calls this method,
      * {@link #renew} and {@link #deregister} if the backend has {@link Capability#REGISTRATION}; other backends keep
      * the defaults.

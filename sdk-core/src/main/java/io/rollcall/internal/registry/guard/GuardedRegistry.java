@@ -94,6 +94,11 @@ public final class GuardedRegistry implements RegistryBackend {
     }
 
     @Override
+    public boolean ignoresCase() {
+        return endpoints.get(0).backend().ignoresCase();
+    }
+
+    @Override
     public Lease register(ServiceInstance instance) {
         return write(Operation.REGISTER, instance, backend -> backend.register(instance));
     }
