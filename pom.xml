@@ -71,8 +71,8 @@
     <okhttp.version>5.5.1</okhttp.version>
     <okio.version>3.18.1</okio.version>
     <picocli.version>4.7.7</picocli.version>
-    <!-- The oldest that works, and the one of Spring Cloud 2025.1: sdk-core is tested with the newest too. -->
     <re2j.version>1.8</re2j.version>
+    <!-- The version of Spring Cloud 2025.1. sdk-core is also tested with 2.2 and with the newest. -->
     <resilience4j.version>2.3.0</resilience4j.version>
     <semver4j.version>6.0.0</semver4j.version>
     <slf4j.version>2.0.20</slf4j.version>

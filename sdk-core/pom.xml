@@ -218,6 +218,11 @@
                     <artifactItem>
                       <groupId>io.github.resilience4j</groupId>
                       <artifactId>resilience4j-circuitbreaker</artifactId>
+                      <version>1.7.1</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>io.github.resilience4j</groupId>
+                      <artifactId>resilience4j-circuitbreaker</artifactId>
                       <version>2.2.0</version>
                     </artifactItem>
                     <artifactItem>

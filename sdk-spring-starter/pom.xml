@@ -105,6 +105,8 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
+      <!-- The oldest supported version, because Gradle takes the highest that any pom declares. The BOM decides what it brings here. -->
+      <version>4.0.0</version>
     </dependency>
 
     <!-- Where the app has it, for development: the registry that is started if none is configured. -->

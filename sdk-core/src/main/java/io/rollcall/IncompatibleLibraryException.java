@@ -38,7 +38,9 @@ public final class IncompatibleLibraryException extends RollcallException {
                     found.stream().map(Incompatibility::problem).collect(Collectors.joining("\n")),
                     "put this first into the dependencyManagement of your pom; mvn dependency:tree shows where the"
                             + " other version comes from:\n"
-                            + found.stream().map(Incompatibility::pomLines).collect(Collectors.joining()),
+                            + found.stream().map(Incompatibility::pomLines).collect(Collectors.joining())
+                            + "With Gradle, add to the dependencies:\n"
+                            + found.stream().map(Incompatibility::gradleLines).collect(Collectors.joining()),
                     found.get(0).missing());
         }
     }
@@ -48,7 +50,7 @@ public final class IncompatibleLibraryException extends RollcallException {
         return problem;
     }
 
-    /** What to do, with the lines for a Maven project. */
+    /** What to do, with the lines for Maven and Gradle. */
     public String remedy() {
         return remedy;
     }

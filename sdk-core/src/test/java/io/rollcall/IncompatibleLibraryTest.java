@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.rollcall.internal.library.Library;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.registry.RegistryException;
 import java.io.File;
 import java.net.MalformedURLException;
 import java.net.URL;
@@ -31,7 +32,7 @@ class IncompatibleLibraryTest {
             "F35 a library that is too old is named at start: jar, version, what is expected and lines for the pom")
     @CsvSource(delimiter = '|', textBlock = """
             okio-jvm-3.9.0.jar                    | okio: 3.9.0          | okio-jvm 3.13 or newer        | okio-jvm
-            resilience4j-circuitbreaker-2.2.0.jar | resilience4j: 2.2.0  | -retry 2.3 or newer           | resilience4j-bom
+            resilience4j-circuitbreaker-1.7.1.jar | resilience4j: 1.7.1  | -retry 2.2 or newer           | resilience4j-bom
             """)
     void aLibraryThatIsTooOldIsNamedAtStart(String jar, String problem, String expected, String artifact)
             throws Exception {
@@ -41,13 +42,14 @@ class IncompatibleLibraryTest {
                 .startsWith(IncompatibleLibraryException.class.getName() + ": " + problem)
                 .contains(" in " + TOO_OLD.resolve(jar).toAbsolutePath())
                 .contains("(expected: ", expected, "Next: put this first into the dependencyManagement of your pom")
-                .contains("<artifactId>" + artifact + "</artifactId>");
+                .contains("<artifactId>" + artifact + "</artifactId>")
+                .containsPattern("implementation\\(.*:" + artifact + ":");
     }
 
     @Test
     @DisplayName("F35 all libraries that are too old are named at once")
     void allAreNamedAtOnce() throws Exception {
-        assertThat(startWith("okio-jvm-3.9.0.jar", "resilience4j-circuitbreaker-2.2.0.jar"))
+        assertThat(startWith("okio-jvm-3.9.0.jar", "resilience4j-circuitbreaker-1.7.1.jar"))
                 .contains("okio: 3.9.0", "okio-jvm</artifactId>", "\nresilience4j: ", "resilience4j-bom</artifactId>")
                 .doesNotContain("jackson");
     }
@@ -68,6 +70,13 @@ class IncompatibleLibraryTest {
                     .startsWith("found u-1, " + IncompatibleLibraryException.class.getName() + ": " + problem)
                     .contains("(expected: ", "okhttp-jvm 5.4 or newer", "<artifactId>okhttp-jvm</artifactId>");
         }
+    }
+
+    @Test
+    void survivesRegistryFailuresWithResilience4jOfSpringCloud2025() throws Exception {
+        assertThat(startWith("http://127.0.0.1:1", new String[] {"resilience4j-circuitbreaker-2.2.0.jar"}))
+                .startsWith(RegistryException.class.getName())
+                .doesNotContain("NoSuchMethodError");
     }
 
     @Test
@@ -134,6 +143,9 @@ class IncompatibleLibraryTest {
         /** The failure of a start, or of the client for calls. */
         public static String at(String registry) {
             try (Rollcall rollcall = Rollcall.connect(registry)) {
+                if (registry.endsWith(":1")) {
+                    return rollcall.services().toString();
+                }
                 return registry.endsWith(":9") ? rollcall + " started" : found(rollcall) + failure(rollcall);
             } catch (RuntimeException | LinkageError e) {
                 return e.toString();

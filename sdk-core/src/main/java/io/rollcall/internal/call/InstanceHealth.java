@@ -43,10 +43,7 @@ final class InstanceHealth {
     private CircuitBreaker breaker(CircuitBreakerConfig config, TimeSource time, ServiceInstance instance) {
         CircuitBreaker made = CircuitBreaker.of(
                 instance.id(),
-                CircuitBreakerConfig.from(config)
-                        .clock(MonotonicClock.of(time))
-                        .currentTimestampFunction(clock -> time.nanoTime(), TimeUnit.NANOSECONDS)
-                        .build());
+                MonotonicClock.applyTo(CircuitBreakerConfig.from(config), time).build());
         made.getEventPublisher()
                 .onStateTransition(event -> opened = event.getStateTransition().getToState() == State.OPEN);
         return made;

@@ -1,7 +1,7 @@
 package io.rollcall.internal.library;
 
-import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
-import java.time.Clock;
+import io.github.resilience4j.circuitbreaker.CircuitBreaker;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -9,7 +9,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import okhttp3.Call;
@@ -37,9 +36,8 @@ public enum Library {
             "com.squareup.okhttp3:okhttp:5.5.1",
             "com.squareup.okhttp3:okhttp-jvm:5.5.1"),
     RESILIENCE4J(
-            "io.github.resilience4j:resilience4j-circuitbreaker, -core and -retry 2.3 or newer",
-            () -> (BiFunction<CircuitBreakerConfig.Builder, Clock, CircuitBreakerConfig.Builder>)
-                    CircuitBreakerConfig.Builder::clock,
+            "io.github.resilience4j:resilience4j-circuitbreaker, -core and -retry 2.2 or newer",
+            () -> (BiConsumer<CircuitBreaker, Duration>) CircuitBreaker::transitionToOpenStateFor,
             List.of(
                     "io.github.resilience4j.circuitbreaker.CircuitBreakerConfig",
                     "io.github.resilience4j.core.IntervalFunction",
@@ -83,6 +81,7 @@ public enum Library {
             return Optional.of(new Incompatibility(
                     toString() + ": " + found() + " (expected: " + expected + ")",
                     remedy.stream().map(Library::pomEntry).collect(Collectors.joining()),
+                    remedy.stream().map(Library::gradleLine).collect(Collectors.joining()),
                     missing));
         }
     }
@@ -116,6 +115,11 @@ public enum Library {
         String rest = parts[1].endsWith("-bom") ? "  <type>pom</type>\n  <scope>import</scope>\n" : "";
         return "<dependency>\n  <groupId>" + parts[0] + "</groupId>\n  <artifactId>" + parts[1]
                 + "</artifactId>\n  <version>" + parts[2] + "</version>\n" + rest + "</dependency>\n";
+    }
+
+    private static String gradleLine(String coordinates) {
+        String quoted = "(\"" + coordinates + "\")";
+        return "implementation" + (coordinates.contains("-bom:") ? "(enforcedPlatform" + quoted + ")" : quoted) + "\n";
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.rollcall.internal.registry;
 
+import io.rollcall.internal.registry.http.HttpRegistryProvider;
+import io.rollcall.internal.registry.list.ListRegistryProvider;
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.registry.RegistryBackendProvider;
@@ -11,14 +13,21 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.ServiceLoader;
-import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the backend for a registry's URL by its scheme, among the providers that {@link ServiceLoader} finds. */
 public final class Backends {
-    /** Registries whose backends are modules of Rollcall, by their schemes without TLS. */
-    private static final Set<String> OWN_MODULES =
-            Set.of("consul", "dns", "etcd", "eureka", "gossip", "kubernetes", "nacos", "zookeeper");
+    /** The providers in Rollcall's backend modules, by their schemes without TLS. */
+    private static final Map<String, String> OWN_MODULES = Map.of(
+            "consul", "io.rollcall.consul.ConsulRegistryProvider",
+            "dns", "io.rollcall.dns.DnsRegistryProvider",
+            "etcd", "io.rollcall.etcd.EtcdRegistryProvider",
+            "eureka", "io.rollcall.eureka.EurekaRegistryProvider",
+            "gossip", "io.rollcall.gossip.GossipRegistryProvider",
+            "kubernetes", "io.rollcall.kubernetes.KubernetesRegistryProvider",
+            "nacos", "io.rollcall.nacos.NacosRegistryProvider",
+            "zookeeper", "io.rollcall.zookeeper.ZookeeperRegistryProvider");
 
     private Backends() {}
 
@@ -55,7 +64,7 @@ public final class Backends {
         }
         URI endpoint = withoutUserInfo(given);
         String scheme = endpoint.getScheme().toLowerCase(Locale.ROOT);
-        RegistryBackendProvider provider = providers.get(scheme);
+        RegistryBackendProvider provider = provider(scheme, providers);
         if (provider == null) {
             throw new IllegalArgumentException("registry: \"" + redacted(endpoint)
                     + "\" (expected: a URL that begins with one of " + providers.keySet() + ")" + nextStep(scheme));
@@ -64,16 +73,39 @@ public final class Backends {
     }
 
     private static String nextStep(String scheme) {
-        String registry = OWN_MODULES.contains(scheme) ? scheme : scheme.replaceFirst("s$", "");
-        return OWN_MODULES.contains(registry)
-                ? ". Next: add io.rollcall:rollcall-backend-" + registry + " to the class path."
-                : "";
+        return OWN_MODULES.containsKey(withoutTls(scheme))
+                ? ". Next: add io.rollcall:rollcall-backend-" + withoutTls(scheme) + " to the class path."
+                : ". Next: correct the URL, or add its backend. If the backend is in a fat jar, merge the files in"
+                        + " META-INF/services, with Shade's ServicesResourceTransformer or Shadow's mergeServiceFiles().";
+    }
+
+    private static String withoutTls(String scheme) {
+        return OWN_MODULES.containsKey(scheme) ? scheme : scheme.replaceFirst("s$", "");
+    }
+
+    /** A fat jar keeps only one of several service files by default, so Rollcall's providers are also found by name. */
+    private static @Nullable RegistryBackendProvider provider(
+            String scheme, Map<String, RegistryBackendProvider> loaded) {
+        String own = OWN_MODULES.get(withoutTls(scheme));
+        if (own == null || loaded.containsKey(scheme)) {
+            return loaded.get(scheme);
+        }
+        try {
+            RegistryBackendProvider provider = Class.forName(own)
+                    .asSubclass(RegistryBackendProvider.class)
+                    .getConstructor()
+                    .newInstance();
+            return provider.schemes().contains(scheme) ? provider : null;
+        } catch (ClassNotFoundException e) {
+            return null;
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("Failed to create " + own, e);
+        }
     }
 
     /** Whether the registry at {@code url}, for which there is a backend, is an agent of this host. */
     public static boolean isAgent(String url) {
-        RegistryBackendProvider provider =
-                providers().get(parsed(url).getScheme().toLowerCase(Locale.ROOT));
+        RegistryBackendProvider provider = provider(parsed(url).getScheme().toLowerCase(Locale.ROOT), providers());
         return provider != null && provider.isAgentOnEachHost();
     }
 
@@ -119,6 +151,9 @@ public final class Backends {
         for (RegistryBackendProvider provider :
                 ServiceLoader.load(RegistryBackendProvider.class, RegistryBackendProvider.class.getClassLoader())) {
             provider.schemes().forEach(scheme -> byScheme.put(scheme, provider));
+        }
+        for (RegistryBackendProvider builtIn : List.of(new HttpRegistryProvider(), new ListRegistryProvider())) {
+            builtIn.schemes().forEach(scheme -> byScheme.putIfAbsent(scheme, builtIn));
         }
         return byScheme;
     }

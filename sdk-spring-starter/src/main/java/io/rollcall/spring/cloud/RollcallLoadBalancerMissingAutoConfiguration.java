@@ -39,6 +39,10 @@ final class RollcallLoadBalancerMissingAutoConfiguration {
                       <artifactId>spring-cloud-starter-loadbalancer</artifactId>
                     </dependency>
 
+                or to build.gradle
+
+                    implementation("org.springframework.cloud:spring-cloud-starter-loadbalancer")
+
                 or set rollcall.loadbalancer.enabled=false to be without it.""");
     }
 }

@@ -131,16 +131,19 @@ public final class MockRegistryExtension implements BeforeAllCallback, BeforeEac
     }
 
     private static boolean isPerMethod(ExtensionContext context) {
-        return context.getTestClass()
-                .flatMap(type -> AnnotationSupport.findAnnotation(
-                        type, WithMockRegistry.class, context.getEnclosingTestClasses()))
+        return AnnotationSupport.findAnnotation(context.getTestClass(), WithMockRegistry.class)
                 .map(WithMockRegistry::perMethod)
+                .or(() -> context.getParent().map(MockRegistryExtension::isPerMethod))
                 .orElse(false);
     }
 
     /** The registry of this context or an outer one; a new one that ends with this context if there is none. */
-    private MockRegistry running(ExtensionContext context) {
-        MockRegistry registry = store(context).computeIfAbsent(this, absent -> start(), MockRegistry.class);
+    private synchronized MockRegistry running(ExtensionContext context) {
+        MockRegistry registry = find(context);
+        if (registry == null) {
+            registry = start();
+            store(context).put(this, new Stored(registry));
+        }
         own.set(registry);
         latest = registry;
         return registry;
@@ -151,10 +154,20 @@ public final class MockRegistryExtension implements BeforeAllCallback, BeforeEac
     }
 
     private @Nullable MockRegistry find(ExtensionContext context) {
-        return store(context).get(this, MockRegistry.class);
+        Stored stored = store(context).get(this, Stored.class);
+        return stored == null ? null : stored.registry;
     }
 
     private static Store store(ExtensionContext context) {
         return context.getStore(NAMESPACE);
+    }
+
+    /** Before 5.13, JUnit closes only a {@code CloseableResource}. Later versions expect an {@code AutoCloseable}. */
+    @SuppressWarnings("deprecation")
+    private record Stored(MockRegistry registry) implements Store.CloseableResource, AutoCloseable {
+        @Override
+        public void close() {
+            registry.close();
+        }
     }
 }

@@ -48,9 +48,7 @@ final class GuardedEndpoint {
         if (created == null) {
             created = CircuitBreaker.of(
                     backend.toString(),
-                    CircuitBreakerConfig.custom()
-                            .clock(MonotonicClock.of(time))
-                            .currentTimestampFunction(clock -> time.nanoTime(), TimeUnit.NANOSECONDS)
+                    MonotonicClock.applyTo(CircuitBreakerConfig.custom(), time)
                             .slidingWindowSize(WINDOW)
                             .minimumNumberOfCalls(CALLS_TO_OPEN)
                             .waitIntervalFunctionInOpenState(openings ->
@@ -64,6 +62,10 @@ final class GuardedEndpoint {
             breaker = created;
         }
         return created;
+    }
+
+    synchronized void closeBreaker() {
+        breaker = null;
     }
 
     private static boolean isTransient(Throwable failure) {
