@@ -33,6 +33,8 @@ module io.rollcall.core {
             io.rollcall.relay;
     exports io.rollcall.internal.library to
             io.rollcall.spring;
+    exports io.rollcall.internal.refresh to
+            io.rollcall.mock;
     exports io.rollcall.metrics;
     exports io.rollcall.registration;
     exports io.rollcall.server;

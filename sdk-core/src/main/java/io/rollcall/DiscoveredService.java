@@ -167,7 +167,7 @@ public final class DiscoveredService {
      */
     public <R extends @Nullable Object> CompletableFuture<R> callAsync(
             CallRequest request, AttemptSender<? extends CompletionStage<R>> sender) {
-        CachedService followed = current();
+        CachedService followed = current().use();
         return new PendingCall<>(new DelegatedCall(followed.balancer(), request, calls), sender)
                 .start(followed.isKnown() ? null : followed.ready());
     }
@@ -265,7 +265,7 @@ public final class DiscoveredService {
             followed = current();
             followed.awaitKnown(end.get());
         }
-        return followed.balancer();
+        return followed.use().balancer();
     }
 
     private static CompletableFuture<?> endAfter(@Nullable Duration left) {

@@ -16,6 +16,7 @@ import io.rollcall.internal.http.jdk.BalancedHttpClient;
 import io.rollcall.internal.lease.ProcessRegistrations;
 import io.rollcall.internal.library.Library;
 import io.rollcall.internal.probe.ProbeServer;
+import io.rollcall.internal.refresh.LocalCaller;
 import io.rollcall.internal.runtime.Closing;
 import io.rollcall.internal.runtime.SdkThreads;
 import io.rollcall.internal.runtime.ShutdownHook;
@@ -86,6 +87,7 @@ public final class Rollcall implements AutoCloseable {
     private final Map<String, DiscoveredService> services = new ConcurrentHashMap<>();
     private final Collection<String> declared;
     private final BalancedClients clients;
+    private final LocalCaller localCaller;
     private final Duration outgoingCallsTimeout;
     private final Duration closeBound;
     private final Closing closing = new Closing();
@@ -128,6 +130,7 @@ public final class Rollcall implements AutoCloseable {
                                         ? null
                                         : attempt -> listeners.notify(RollcallListener::onCallAttempt, attempt))
                         .withObserver(CallObservers.of(from.observers)));
+        this.localCaller = new LocalCaller(registries.read(), registries.sources(), discovery, balancers::fresh);
         from.prefetched.forEach(service -> discovery.follow(service).pin());
     }
 
@@ -147,6 +150,7 @@ public final class Rollcall implements AutoCloseable {
     /** Starts what must not run before the constructor has finished. */
     void open(RollcallBuilder from) {
         discoversFrom().forEach(url -> listeners.notify(RollcallListener::onRegistryRead, new RegistryReadEvent(url)));
+        localCaller.open();
         registrations.start();
         if (from.probes != null) {
             probes = new ProbeServer(
@@ -416,6 +420,7 @@ public final class Rollcall implements AutoCloseable {
                             + " Next: set time limits, close their responses, or raise outgoingCallsTimeout.",
                     outgoingCallsTimeout);
         }
+        localCaller.close();
         discovery.close();
         clients.close();
         registries.close();

@@ -74,6 +74,14 @@ final class ServiceBalancers implements RollcallListener {
         return balancer;
     }
 
+    /** Replaces {@code old} with a balancer that has the same policy and no instances. */
+    LoadBalancer fresh(LoadBalancer old) {
+        LoadBalancer balancer = factory.apply(old.service(), old.policy());
+        all.replace(old.service(), balancer);
+        balancer.setCallers(fleet);
+        return balancer;
+    }
+
     /** Applies policies; balancers with an unchanged policy are left alone. */
     void setPolicies(ServicePolicies now) {
         ServicePolicies before = policies;

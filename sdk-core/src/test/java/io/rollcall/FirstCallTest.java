@@ -29,7 +29,8 @@ class FirstCallTest {
     /** The JVM makes a record's equals and hashCode when they are first called, which takes longer than the plan. */
     @Test
     void needsNoGeneratedMethodsOfRecords() {
-        try (MockRegistry registry = MockRegistry.start()) {
+        try (MockRegistry registry =
+                MockRegistry.builder().refreshCallers(false).start()) {
             registry.upstream("orders").instances(1).start();
             try (ChildProcess caller = ChildProcess.start(
                     Caller.class, List.of("-Xlog:class+load"), registry.uri().toString())) {

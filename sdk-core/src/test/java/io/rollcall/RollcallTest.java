@@ -39,7 +39,8 @@ import org.junit.jupiter.api.Test;
 class RollcallTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 
-    private final MockRegistry registry = MockRegistry.start();
+    private final MockRegistry registry =
+            MockRegistry.builder().refreshCallers(false).start();
     private final String url = registry.uri().toString();
     private final List<AutoCloseable> open = new ArrayList<>(List.of(registry));
 
@@ -76,7 +77,7 @@ class RollcallTest {
     /** Callers retain what expires together, for 30 s. */
     @Test
     void whatATestEndsHasEndedForCallers() {
-        try (MockRegistry silent = MockRegistry.start();
+        try (MockRegistry silent = MockRegistry.builder().refreshCallers(false).start();
                 Rollcall caller = Patient.to(silent.uri()).build()) {
             for (int i = 0; i < 5; i++) {
                 silent.register(RegistrationRequest.of("users", "10.0.0." + i, 8080)
@@ -131,6 +132,7 @@ class RollcallTest {
     @DisplayName("F11 listeners that hang delay no heartbeat")
     void hangingListenersDelayNoHeartbeat() {
         MockRegistry quick = started(MockRegistry.builder()
+                .refreshCallers(false)
                 .heartbeat(Duration.ofMillis(300))
                 .ttl(Duration.ofSeconds(1))
                 .sweep(Duration.ofMillis(100)));
@@ -177,8 +179,10 @@ class RollcallTest {
     @Test
     @DisplayName("F08 F12 a registry restarted empty gets all registrations back, and no call fails meanwhile")
     void emptyRestartLosesNoInstanceAndNoCall() throws Exception {
-        MockRegistry quick =
-                started(MockRegistry.builder().heartbeat(Duration.ofSeconds(1)).ttl(Duration.ofMinutes(1)));
+        MockRegistry quick = started(MockRegistry.builder()
+                .refreshCallers(false)
+                .heartbeat(Duration.ofSeconds(1))
+                .ttl(Duration.ofMinutes(1)));
         Rollcall provider = opened(Rollcall.connect(quick.uri()));
         for (int i = 1; i <= 4; i++) {
             provider.register(serve("u-" + i).instance().build());
@@ -220,7 +224,7 @@ class RollcallTest {
 
     @Test
     void severalEndpointsAreGivenInOneStringOrAsArguments() {
-        try (MockRegistry gone = MockRegistry.start()) {
+        try (MockRegistry gone = MockRegistry.builder().refreshCallers(false).start()) {
             String dead = gone.uri().toString();
             gone.stop();
 

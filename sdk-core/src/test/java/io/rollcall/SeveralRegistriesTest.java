@@ -33,8 +33,10 @@ import org.junit.jupiter.api.Test;
 class SeveralRegistriesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    private final MockRegistry old = MockRegistry.start();
-    private final MockRegistry fresh = MockRegistry.start();
+    private final MockRegistry old =
+            MockRegistry.builder().refreshCallers(false).start();
+    private final MockRegistry fresh =
+            MockRegistry.builder().refreshCallers(false).start();
     private final TcpProxy wayToOld = TcpProxy.to(old.uri());
     private final HttpInstance instance = HttpInstance.start("user-service", "u-1");
 

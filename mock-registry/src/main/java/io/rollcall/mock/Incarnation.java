@@ -25,11 +25,13 @@ import io.rollcall.mock.internal.store.Origin;
 import io.rollcall.mock.internal.store.StoreLimits;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One start of a registry: its store, timers and listener, which start and stop together. */
@@ -50,6 +52,9 @@ final class Incarnation {
     private final HttpListener server;
     private final List<Repeating> timers;
     private final Duration stopTimeout;
+    private final FaultPlan faults;
+    private final URI uri;
+    private volatile boolean refreshesCallers;
 
     private Incarnation(RegistryConfig config, int port, RegistryData data, FaultPlan faults, RequestJournal journal)
             throws IOException {
@@ -91,8 +96,11 @@ final class Incarnation {
                 gate,
                 config.tls,
                 accessLog == null ? handler : accessLog);
+        this.faults = faults;
+        this.uri = uriOf(config.tls == null ? "http" : "https", config.host, server.address());
+        this.refreshesCallers = config.refreshCallers;
         this.timers = new ArrayList<>(List.of(
-                clock.every(threads + "-sweeper", leases.sweep(), store::sweep),
+                clock.every(threads + "-sweeper", leases.sweep(), this::sweep),
                 clock.every(threads + "-keepalive", config.streamBeat, hub::keepAlive)));
         if (!config.staticInstances.isEmpty()) {
             timers.add(clock.every(threads + "-static", leases.heartbeat(), standing::renew));
@@ -116,6 +124,40 @@ final class Incarnation {
     private static List<Dialect> dialects(InstanceStore store, RegistryClock clock, LeaseConfig leases) {
         return List.of(
                 new EurekaDialect(store, clock, leases), new ConsulDialect(store), new NacosDialect(store, clock));
+    }
+
+    private static URI uriOf(String scheme, String given, InetSocketAddress bound) {
+        String host = bound.getAddress().isAnyLocalAddress() ? "127.0.0.1" : given;
+        String inUri = host.indexOf(':') < 0 ? host : "[" + host + "]";
+        return URI.create(scheme + "://" + inUri + ":" + bound.getPort());
+    }
+
+    private void sweep() {
+        long before = store.revision();
+        store.sweep();
+        if (store.revision() != before) {
+            refreshCallers(service -> true, false);
+        }
+    }
+
+    /**
+     * Updates the callers in this JVM. This stands in for a push, so it is left out where a fault could block the push.
+     *
+     * @param reset whether the callers also discard what they have learned from calls
+     */
+    void refreshCallers(Predicate<String> changed, boolean reset) {
+        if (refreshesCallers) {
+            CallerRefresh.run(uri, service -> changed.test(service) ? pushedList(service) : null, reset);
+        }
+    }
+
+    private byte @Nullable [] pushedList(String service) {
+        boolean isWithheld = store.isAwaited(service) || faults.mayBlockPushes(service, uri.getHost());
+        return isWithheld ? null : handler.json(store.snapshot(service));
+    }
+
+    URI uri() {
+        return uri;
     }
 
     String id() {
@@ -147,6 +189,7 @@ final class Incarnation {
     }
 
     void stop() {
+        refreshesCallers = false;
         handler.stopping();
         timers.forEach(Repeating::close);
         hub.endAll();

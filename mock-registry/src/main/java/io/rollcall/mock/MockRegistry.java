@@ -7,6 +7,7 @@ import io.rollcall.mock.instance.LeasedInstance;
 import io.rollcall.mock.instance.RefusedException;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredService;
+import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.internal.data.DataDirectory;
 import io.rollcall.mock.internal.data.RegistryData;
@@ -15,6 +16,7 @@ import io.rollcall.mock.internal.http.RegistryConfig;
 import io.rollcall.mock.internal.journal.RequestJournal;
 import io.rollcall.mock.internal.store.DrainOrders;
 import io.rollcall.mock.internal.store.InstanceStore;
+import io.rollcall.mock.internal.store.Origin;
 import io.rollcall.mock.internal.store.UpdateResult;
 import io.rollcall.mock.net.HeldPort;
 import io.rollcall.mock.request.RecordedRequest;
@@ -30,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +44,10 @@ import org.jspecify.annotations.Nullable;
  *     callWith(registry.uri());
  * }
  * }</pre>
+ *
+ * <p>When a method that changes instances returns, each {@code Rollcall} in this JVM that is connected to
+ * {@link #uri()} uses the new state, so a test need not wait. Other processes and clients of the emulated protocols may
+ * lag. So do all callers while the registry is stopped or a fault affects its pushes.
  *
  * <p>It can be stopped, restarted with its instances and restarted empty, always on the same port, so that a test can
  * show how a client copes. Each start is a new incarnation: revisions begin again.
@@ -61,6 +68,7 @@ public final class MockRegistry implements AutoCloseable {
     private final Repeating saver;
     private volatile Incarnation current;
     private final List<Upstream> upstreams = new ArrayList<>();
+    private final AddedInstances added = new AddedInstances();
     private volatile boolean running = true;
     /** Held while the registry is stopped, so that no other process gets its port. */
     private @Nullable HeldPort port;
@@ -74,7 +82,7 @@ public final class MockRegistry implements AutoCloseable {
         this.directory = config.dataDirectory == null ? null : DataDirectory.open(config.dataDirectory);
         this.current = begin();
         this.address = current.address();
-        this.uri = uriOf(config.tls == null ? "http" : "https", config.host, address);
+        this.uri = current.uri();
         this.saver = directory == null
                 ? () -> {}
                 : config.clock.every("rollcall-mock-saver-" + port(), SAVE_PERIOD, this::saveWhileRunning);
@@ -124,12 +132,6 @@ public final class MockRegistry implements AutoCloseable {
         if (directory != null) {
             directory.close();
         }
-    }
-
-    private static URI uriOf(String scheme, String given, InetSocketAddress bound) {
-        String host = bound.getAddress().isAnyLocalAddress() ? "127.0.0.1" : given;
-        String inUri = host.indexOf(':') < 0 ? host : "[" + host + "]";
-        return URI.create(scheme + "://" + inUri + ":" + bound.getPort());
     }
 
     /**
@@ -183,13 +185,55 @@ public final class MockRegistry implements AutoCloseable {
     }
 
     /**
+     * Adds the server at {@code baseUrl}, such as a WireMock stub, as an instance of {@code service}. The instance has
+     * no lease. It stays until {@link #reset()}, {@link #restartEmpty()} or its removal.
+     *
+     * @param baseUrl {@code http://host:port}, or {@code https://host:port} for a secure instance
+     * @return the instance, whose id other methods take
+     * @throws IllegalArgumentException if the URL has another form
+     * @throws RefusedException if a value is invalid, or there is no room
+     */
+    public RegisteredInstance add(String service, String baseUrl) {
+        return add(service, baseUrl, instance -> {});
+    }
+
+    /**
+     * Adds a server as {@link #add(String, String)} does, with a version or other metadata.
+     *
+     * <pre>{@code
+     * registry.add("user-service", users.getHttpBaseUrl(), instance -> instance.version("2.0.0"));
+     * }</pre>
+     */
+    public RegisteredInstance add(String service, String baseUrl, Consumer<RegistrationRequest.Builder> options) {
+        RegistrationRequest.Builder request = AddedInstances.request(service, baseUrl);
+        options.accept(request);
+        return refreshed(service, added.add(current.store(), request.build()));
+    }
+
+    /**
      * Registers an instance like an HTTP client, with a lease of one {@link #ttl()}.
      *
      * @return the registered instance
      * @throws RefusedException if a newer generation is registered, or there is no room
      */
     public RegisteredInstance register(RegistrationRequest registration) {
-        return current.store().register(registration);
+        return refreshed(registration.instance().serviceName(), renew(registration));
+    }
+
+    /** Registers an instance without refreshing callers. */
+    RegisteredInstance renew(RegistrationRequest registration) {
+        RegisteredInstance instance = current.store().register(registration);
+        added.remove(instance.serviceName(), instance.id());
+        return instance;
+    }
+
+    void refreshCallers(String service) {
+        current.refreshCallers(service::equals, false);
+    }
+
+    private <T> T refreshed(String service, T result) {
+        refreshCallers(service);
+        return result;
     }
 
     /**
@@ -198,7 +242,12 @@ public final class MockRegistry implements AutoCloseable {
      * @return false if it was not registered
      */
     public boolean deregister(String service, String instanceId) {
-        return current.store().deregister(service, instanceId, InstanceStore.ANY_GENERATION) == UpdateResult.DONE;
+        return refreshed(service, remove(service, instanceId));
+    }
+
+    private boolean remove(String service, String id) {
+        Origin origin = added.remove(service, id) ? Origin.HELD : Origin.CLIENT;
+        return current.store().deregister(service, id, InstanceStore.ANY_GENERATION, origin) == UpdateResult.DONE;
     }
 
     /**
@@ -212,6 +261,7 @@ public final class MockRegistry implements AutoCloseable {
      */
     public void hold(String service, @Nullable Collection<RegisteredInstance> instances) {
         current.store().hold(service, instances);
+        refreshCallers(service);
     }
 
     /** The live instances of a service that have registered, without those that are {@linkplain #hold held}. */
@@ -227,7 +277,10 @@ public final class MockRegistry implements AutoCloseable {
      */
     public boolean drain(String service, String instanceId, boolean now) {
         DrainOrders drains = current.store().drains();
-        return now ? drains.drain(service, instanceId) : drains.resume(service, instanceId);
+        RegisteredStatus status = now ? RegisteredStatus.DRAINING : RegisteredStatus.UP;
+        boolean found = added.setStatus(current.store(), service, instanceId, status)
+                || (now ? drains.drain(service, instanceId) : drains.resume(service, instanceId));
+        return refreshed(service, found);
     }
 
     /**
@@ -236,7 +289,7 @@ public final class MockRegistry implements AutoCloseable {
      * @return false if it was not registered
      */
     public boolean expire(String service, String instanceId) {
-        return current.store().expire(service, instanceId);
+        return refreshed(service, current.store().expire(service, instanceId));
     }
 
     /** Injects faults, such as {@code faults().on(HEARTBEAT).respond(404).once()}. */
@@ -271,6 +324,7 @@ public final class MockRegistry implements AutoCloseable {
     synchronized Upstream start(UpstreamBuilder from) {
         Upstream started = RunningUpstream.start(from, config.leases().heartbeat());
         upstreams.add(started);
+        refreshCallers(from.service);
         return started;
     }
 
@@ -289,7 +343,8 @@ public final class MockRegistry implements AutoCloseable {
 
     /**
      * Resets the registry for the next test: it runs, without faults, upstreams, instances and recorded requests. Event
-     * streams stay open, and are notified of the removed instances.
+     * streams stay open, and are notified of the removed instances. Callers in this JVM also discard what they have
+     * learned: ejections, slow start, retry budgets and circuit breakers.
      */
     public void reset() {
         reset(instance -> false);
@@ -305,20 +360,22 @@ public final class MockRegistry implements AutoCloseable {
         if (!running) {
             restart();
         }
-        services().forEach(service -> hold(service.name(), List.of()));
+        added.clear();
+        services().forEach(service -> current.store().hold(service.name(), List.of()));
         instances().stream().filter(kept.negate()).forEach(this::remove);
         retained.instances().stream().filter(kept.negate()).forEach(lost -> {
-            register(RegistrationRequest.again(lost));
+            renew(RegistrationRequest.again(lost));
             remove(lost);
         });
         retained = RegistryData.of(List.of());
         current.store().drains().clear();
         current.registerStatic();
+        current.refreshCallers(service -> true, true);
         journal.clear();
     }
 
     private void remove(RegisteredInstance instance) {
-        deregister(instance.serviceName(), instance.id());
+        remove(instance.serviceName(), instance.id());
     }
 
     /** Whether the registry is running: true from the start until {@link #stop()} or {@link #close()}. */
@@ -356,7 +413,9 @@ public final class MockRegistry implements AutoCloseable {
      */
     public synchronized void restart() {
         stop();
+        List<RegisteredInstance> stubs = added.in(current.store());
         startAgain(retained);
+        stubs.forEach(stub -> added.add(current.store(), RegistrationRequest.again(stub)));
         retained = RegistryData.of(List.of());
     }
 

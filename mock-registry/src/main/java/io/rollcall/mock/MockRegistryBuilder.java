@@ -87,6 +87,16 @@ public final class MockRegistryBuilder {
         return this;
     }
 
+    /**
+     * Sets whether a method of {@link MockRegistry} that changes instances updates each {@code Rollcall} in this JVM
+     * before it returns. If false, callers learn of changes only over HTTP, as in production. Disable it to test
+     * pushes, or to register thousands of instances one by one. Default: true.
+     */
+    public MockRegistryBuilder refreshCallers(boolean enabled) {
+        config.refreshCallers = enabled;
+        return this;
+    }
+
     /** How long a lease lasts without a heartbeat. Default: 30 s. */
     public MockRegistryBuilder ttl(Duration duration) {
         config.ttl = duration;

@@ -114,11 +114,12 @@ final class RunningInstance implements UpstreamInstance {
     public synchronized void status(RegisteredStatus newStatus) {
         status = newStatus;
         renew();
+        registry.refreshCallers(service);
     }
 
     synchronized void renew() {
         if (running) {
-            registry.register(registration());
+            registry.renew(registration());
         }
     }
 

@@ -230,7 +230,7 @@ class DeadInstancesTest {
 
     /** The URL of a registry that lists all of them until their leases expire. */
     private String leased() {
-        MockRegistry registry = MockRegistry.start();
+        MockRegistry registry = MockRegistry.builder().refreshCallers(false).start();
         open.add(registry);
         for (HttpInstance one : instances) {
             ServiceInstance instance = one.instance().build();

@@ -107,6 +107,11 @@ public final class RegistrationRequest {
             return this;
         }
 
+        /** Sets the version that routes match, such as {@code 2.0.0}. The same as {@code metadata("version", …)}. */
+        public Builder version(String version) {
+            return metadata("version", version);
+        }
+
         /** Adds one metadata entry, or replaces the entry with that key. */
         public Builder metadata(String key, String value) {
             metadata.put(key, value);

@@ -13,6 +13,7 @@ import java.time.Duration;
 public final class RelayServerOptions {
     /** Without what only tests need; the last responses have time. */
     final MockRegistryBuilder registry = MockRegistry.builder()
+            .refreshCallers(false)
             .pageControls(false)
             .journalSize(0)
             .preservation(Duration.ofMinutes(5))

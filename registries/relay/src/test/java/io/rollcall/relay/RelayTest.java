@@ -31,8 +31,10 @@ class RelayTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
-    private final MockRegistry upstream =
-            opened(MockRegistry.builder().ttl(Duration.ofHours(1)).start());
+    private final MockRegistry upstream = opened(MockRegistry.builder()
+            .refreshCallers(false)
+            .ttl(Duration.ofHours(1))
+            .start());
 
     private <T extends AutoCloseable> T opened(T closeable) {
         open.push(closeable);

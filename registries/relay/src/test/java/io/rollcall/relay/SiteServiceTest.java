@@ -15,10 +15,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class SiteServiceTest {
-    private final MockRegistry upstream =
-            MockRegistry.builder().ttl(Duration.ofHours(1)).start();
-    private final MockRegistry site =
-            MockRegistry.builder().ttl(Duration.ofHours(1)).start();
+    private final MockRegistry upstream = MockRegistry.builder()
+            .refreshCallers(false)
+            .ttl(Duration.ofHours(1))
+            .start();
+    private final MockRegistry site = MockRegistry.builder()
+            .refreshCallers(false)
+            .ttl(Duration.ofHours(1))
+            .start();
     private final Rollcall connection =
             RelayBuilder.connected(Rollcall.builder().registry(upstream.uri().toString()));
     private final Forwarding above = new Forwarding(connection, service -> true);

@@ -14,9 +14,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class SiteServicesTest {
-    private final MockRegistry upstream =
-            MockRegistry.builder().ttl(Duration.ofHours(1)).start();
-    private final MockRegistry site = MockRegistry.start();
+    private final MockRegistry upstream = MockRegistry.builder()
+            .refreshCallers(false)
+            .ttl(Duration.ofHours(1))
+            .start();
+    private final MockRegistry site =
+            MockRegistry.builder().refreshCallers(false).start();
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
     private final Rollcall connection =
             RelayBuilder.connected(Rollcall.builder().registry(upstream.uri().toString()));

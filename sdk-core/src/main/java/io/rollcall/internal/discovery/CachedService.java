@@ -19,6 +19,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * One cached service: the views of the registries, nearly always of one, and the load balancer that serves them.
@@ -36,18 +37,20 @@ public final class CachedService {
     /** A snapshot of an earlier run is used if the registries do not respond for this long. */
     private static final long DISK_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private final LoadBalancer balancer;
+    private volatile LoadBalancer balancer;
     private final SdkRuntime runtime;
     private final DiscoveryConfig config;
     private final ChangeNotifier notifier;
     private final FirstLookup first;
     private volatile boolean known;
+    /** Whether the application has asked for this service since the entry was created or reset. */
+    private volatile boolean used;
 
     /** Guards the views, too, and is not used elsewhere. */
     private final Object lock = new Object();
 
     private final List<RegistryView> views;
-    private final RegistryViews together;
+    private RegistryViews together;
     private boolean pinned;
     private boolean closed;
     private boolean anyRefused;
@@ -156,6 +159,44 @@ public final class CachedService {
         RegistryView from = views.get(registry);
         ServiceView usable = from.source.restriction().apply(received);
         update(from, Source.PUSH, view -> view.accept(usable, Source.PUSH, openedNanos));
+    }
+
+    /**
+     * Applies a view that a test's registry in this JVM handed over. Until the application uses the service, each view
+     * gets a fresh balancer, so that the instances which a test adds one by one start as equals.
+     *
+     * @param reset whether to discard what was learned from calls and from earlier views
+     */
+    public void refreshedByTest(
+            int registry, ServiceView received, boolean reset, UnaryOperator<LoadBalancer> freshBalancer) {
+        RegistryView view = views.get(registry);
+        ServiceView usable = view.source.restriction().apply(received);
+        synchronized (lock) {
+            if (closed) {
+                return;
+            }
+            view.accept(usable, Source.PULL, now());
+            if (reset) {
+                view.current.lost = new LostInstances(config);
+                together = new RegistryViews(views, runtime.time());
+                used = false;
+            }
+            replaceSnapshot(Source.PULL, Duration.ZERO);
+            if (!used) {
+                LoadBalancer fresh = freshBalancer.apply(balancer);
+                fresh.update(balancer.snapshot());
+                balancer = fresh;
+            }
+        }
+        notifier.deliverLater();
+    }
+
+    /** Notes that the application uses this service, and returns this entry. */
+    public CachedService use() {
+        if (!used) {
+            used = true;
+        }
+        return this;
     }
 
     /** A registry's watch learned that its last view is still current. */

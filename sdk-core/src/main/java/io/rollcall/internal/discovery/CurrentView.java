@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CurrentView {
     /** The instances that are served although the registry does not list them. */
-    final LostInstances lost;
+    LostInstances lost;
 
     private @Nullable ServiceView view;
     private boolean fromDisk;

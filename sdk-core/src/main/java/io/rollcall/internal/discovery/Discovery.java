@@ -18,6 +18,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -140,6 +141,11 @@ public final class Discovery implements AutoCloseable {
         if (entry != null) {
             entry.refused(instance);
         }
+    }
+
+    /** Returns the entry of {@code service}, or null if it is not watched. */
+    public @Nullable CachedService find(String service) {
+        return entries.get(service);
     }
 
     public Set<String> services() {

@@ -22,6 +22,7 @@ import org.slf4j.LoggerFactory;
 public record Listeners(List<RollcallListener> all) implements LoadBalancerListener {
     private static final Logger LOG = LoggerFactory.getLogger(RollcallListener.class);
     private static final Outcome[] OUTCOMES = Outcome.values();
+    private static final ThreadLocal<Boolean> UNDER_LOCK = ThreadLocal.withInitial(() -> false);
 
     public Listeners {
         all = List.copyOf(all);
@@ -62,27 +63,39 @@ public record Listeners(List<RollcallListener> all) implements LoadBalancerListe
 
     @Override
     public void onEjected(InstanceEjectedEvent event) {
-        notify(RollcallListener::onEjected, event);
+        notifyUnderLock(RollcallListener::onEjected, event);
     }
 
     @Override
     public void onReturned(InstanceReturnedEvent event) {
-        notify(RollcallListener::onReturned, event);
+        notifyUnderLock(RollcallListener::onReturned, event);
     }
 
     @Override
     public void onPanic(PanicEvent event) {
-        notify(RollcallListener::onPanic, event);
+        notifyUnderLock(RollcallListener::onPanic, event);
     }
 
     @Override
     public void onPlanCompiled(PlanCompiledEvent event) {
-        notify(RollcallListener::onPlanCompiled, event);
+        notifyUnderLock(RollcallListener::onPlanCompiled, event);
     }
 
     @Override
     public void onStrategyFailure(StrategyFailureEvent event) {
-        notify(RollcallListener::onStrategyFailure, event);
+        notifyUnderLock(RollcallListener::onStrategyFailure, event);
+    }
+
+    /** Returns whether this thread is in a listener that a balancer has called while it holds its lock. */
+    public static boolean holdsBalancerLock() {
+        return UNDER_LOCK.get();
+    }
+
+    private <E> void notifyUnderLock(BiConsumer<RollcallListener, E> notification, E event) {
+        boolean before = UNDER_LOCK.get();
+        UNDER_LOCK.set(true);
+        notify(notification, event);
+        UNDER_LOCK.set(before);
     }
 
     /**

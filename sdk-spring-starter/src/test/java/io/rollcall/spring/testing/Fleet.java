@@ -22,7 +22,10 @@ public final class Fleet implements AutoCloseable {
 
     /** A registry in which instances stay that nobody renews. */
     public static MockRegistry registry() {
-        return MockRegistry.builder().ttl(Duration.ofHours(1)).start();
+        return MockRegistry.builder()
+                .refreshCallers(false)
+                .ttl(Duration.ofHours(1))
+                .start();
     }
 
     /** Starts an instance of each of these versions, registered as {@code service}. */

@@ -58,6 +58,7 @@ final class ServerOptions {
 
     MockRegistryBuilder builder() {
         MockRegistryBuilder builder = MockRegistry.builder()
+                .refreshCallers(false)
                 .host(host)
                 .port(port)
                 .allowedHosts(allowedHosts.toArray(String[]::new))

@@ -23,8 +23,10 @@ class RelayCommandTest {
     @Test
     void servesTheSiteWithATokenOfItsOwn() throws IOException {
         Path token = Files.writeString(directory.resolve("token"), "of-the-site\n");
-        try (MockRegistry upstream =
-                        MockRegistry.builder().ttl(Duration.ofHours(1)).start();
+        try (MockRegistry upstream = MockRegistry.builder()
+                        .refreshCallers(false)
+                        .ttl(Duration.ofHours(1))
+                        .start();
                 Terminal.Running relay = terminal.start(
                         "relay",
                         "--registry",

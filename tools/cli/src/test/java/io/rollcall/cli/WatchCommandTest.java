@@ -10,8 +10,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class WatchCommandTest {
-    private final MockRegistry registry =
-            MockRegistry.builder().ttl(Duration.ofHours(1)).start();
+    private final MockRegistry registry = MockRegistry.builder()
+            .refreshCallers(false)
+            .ttl(Duration.ofHours(1))
+            .start();
     private final Terminal terminal = new Terminal();
 
     @Test

@@ -4,6 +4,7 @@ import io.rollcall.mock.clock.RegistryClock;
 import io.rollcall.mock.fault.Fault;
 import io.rollcall.mock.fault.FaultSpec;
 import io.rollcall.mock.fault.Faults;
+import io.rollcall.mock.request.Operation;
 import io.rollcall.mock.request.RegistryRequest;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -57,6 +58,12 @@ public final class FaultPlan implements Faults {
 
     public boolean mayAffect(RegistryRequest request) {
         return faults.stream().anyMatch(fault -> fault.mayAffect(request));
+    }
+
+    /** Returns whether a fault may keep the pushes of {@code service} from a client at {@code address}. */
+    public synchronized boolean mayBlockPushes(String service, String address) {
+        return !frozen.isEmpty()
+                || mayAffect(new RegistryRequest(Operation.EVENTS, List.of(service), List.of(), address));
     }
 
     /** From now on, faults freeze only this hub. */

@@ -31,6 +31,7 @@ public final class RegistryConfig implements Cloneable {
     public @Nullable String token;
     public @Nullable SSLContext tls;
     public boolean pageControls = true;
+    public boolean refreshCallers = true;
     public Duration ttl = Duration.ofSeconds(30);
     public @Nullable Duration heartbeat;
     public Duration sweep = Duration.ofSeconds(1);

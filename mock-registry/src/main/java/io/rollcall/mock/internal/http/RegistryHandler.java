@@ -19,14 +19,17 @@ import io.rollcall.mock.internal.push.UnsentBytes;
 import io.rollcall.mock.internal.push.WaitingQueries;
 import io.rollcall.mock.internal.store.InstanceStore;
 import io.rollcall.mock.internal.store.LeaseConfig;
+import io.rollcall.mock.internal.store.Snapshot;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.handlers.GracefulShutdownHandler;
 import io.undertow.server.handlers.PathTemplateHandler;
 import io.undertow.util.Methods;
 import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 
 /** All routes of the contract, as one handler. Nothing in it blocks. */
@@ -114,6 +117,12 @@ public final class RegistryHandler implements HttpHandler {
                 .add("/", MethodRouter.get(pages::page));
         page.addTo(paths);
         this.routes = new GracefulShutdownHandler(paths);
+    }
+
+    /** Returns the body of the response that lists these instances. */
+    public byte[] json(Snapshot snapshot) {
+        ByteBuffer json = new JsonWriter(incarnation).snapshot(snapshot);
+        return Arrays.copyOfRange(json.array(), json.position(), json.limit());
     }
 
     /** From now on every request is answered with 503. */

@@ -247,7 +247,7 @@ public final class InstanceStore extends InstanceQueries {
             if (generation != ANY_GENERATION && generation < lease.instance().generation()) {
                 return UpdateResult.OLDER_GENERATION;
             }
-            if (lease.isHeld()) {
+            if (lease.isHeld() && origin != Origin.HELD) {
                 return UpdateResult.UNKNOWN;
             }
             if (origin == Origin.RELAY && lease.isHeardHere(time)) {
@@ -314,7 +314,11 @@ public final class InstanceStore extends InstanceQueries {
         }
         RegisteredInstance instance =
                 request.timed() ? requested : requested.withTimestamp(timestamp(requested, existing));
-        if (existing != null && !existing.isHeld() && instance.equals(existing.instance()) && existing.renew(time)) {
+        if (existing != null
+                && !existing.isHeld()
+                && origin != Origin.HELD
+                && instance.equals(existing.instance())
+                && existing.renew(time)) {
             if (origin == Origin.CLIENT) {
                 existing.heard(time);
             }

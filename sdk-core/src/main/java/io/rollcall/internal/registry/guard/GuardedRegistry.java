@@ -145,6 +145,11 @@ public final class GuardedRegistry implements RegistryBackend {
         endpoints.forEach(endpoint -> endpoint.backend().close());
     }
 
+    /** Discards the recorded failures of all endpoints. */
+    public void closeBreakers() {
+        endpoints.forEach(GuardedEndpoint::closeBreaker);
+    }
+
     private <T> T observed(Operation operation, @Nullable String service, Supplier<T> request) {
         long begin = time.nanoTime();
         RegistryException failure = null;

@@ -22,11 +22,11 @@ import tools.jackson.databind.node.ObjectNode;
  * Reads and writes the JSON bodies of the contract. Unknown fields are ignored; a list's entry that is not a valid
  * instance is dropped, counted, and logged once for each kind of error. Threadsafe.
  */
-final class WireFormat {
+public final class WireFormat {
     private final RefusedEntries refusedEntries;
 
     /** @param reporter receives the number of dropped entries of each list that has any */
-    WireFormat(String endpoint, ObjIntConsumer<String> reporter) {
+    public WireFormat(String endpoint, ObjIntConsumer<String> reporter) {
         this.refusedEntries = new RefusedEntries(endpoint, reporter);
     }
 
@@ -99,7 +99,7 @@ final class WireFormat {
     }
 
     /** Reads a fetched list, which must be that of the requested service. */
-    ServiceView view(String service, byte[] json, @Nullable String validator) throws UnreadableException {
+    public ServiceView view(String service, byte[] json, @Nullable String validator) throws UnreadableException {
         ServiceView view = lists().read(json, validator);
         if (!view.service().equals(service)) {
             throw new UnreadableException("the list is of another service");

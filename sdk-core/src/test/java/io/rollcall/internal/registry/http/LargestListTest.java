@@ -19,8 +19,10 @@ class LargestListTest {
     @DisplayName("F42 the largest list that the registry accepts is one that the SDK reads")
     void largestListCanBeRead() {
         BackendContext context = BackendContext.of(TimeSource.system(), Duration.ofMinutes(5));
-        try (MockRegistry registry =
-                        MockRegistry.builder().ttl(Duration.ofHours(1)).start();
+        try (MockRegistry registry = MockRegistry.builder()
+                        .refreshCallers(false)
+                        .ttl(Duration.ofHours(1))
+                        .start();
                 RegistryBackend backend = new HttpRegistryProvider().create(registry.uri(), context)) {
             int accepted = fill(registry);
 

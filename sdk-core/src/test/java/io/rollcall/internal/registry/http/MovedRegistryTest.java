@@ -56,10 +56,12 @@ class MovedRegistryTest {
     void start() {
         Duration beat = Duration.ofMillis(50);
         before = MockRegistry.builder()
+                .refreshCallers(false)
                 .streamBeat(beat)
                 .allowedHosts("moving.example")
                 .start();
         after = MockRegistry.builder()
+                .refreshCallers(false)
                 .streamBeat(beat)
                 .allowedHosts("moving.example")
                 .host(AFTER)

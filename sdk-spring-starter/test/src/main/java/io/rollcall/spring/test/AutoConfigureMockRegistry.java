@@ -29,9 +29,9 @@ import org.springframework.test.context.TestPropertySource;
  * }</pre>
  *
  * <p>Tests whose context Spring caches share the registry with it. After each test it is reset: only what the
- * application itself has registered remains, and it stays registered. So register what a test needs in the test or in
- * {@code @BeforeEach}. A bean of type {@link io.rollcall.mock.MockRegistry} in the test's configuration is used instead
- * of one with defaults.
+ * application itself has registered remains, and it stays registered. The application also discards what it has learned
+ * from calls, such as ejections. So add what a test needs in the test or in {@code @BeforeEach}. A bean of type
+ * {@link io.rollcall.mock.MockRegistry} in the test's configuration is used instead of one with defaults.
  *
  * @since 0.1
  */

@@ -35,7 +35,7 @@ class RollcallEndpointTest {
 
     @BeforeAll
     static void start() {
-        registry = MockRegistry.start();
+        registry = MockRegistry.builder().refreshCallers(false).start();
         user("u-1", "1.4.0");
         user("u-2", "2.0.0");
         app = TestApplication.start(

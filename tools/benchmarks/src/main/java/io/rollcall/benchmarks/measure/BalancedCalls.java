@@ -51,7 +51,8 @@ final class BalancedCalls implements Experiment {
         OkHttpClient plain = new OkHttpClient.Builder()
                 .connectionPool(new ConnectionPool(256, 15, TimeUnit.SECONDS))
                 .build();
-        try (MockRegistry registry = MockRegistry.start();
+        try (MockRegistry registry =
+                        MockRegistry.builder().refreshCallers(false).start();
                 Upstream users = registry.upstream(SERVICE)
                         .instances(INSTANCES)
                         .respond(200, "ok")

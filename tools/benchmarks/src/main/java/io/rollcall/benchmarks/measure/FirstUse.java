@@ -65,7 +65,8 @@ final class FirstUse implements Experiment {
         switch (Use.valueOf(args[0])) {
             case UNDERTOW -> undertow();
             case REGISTRY -> {
-                try (MockRegistry registry = MockRegistry.start()) {
+                try (MockRegistry registry =
+                        MockRegistry.builder().refreshCallers(false).start()) {
                     request(registry.port());
                 }
             }
@@ -108,7 +109,8 @@ final class FirstUse implements Experiment {
         List<Use> uses = Stream.of(Use.values())
                 .filter(use -> use != Use.OTHER_BUILD || other != null)
                 .toList();
-        try (MockRegistry registry = MockRegistry.start();
+        try (MockRegistry registry =
+                        MockRegistry.builder().refreshCallers(false).start();
                 Upstream users = registry.upstream("user-service").start()) {
             String instance = users.instance(0).uri() + "/";
             for (int round = 0; round < ROUNDS; round++) {

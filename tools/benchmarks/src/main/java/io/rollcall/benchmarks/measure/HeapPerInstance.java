@@ -27,8 +27,10 @@ final class HeapPerInstance implements Experiment {
     public List<MeasuredValue> run(Consumer<String> progress) {
         Fleet.balancers(PER_SERVICE, PER_SERVICE); // loads the classes
         double cached = (double) Heap.of(() -> Fleet.balancers(CACHED, PER_SERVICE)) / CACHED;
-        try (MockRegistry registry =
-                MockRegistry.builder().ttl(Duration.ofHours(1)).start()) {
+        try (MockRegistry registry = MockRegistry.builder()
+                .refreshCallers(false)
+                .ttl(Duration.ofHours(1))
+                .start()) {
             registry.register(instance(0));
             double caller = ofACaller(registry);
             long before = Heap.used();

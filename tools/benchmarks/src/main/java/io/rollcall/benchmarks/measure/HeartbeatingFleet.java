@@ -28,7 +28,8 @@ final class HeartbeatingFleet implements Experiment {
 
     @Override
     public List<MeasuredValue> run(Consumer<String> progress) throws Exception {
-        try (MockRegistry registry = MockRegistry.start()) {
+        try (MockRegistry registry =
+                MockRegistry.builder().refreshCallers(false).start()) {
             for (int i = 0; i < HeapPerInstance.REGISTERED; i++) {
                 registry.register(HeapPerInstance.instance(i));
             }

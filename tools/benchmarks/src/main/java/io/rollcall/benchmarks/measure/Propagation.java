@@ -29,8 +29,10 @@ final class Propagation implements Experiment {
 
     @Override
     public List<MeasuredValue> run(Consumer<String> progress) throws InterruptedException, IOException {
-        try (MockRegistry registry =
-                MockRegistry.builder().ttl(Duration.ofMinutes(10)).start()) {
+        try (MockRegistry registry = MockRegistry.builder()
+                .refreshCallers(false)
+                .ttl(Duration.ofMinutes(10))
+                .start()) {
             Deliveries deliveries = new Deliveries(registry, progress);
             Round both = deliveries.measure(CLIENTS, CLIENTS, WARM_UP_SECONDS, MOST_ROUNDS);
             int half = clientsOfHalfTheMachine(both);

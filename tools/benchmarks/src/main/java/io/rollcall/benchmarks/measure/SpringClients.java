@@ -96,7 +96,8 @@ final class SpringClients implements Experiment {
     @Override
     public List<MeasuredValue> run(Consumer<String> progress) throws Exception {
         try (TemporaryFolder folder = TemporaryFolder.create("rollcall-clients");
-                MockRegistry registry = MockRegistry.start();
+                MockRegistry registry =
+                        MockRegistry.builder().refreshCallers(false).start();
                 Upstream users = registry.upstream("user-service")
                         .instances(INSTANCES)
                         .respond(200, "ok")

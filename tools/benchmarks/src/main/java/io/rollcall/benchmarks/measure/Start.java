@@ -143,8 +143,10 @@ final class Start implements Experiment {
     @Override
     public List<MeasuredValue> run(Consumer<String> progress) throws Exception {
         try (TemporaryFolder folder = TemporaryFolder.create("rollcall-start");
-                MockRegistry registry =
-                        MockRegistry.builder().ttl(Duration.ofHours(1)).start()) {
+                MockRegistry registry = MockRegistry.builder()
+                        .refreshCallers(false)
+                        .ttl(Duration.ofHours(1))
+                        .start()) {
             Map<Kind, List<StartedApplication>> started = new EnumMap<>(Kind.class);
             for (int round = 1; round <= ROUNDS; round++) {
                 for (Kind kind : kinds) {

@@ -22,8 +22,10 @@ final class RollcallCaller implements Caller {
     /** In zones, the service of which each caller is an instance. */
     private static final String CALLERS = "order-service";
 
-    private final MockRegistry registry =
-            MockRegistry.builder().ttl(Duration.ofHours(1)).start();
+    private final MockRegistry registry = MockRegistry.builder()
+            .refreshCallers(false)
+            .ttl(Duration.ofHours(1))
+            .start();
     private final LongAdder stayed = new LongAdder();
     private final LongAdder all = new LongAdder();
     private final Map<Integer, String> zones;

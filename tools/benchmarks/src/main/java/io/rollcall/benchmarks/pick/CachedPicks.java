@@ -34,7 +34,10 @@ public class CachedPicks {
     /** Registers the fleet, and waits until the SDK knows it. */
     @Setup
     public void discover() {
-        MockRegistry started = MockRegistry.builder().ttl(Duration.ofHours(1)).start();
+        MockRegistry started = MockRegistry.builder()
+                .refreshCallers(false)
+                .ttl(Duration.ofHours(1))
+                .start();
         for (int i = 0; i < n; i++) {
             started.register(
                     RegistrationRequest.of(Fleet.SERVICE, Fleet.host(i), 8080).build());

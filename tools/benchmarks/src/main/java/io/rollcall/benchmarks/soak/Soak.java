@@ -108,6 +108,7 @@ final class Soak {
 
     private static MockRegistry registry() {
         return MockRegistry.builder()
+                .refreshCallers(false)
                 .ttl(SoakConfig.TTL)
                 .heartbeat(SoakConfig.HEARTBEAT)
                 .sweep(SoakConfig.SWEEP)

@@ -28,7 +28,8 @@ class SoakCallerTest {
 
     private final ByHand time = new ByHand();
     private final Violations violations = new Violations(time, line -> {});
-    private final MockRegistry registry = MockRegistry.start();
+    private final MockRegistry registry =
+            MockRegistry.builder().refreshCallers(false).start();
     private final SoakFleet fleet = new SoakFleet(registry, new Orders(violations), time);
     private final SoakCaller caller = new SoakCaller(
             "caller", false, registry.uri(), 1, fleet, Strategies.leastRequest(), violations, new SoakCounts(), time);

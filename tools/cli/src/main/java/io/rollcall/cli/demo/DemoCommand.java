@@ -72,6 +72,7 @@ public final class DemoCommand implements Callable<Integer> {
                 return run(registry, policy, termination);
             }
             try (MockRegistry own = MockRegistry.builder()
+                    .refreshCallers(false)
                     .ttl(TTL)
                     .heartbeat(HEARTBEAT)
                     .sweep(SWEEP)

@@ -1,0 +1,67 @@
+package io.rollcall.mock;
+
+import io.rollcall.mock.instance.RegisteredInstance;
+import io.rollcall.mock.instance.RegisteredStatus;
+import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.mock.internal.check.Require;
+import io.rollcall.mock.internal.store.InstanceStore;
+import io.rollcall.mock.internal.store.Origin;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+
+/** The instances that a test has {@linkplain MockRegistry#add added}. They have no lease. Threadsafe. */
+final class AddedInstances {
+    private static final Pattern BASE_URL = Pattern.compile("https?://[^/?#@]+/?");
+
+    private final Set<Key> keys = ConcurrentHashMap.newKeySet();
+
+    private record Key(String service, String id) {}
+
+    /** Starts the request for the server at {@code baseUrl}. */
+    static RegistrationRequest.Builder request(String service, String baseUrl) {
+        Require.that(
+                BASE_URL.matcher(baseUrl).matches() && URI.create(baseUrl).getHost() != null,
+                "baseUrl",
+                baseUrl.replaceFirst("//.*@", "//…@"),
+                "http://host:port or https://host:port, without a path");
+        URI url = URI.create(baseUrl);
+        boolean secure = url.getScheme().equals("https");
+        int port = url.getPort() >= 0 ? url.getPort() : secure ? 443 : 80;
+        return RegistrationRequest.of(service, url.getHost().replaceAll("[\\[\\]]", ""), port)
+                .secure(secure);
+    }
+
+    RegisteredInstance add(InstanceStore store, RegistrationRequest request) {
+        RegisteredInstance instance = store.register(request, Origin.HELD);
+        keys.add(new Key(instance.serviceName(), instance.id()));
+        return instance;
+    }
+
+    /** Notes that an instance was removed or replaced. Returns whether it was one of these. */
+    boolean remove(String service, String id) {
+        return keys.remove(new Key(service, id));
+    }
+
+    /** Changes the status of an instance. Returns false if it is not one of these. */
+    boolean setStatus(InstanceStore store, String service, String id, RegisteredStatus status) {
+        Optional<RegisteredInstance> found =
+                keys.contains(new Key(service, id)) ? store.find(service, id) : Optional.empty();
+        found.ifPresent(instance -> add(store, RegistrationRequest.again(instance.withStatus(status))));
+        return found.isPresent();
+    }
+
+    /** Returns those that {@code store} still lists. */
+    List<RegisteredInstance> in(InstanceStore store) {
+        return keys.stream()
+                .flatMap(key -> store.find(key.service, key.id).stream())
+                .toList();
+    }
+
+    void clear() {
+        keys.clear();
+    }
+}

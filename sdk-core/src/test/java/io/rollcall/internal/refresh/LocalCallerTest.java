@@ -1,0 +1,282 @@
+package io.rollcall.internal.refresh;
+
+import static io.rollcall.mock.request.Operation.EVENTS;
+import static io.rollcall.mock.request.Operation.INSTANCES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+
+import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
+import io.rollcall.DiscoveredService;
+import io.rollcall.Rollcall;
+import io.rollcall.call.CallRequest;
+import io.rollcall.event.RollcallListener;
+import io.rollcall.event.ServiceChangedEvent;
+import io.rollcall.http.ServiceCallException;
+import io.rollcall.loadbalancer.Selection;
+import io.rollcall.loadbalancer.event.InstanceEjectedEvent;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.loadbalancer.policy.SlowStart;
+import io.rollcall.mock.MockRegistry;
+import io.rollcall.mock.fault.Fault;
+import io.rollcall.mock.instance.RegisteredInstance;
+import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.mock.request.Operation;
+import io.rollcall.model.InstanceStatus;
+import io.rollcall.model.RequestContext;
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.model.ServiceSnapshot;
+import io.rollcall.registry.RegistryException;
+import io.rollcall.testing.Patient;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A test changes the registry, and the application in the same JVM uses the change without a wait. */
+class LocalCallerTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private final MockRegistry registry = MockRegistry.start();
+    private final Rollcall rollcall = Patient.to(registry.uri()).build();
+
+    @AfterEach
+    void close() {
+        rollcall.close();
+        registry.close();
+    }
+
+    @Test
+    void usesInstanceOfEachTestImmediately() {
+        for (int port = 1; port <= 100; port++) {
+            registry.reset();
+            add(port);
+
+            assertThat(ports(rollcall)).containsExactly(port);
+        }
+    }
+
+    @Test
+    void usesEveryKindOfChangeImmediately() {
+        DiscoveredService users = rollcall.service("users");
+        assertThat(users.instances()).isEmpty();
+
+        String added = add(1).id();
+        String leased = registry.register(
+                        RegistrationRequest.of("users", "127.0.0.1", 2).build())
+                .id();
+        assertThat(ports(rollcall)).containsExactlyInAnyOrder(1, 2);
+
+        registry.drain("users", added, true);
+        registry.drain("users", leased, true);
+        assertThat(users.instances()).extracting(ServiceInstance::status).containsOnly(InstanceStatus.DRAINING);
+
+        registry.expire("users", leased);
+        assertThat(ports(rollcall)).containsExactly(1);
+
+        registry.deregister("users", added);
+        assertThat(users.instances()).isEmpty();
+
+        registry.upstream("users").instances(2).start();
+        assertThat(users.instances()).hasSize(2);
+    }
+
+    @Test
+    void dropsExpiredLeaseWhenClockAdvances() {
+        add(1);
+        registry.register(RegistrationRequest.of("users", "127.0.0.1", 2).build());
+        assertThat(ports(rollcall)).hasSize(2);
+
+        registry.clock().advance(Duration.ofSeconds(40));
+
+        assertThat(ports(rollcall)).containsExactly(1);
+    }
+
+    @Test
+    void refreshesCallerThatNamesLocalhost() {
+        try (Rollcall other =
+                Patient.to(URI.create("http://localhost:" + registry.port())).build()) {
+            for (int port = 1; port <= 20; port++) {
+                add(port);
+
+                assertThat(ports(other)).hasSize(port);
+            }
+        }
+    }
+
+    @Test
+    void neitherRecordsRequestNorUsesFault() {
+        assertThat(ports(rollcall)).isEmpty();
+        await().atMost(TIMEOUT).until(() -> requests(EVENTS) > 0);
+        Fault fault = registry.faults().on(INSTANCES).respond(503).once();
+        long before = requests(INSTANCES);
+
+        for (int port = 1; port <= 20; port++) {
+            add(port);
+        }
+
+        assertThat(ports(rollcall)).hasSize(20);
+        assertThat(requests(INSTANCES)).isEqualTo(before);
+        assertThat(fault.hits()).isZero();
+    }
+
+    @Test
+    void leavesCacheStaleWhilePushesAreFrozenOrRegistryIsStopped() {
+        add(1);
+        assertThat(ports(rollcall)).containsExactly(1);
+        await().atMost(TIMEOUT)
+                .until(() -> registry.requests().stream()
+                        .anyMatch(request -> request.request().operation() == EVENTS && request.status() == 200));
+
+        registry.faults().freezePushes();
+        add(2);
+        assertThat(ports(rollcall)).containsExactly(1);
+
+        registry.stop();
+        registry.faults().clear();
+        add(3);
+        assertThat(ports(rollcall)).doesNotContain(3);
+    }
+
+    @Test
+    void leavesCacheToHttpIfDisabled() {
+        try (MockRegistry plain = MockRegistry.builder().refreshCallers(false).start();
+                Rollcall caller = Patient.to(plain.uri()).build()) {
+            plain.add("users", "http://127.0.0.1:1");
+            DiscoveredService users = caller.service("users");
+            users.awaitInstances(1, TIMEOUT);
+
+            plain.add("users", "http://127.0.0.1:2");
+
+            await().atMost(TIMEOUT).until(() -> users.instances().size() == 2);
+            assertThat(users.snapshot().source()).isEqualTo(ServiceSnapshot.Source.PUSH);
+        }
+    }
+
+    @Test
+    void forgetsEjectionOnResetButKeepsPolicy() {
+        List.of(1, 2, 3)
+                .forEach(port -> registry.register(
+                        RegistrationRequest.of("users", "127.0.0.1", port).build()));
+        DiscoveredService users = rollcall.service("users");
+        ServicePolicy policy = ServicePolicy.builder().strategy("round-robin").build();
+        users.setPolicy(policy);
+        eject(users);
+        await().atMost(TIMEOUT)
+                .until(() -> users.eligibleInstances(RequestContext.empty()).size() == 2);
+
+        registry.reset(instance -> true);
+
+        assertThat(users.eligibleInstances(RequestContext.empty())).hasSize(3);
+        assertThat(users.policy()).isSameAs(policy);
+    }
+
+    @Test
+    void closesCircuitBreakerOfInstanceOnReset() throws IOException {
+        registry.register(RegistrationRequest.of("users", "127.0.0.1", 1).build());
+        CircuitBreakerConfig sensitive = CircuitBreakerConfig.custom()
+                .slidingWindowSize(1)
+                .waitDurationInOpenState(Duration.ofHours(1))
+                .build();
+        try (Rollcall caller =
+                Patient.to(registry.uri()).circuitBreaker(sensitive).build()) {
+            call(caller, 500);
+            assertThatExceptionOfType(ServiceCallException.class).isThrownBy(() -> call(caller, 200));
+
+            registry.reset(instance -> true);
+
+            assertThat(call(caller, 200)).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void startsInstancesOfNextTestAsEquals() {
+        DiscoveredService users = rollcall.service("users");
+        users.setPolicy(ServicePolicy.builder()
+                .strategy("round-robin")
+                .slowStart(SlowStart.over(Duration.ofHours(1)))
+                .build());
+        users.instances();
+
+        registry.reset();
+        add(1);
+        add(2);
+
+        assertThat(Stream.generate(users::choose).limit(10).filter(instance -> instance.port() == 2))
+                .hasSize(5);
+    }
+
+    @Test
+    void recoversFromRegistryOutageOnReset() {
+        add(1);
+        assertThat(ports(rollcall)).containsExactly(1);
+        registry.stop();
+        for (int i = 0; i < 2; i++) {
+            assertThatExceptionOfType(RegistryException.class).isThrownBy(rollcall::services);
+        }
+
+        registry.reset();
+        add(2);
+
+        assertThat(ports(rollcall)).containsExactly(2);
+        assertThat(rollcall.services()).containsExactly("users");
+    }
+
+    @Test
+    void letsListenersChangeRegistry() throws Exception {
+        CompletableFuture<Boolean> removed = new CompletableFuture<>();
+        RollcallListener listener = new RollcallListener() {
+            @Override
+            public void onServiceChanged(ServiceChangedEvent event) {
+                registry.add("audit", "http://127.0.0.1:9");
+            }
+
+            @Override
+            public void onEjected(InstanceEjectedEvent event) {
+                removed.complete(registry.deregister("users", event.instance().id()));
+            }
+        };
+        List.of(1, 2, 3).forEach(this::add);
+        try (Rollcall caller = Patient.to(registry.uri()).listener(listener).build()) {
+            eject(caller.service("users"));
+
+            assertThat(removed.get(1, TimeUnit.MINUTES)).isTrue();
+            await().atMost(TIMEOUT).until(() -> ports(caller).size() == 2);
+            caller.service("audit").awaitInstances(1, TIMEOUT);
+        }
+    }
+
+    private RegisteredInstance add(int port) {
+        return registry.add("users", "http://127.0.0.1:" + port);
+    }
+
+    private long requests(Operation operation) {
+        return registry.requests().stream()
+                .filter(request -> request.request().operation() == operation)
+                .count();
+    }
+
+    private static void eject(DiscoveredService service) {
+        try (Selection selection = service.select(RequestContext.empty())) {
+            selection.eject("by the test");
+        }
+    }
+
+    private static int call(Rollcall caller, int status) throws IOException {
+        return caller.service("users").call(CallRequest.once("INCR"), attempt -> {
+            attempt.responded(status);
+            return status;
+        });
+    }
+
+    private static List<Integer> ports(Rollcall caller) {
+        return caller.service("users").instances().stream()
+                .map(ServiceInstance::port)
+                .toList();
+    }
+}
