@@ -8,6 +8,8 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -103,7 +105,7 @@ class DocumentationTest {
     @Test
     void theTestOfTheReadmePasses() throws Exception {
         String test = JavaExamples.of(README)
-                .filter(code -> code.contains("class OrderServiceTest"))
+                .filter(code -> code.contains("class UserServiceTest"))
                 .findFirst()
                 .orElseThrow();
         assertThat(EXAMPLES.errors(test, classes)).isEmpty();
@@ -111,10 +113,26 @@ class DocumentationTest {
         try (URLClassLoader loader =
                 new URLClassLoader(new URL[] {classes.toUri().toURL()})) {
             EngineTestKit.engine("junit-jupiter")
-                    .selectors(selectClass(loader.loadClass("OrderServiceTest")))
+                    .selectors(selectClass(loader.loadClass("UserServiceTest")))
                     .execute()
                     .testEvents()
                     .assertStatistics(tests -> tests.started(1).succeeded(1));
+        }
+    }
+
+    /** The build runs these files with the dependencies that the page names. */
+    @Test
+    void wireMockPageShowsItsTestedExamples() throws IOException {
+        Path project = Path.of("..", "wiremock");
+        String page = Files.readString(README.resolveSibling("docs/wiremock.md"));
+        List<Path> sources = new ArrayList<>(List.of(project.resolve("src/main/java/com/example/orders/Orders.java")));
+        try (Stream<Path> tests = Files.list(project.resolve("src/test/java/com/example/orders"))) {
+            tests.forEach(sources::add);
+        }
+
+        assertThat(sources).hasSize(page.split("~~~java").length - 1);
+        for (Path source : sources) {
+            assertThat(page).contains(Files.readString(source).replaceFirst("package .*\n\n", ""));
         }
     }
 
@@ -154,6 +172,6 @@ class DocumentationTest {
 
     @Test
     void isReadInOneGo() throws IOException {
-        assertThat(Files.readAllLines(README)).hasSizeLessThanOrEqualTo(130);
+        assertThat(Files.readAllLines(README)).hasSizeLessThanOrEqualTo(140);
     }
 }

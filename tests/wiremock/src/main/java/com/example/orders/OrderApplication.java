@@ -1,0 +1,6 @@
+package com.example.orders;
+
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+
+@SpringBootApplication
+class OrderApplication {}
