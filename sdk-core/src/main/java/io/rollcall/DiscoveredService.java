@@ -168,7 +168,7 @@ public final class DiscoveredService {
      */
     public <R extends @Nullable Object> CompletableFuture<R> callAsync(
             CallRequest request, AttemptSender<? extends CompletionStage<R>> sender) {
-        CachedService followed = current();
+        CachedService followed = current().use();
         return new PendingCall<>(new DelegatedCall(followed.balancer(), request, calls), sender)
                 .start(followed.isKnown() ? null : followed.ready());
     }
@@ -191,6 +191,14 @@ public final class DiscoveredService {
     /** All known instances, whatever their status. Unmodifiable. */
     public List<ServiceInstance> instances() {
         return snapshot().instances();
+    }
+
+    /**
+     * Returns the instances that {@code request} could go to now, on its first attempt or on a retry. Selects nothing
+     * and never blocks. The list is unmodifiable, and empty until the service is {@linkplain #ready() known}.
+     */
+    public List<ServiceInstance> eligibleInstances(RequestContext request) {
+        return current().balancer().eligibleInstances(request);
     }
 
     /**
@@ -268,7 +276,7 @@ public final class DiscoveredService {
             followed = current();
             followed.awaitKnown(end.get());
         }
-        return followed.balancer();
+        return followed.use().balancer();
     }
 
     private static CompletableFuture<?> endAfter(@Nullable Duration left) {

@@ -234,6 +234,8 @@ class StatedPoliciesTest {
             panic-threshold: 3                  | rollcall.services.users.panic-threshold: 3.0 (expected: a share
             outlier-detection: {max-ejected: 7} | rollcall.services.users.outlier-detection.max-ejected: 7.0 (expected: a share
             retry: {backoff: {max: 3s}}         | rollcall.services.users.retry.backoff: has no base (expected: base)
+            retry: {enabled: false, total-timeout: 1s} | rollcall.services.users.retry.total-timeout: no longer supported (expected: rollcall.services.users.timeout)
+            retry: {per-attempt-timeout: 1s}    | rollcall.services.users.retry.per-attempt-timeout: no longer supported (expected: rollcall.services.users.attempt-timeout)
             hedging: {enabled: true}            | rollcall.services.users.hedging: has neither after nor percentile
             routes: [{strict: true}]            | rollcall.services.users.routes[0]: has neither to nor split
             require: {version: two}             | rollcall.services.users.require.version: "two" (expected: a SemVer range
@@ -259,7 +261,7 @@ class StatedPoliciesTest {
     private static TreeSet<String> keys(Class<? extends Record> type) {
         return Arrays.stream(type.getRecordComponents())
                 .map(RecordComponent::getName)
-                .filter(name -> !name.equals("enabled"))
+                .filter(name -> !List.of("enabled", "totalTimeout", "perAttemptTimeout").contains(name))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 

@@ -47,10 +47,7 @@ final class InstanceHealth {
             CircuitBreakers breakers, CircuitBreakerConfig config, TimeSource time, ServiceInstance instance) {
         CircuitBreaker made = breakers.create(
                 instance,
-                CircuitBreakerConfig.from(config)
-                        .clock(MonotonicClock.of(time))
-                        .currentTimestampFunction(clock -> time.nanoTime(), TimeUnit.NANOSECONDS)
-                        .build());
+                MonotonicClock.applyTo(CircuitBreakerConfig.from(config), time).build());
         made.getEventPublisher()
                 .onStateTransition(event -> opened = event.getStateTransition().getToState() == State.OPEN);
         return made;
