@@ -229,7 +229,10 @@ public final class RollcallBuilder {
         return this;
     }
 
-    /** The host of instances that do not set one. Default: detected, see {@link #preferredNetworks}. */
+    /**
+     * Sets the host of instances that do not set one. Default: detected, see {@link #preferredNetworks}. A detected
+     * address is replaced if no network interface has had it for two renewals. A configured host never changes.
+     */
     public RollcallBuilder host(String host) {
         this.host = ServiceInstance.named("host").host(host).port(1).build().host();
         return this;

@@ -137,8 +137,14 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
         return now != null && now.isOf(registration) ? now : null;
     }
 
-    private static String key(Registration registration) {
-        return registration.instance().service() + "/" + registration.instance().id();
+    /** A registration keeps its meters if its default id changes. */
+    private String key(Registration registration) {
+        return registrations.entrySet().stream()
+                .filter(known -> known.getValue().isOf(registration))
+                .map(Map.Entry::getKey)
+                .findAny()
+                .orElse(registration.instance().service() + "/"
+                        + registration.instance().id());
     }
 
     /** While a fleet moves, it tells who still reads the former registry. */

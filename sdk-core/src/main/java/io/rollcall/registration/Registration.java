@@ -10,7 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An instance of this process that is kept registered: its lease is renewed, and if the registry loses it, it is
- * registered again with its current values. That ends with {@link #close()}, or when a newer process takes over the id.
+ * registered again with its current values. That ends with {@link #close()}, or when a newer process takes over an id
+ * that you chose.
+ *
+ * <p>If you leave the id or the host unset, {@link #instance()} may change them later. A process that loses its default
+ * id to a newer process at the same address is a replica, and continues with a new id. A detected address is replaced
+ * if the machine no longer has it, and a default id changes with it.
  *
  * <pre>{@code
  * Registration orders = rollcall.register(ServiceInstance.named("order-service").port(8080).build());
@@ -45,7 +50,7 @@ public interface Registration extends AutoCloseable {
          * the lease expires.
          */
         ABANDONED,
-        /** Ended: a newer process has registered the same id, and its registration is kept. */
+        /** Ended: a newer process has registered the same id, and its registration is kept. Never for a default id. */
         SUPERSEDED;
 
         /** Whether this is final: the registration has ended. */

@@ -1,6 +1,7 @@
 package io.rollcall.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -190,6 +191,58 @@ public abstract class RegistryFaultsContract {
 
         assertThat(after.state()).isEqualTo(State.REGISTERED);
         assertThat(only(changing).port()).isEqualTo(8081);
+    }
+
+    @Test
+    @DisplayName("F79 replicas behind one address stay UP, and the address stays in use after the newest has left")
+    void replicasWithOneDefaultIdOutliveTheNewest() {
+        ServiceInstance replica =
+                ServiceInstance.named("replicated").host("127.0.0.1").port(8080).build();
+        Registration older = withFrequentHeartbeats().register(replica);
+        older.awaitUp(PATIENCE);
+        DiscoveredService replicated = connected().service("replicated");
+        replicated.awaitInstances(1, PATIENCE);
+        Registration newer = connected().register(replica);
+        newer.awaitUp(PATIENCE);
+
+        await().atMost(PATIENCE).until(() -> !older.instance().id().equals(replica.id()));
+        older.awaitUp(PATIENCE);
+        awaitOnly(replicated, newer);
+        newer.close();
+
+        awaitOnly(replicated, older);
+        assertThat(older.instance().generation()).isLessThan(newer.instance().generation());
+    }
+
+    @Test
+    @DisplayName("F79 a replica that starts behind the only address does not take the address out")
+    void startingReplicaLeavesTheAddressInUse() {
+        assumeTrue(server().holdsSeveralEntriesPerAddress(), "a newer replica replaces the entry");
+        assumeTrue(connected().capabilities().contains(Capability.STATUS), "it lists only instances that are UP");
+        Registration older = connected().register(instance("scaled", 8080));
+        DiscoveredService scaled = connected().service("scaled");
+        scaled.awaitInstances(1, PATIENCE);
+
+        connected()
+                .register(instance("scaled", 8080).toBuilder()
+                        .id("scaled-2")
+                        .status(InstanceStatus.STARTING)
+                        .build());
+
+        await().atMost(PATIENCE).until(() -> !scaled.snapshot().refused().isEmpty()); // Both are listed.
+        awaitOnly(scaled, older);
+    }
+
+    /** Some backends notice a newer process only with every tenth heartbeat. */
+    private Rollcall withFrequentHeartbeats() {
+        return opened(to(server().uri()).heartbeat(Duration.ofMillis(200)).build());
+    }
+
+    private static void awaitOnly(DiscoveredService service, Registration registration) {
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(service.instances())
+                        .extracting(ServiceInstance::id, ServiceInstance::status)
+                        .containsExactly(tuple(registration.instance().id(), InstanceStatus.UP)));
     }
 
     private static List<Integer> ports(DiscoveredService service) {

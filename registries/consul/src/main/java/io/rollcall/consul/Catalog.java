@@ -119,6 +119,14 @@ final class Catalog {
         boolean weighted = read.legal().stream().anyMatch(entry -> entry.isForeign() && entry.foreignWeight() != 1);
         Map<String, CatalogEntry> byId = new LinkedHashMap<>();
         read.legal().forEach(entry -> byId.merge(entry.instance().id(), entry, CatalogEntry.PREFERRED));
+        // Discovery decides what older entries at the same address mean, so they are not merged here.
+        List<CatalogEntry> replicas = read.legal().stream()
+                .filter(entry -> !entry.suspect()
+                        && entry.mayBeReplicaOf(
+                                byId.getOrDefault(entry.instance().id(), entry)))
+                .map(CatalogEntry::withDistinctId)
+                .toList();
+        replicas.forEach(entry -> byId.merge(entry.instance().id(), entry, CatalogEntry.PREFERRED));
         return ServiceView.builder(service)
                 .instances(byId.values().stream()
                         .map(entry -> entry.weighted(weighted))

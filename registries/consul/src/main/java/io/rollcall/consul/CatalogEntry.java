@@ -47,7 +47,7 @@ record CatalogEntry(ServiceInstance instance, int foreignWeight, boolean suspect
         String address = registered.path("Address").stringValue("");
         ServiceInstance.Builder builder = ServiceInstance.named(service)
                 .host(address.isEmpty() ? json.path("Node").path("Address").stringValue("") : address)
-                .port(registered.path("Port").intValue(0));
+                .port(port(registered));
         long modifiedAt = registered.path("ModifyIndex").longValue(0);
         Checks checks = Checks.of(json.path("Checks"), registered.path("ID").stringValue(""));
         if (!registered.path("Meta").has(ServiceDefinition.STATUS)) {
@@ -60,6 +60,17 @@ record CatalogEntry(ServiceInstance instance, int foreignWeight, boolean suspect
                 .status(checks.status(reported))
                 .build();
         return new CatalogEntry(instance, NOT_FOREIGN, checks.suspects(reported), modifiedAt);
+    }
+
+    /** Since Consul 1.22, a service may have a list of named ports instead of one port. */
+    private static int port(JsonNode registered) {
+        int port = registered.path("Port").intValue(0);
+        for (JsonNode named : registered.path("Ports")) {
+            if (port == 0 && named.path("Default").booleanValue(false)) {
+                port = named.path("Port").intValue(0);
+            }
+        }
+        return port;
     }
 
     /** Consul's id of an entry, valid or not. */
@@ -150,6 +161,21 @@ record CatalogEntry(ServiceInstance instance, int foreignWeight, boolean suspect
             return instance;
         }
         return instance.toBuilder().weight(foreignWeight).build();
+    }
+
+    /**
+     * Returns whether this entry may belong to a replica of {@code newer}, which has the same id at another agent.
+     * Processes that register one address have the same default id.
+     */
+    boolean mayBeReplicaOf(CatalogEntry newer) {
+        return instance.generation() < newer.instance.generation()
+                && instance.authority().equals(newer.instance.authority());
+    }
+
+    /** Returns this entry with its generation appended to its id. */
+    CatalogEntry withDistinctId() {
+        String id = ForeignInstance.id(instance.id() + "." + instance.generation());
+        return new CatalogEntry(instance.toBuilder().id(id).build(), foreignWeight, suspect, modifiedAt);
     }
 
     boolean isForeign() {

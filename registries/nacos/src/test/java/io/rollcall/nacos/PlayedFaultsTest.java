@@ -45,6 +45,11 @@ class PlayedFaultsTest extends RegistryFaultsContract {
         }
 
         @Override
+        public boolean holdsSeveralEntriesPerAddress() {
+            return false;
+        }
+
+        @Override
         public boolean keepsData() {
             return false;
         }

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.net.URI;
 import java.nio.channels.DatagramChannel;
 import java.util.List;
@@ -39,7 +41,7 @@ public record OwnAddress(
         Supplier<List<NetworkInterfaceInfo>> interfaces,
         Supplier<@Nullable InetAddress> route,
         boolean loopbackLast)
-        implements Supplier<String> {
+        implements HostAddress {
     private static final Logger LOG = LoggerFactory.getLogger(OwnAddress.class);
     private static final long PROBE_TIMEOUT_MILLIS = 1_000;
     private static final int ANY_PORT = 9;
@@ -89,21 +91,13 @@ public record OwnAddress(
         return new OwnAddress(host, preferred, interfaceName, interfaces, route, last);
     }
 
-    /**
-     * The address in the form a registration uses: a name or IP address without brackets or scope.
-     *
-     * @throws IllegalStateException if there is none
-     */
     @Override
     public String get() {
         if (host != null) {
             return host;
         }
         List<NetworkInterfaceInfo> present = interfaces.get();
-        InetAddress found = inPreferredNetwork(present);
-        if (found == null) {
-            found = onNamedInterface(present);
-        }
+        InetAddress found = onConfiguredNetwork(present);
         if (found == null) {
             found = onRouteOrAny(present);
         }
@@ -111,6 +105,43 @@ public record OwnAddress(
             throw noneAmong(present);
         }
         return text(found);
+    }
+
+    /** An interface that is down still counts, because its address works again when the link returns. */
+    @Override
+    public boolean isGone(String address) {
+        InetAddress detected = host == null ? IpLiteral.parse(address).orElse(null) : null;
+        try {
+            return detected != null
+                    && !detected.isLoopbackAddress()
+                    && NetworkInterface.getByInetAddress(detected) == null;
+        } catch (SocketException e) {
+            LOG.debug("The network interfaces could not be listed", e);
+            return false;
+        }
+    }
+
+    /**
+     * Never returns loopback, and never leaves the configured networks or interface. A registration does not move back,
+     * so a fallback address would outlast a VPN that reconnects.
+     */
+    @Override
+    public @Nullable String replacementFor(String gone) {
+        boolean isRestricted = interfaceName != null
+                || IpLiteral.parse(gone)
+                        .filter(address -> preferred.stream().anyMatch(range -> range.contains(address)))
+                        .isPresent();
+        List<NetworkInterfaceInfo> present = interfaces.get();
+        InetAddress found = onConfiguredNetwork(present);
+        if (found == null && !isRestricted) {
+            found = loopbackLast(true).onRouteOrAny(present);
+        }
+        return found == null || !isReachable(found) || text(found).equals(gone) ? null : text(found);
+    }
+
+    private @Nullable InetAddress onConfiguredNetwork(List<NetworkInterfaceInfo> present) {
+        InetAddress found = inPreferredNetwork(present);
+        return found == null ? onNamedInterface(present) : found;
     }
 
     // Loops rather than streams: each lambda delays the start of an application, and this runs once.

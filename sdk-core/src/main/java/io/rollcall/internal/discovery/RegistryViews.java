@@ -1,6 +1,6 @@
 package io.rollcall.internal.discovery;
 
-import io.rollcall.internal.discovery.Twins.Entry;
+import io.rollcall.internal.discovery.DuplicateEntries.Entry;
 import io.rollcall.model.RefusedEntry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.model.ServiceSnapshot;
@@ -28,7 +28,7 @@ final class RegistryViews {
     private final List<RegistryView> all;
     private final List<RegistryView> withoutFallback;
     private final TimeSource time;
-    private final Twins twins = new Twins();
+    private final DuplicateEntries duplicates = new DuplicateEntries();
     /** Ids that two processes have. */
     private final Map<String, Boolean> shared = new RecentlyUsed<>();
 
@@ -47,7 +47,7 @@ final class RegistryViews {
     ServiceSnapshot snapshot(ServiceSnapshot before, Source source, Duration age) {
         fallsBack = isFallbackNeeded();
         CurrentView only = all.get(0).current;
-        if (all.size() == 1 && twins.areNone(only.served(), before.instances())) {
+        if (all.size() == 1 && duplicates.areNone(only.served(), before.instances())) {
             return ServiceSnapshot.of(before.service(), only.revision(), only.served(), source, age, time)
                     .with(only.lost.unconfirmed())
                     .withRefused(only.refused());
@@ -67,11 +67,11 @@ final class RegistryViews {
             }
         }
         Map<String, Entry> merged = new LinkedHashMap<>();
-        twins.count(entries, all, time.nanoTime(), entry -> add(entry, merged));
+        duplicates.onePerAddress(entries, this::hasLeft, time.nanoTime()).forEach(entry -> add(entry, merged));
         entries.stream()
                 .map(entry -> entry.instance().id())
                 .filter(id -> !merged.containsKey(id) && !shared.containsKey(id))
-                .limit(Twins.MOST_REMEMBERED)
+                .limit(AddressEntries.MAX_REMEMBERED)
                 .forEach(id -> refused.add(new RefusedEntry(id, "address: another entry counts, or its process left")));
         dropped.removeAll(merged.keySet());
         List<ServiceInstance> now = new ArrayList<>();
@@ -89,6 +89,10 @@ final class RegistryViews {
         return ServiceSnapshot.of(before.service(), revision, now, source, age, time)
                 .with(new UnconfirmedInstances(retained, suspects, dropped))
                 .withRefused(refused);
+    }
+
+    private boolean hasLeft(Entry entry) {
+        return all.get(entry.registry()).current.hasLeft(entry.instance());
     }
 
     /**

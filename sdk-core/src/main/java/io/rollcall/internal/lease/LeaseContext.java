@@ -2,13 +2,13 @@ package io.rollcall.internal.lease;
 
 import io.rollcall.internal.NextStep;
 import io.rollcall.internal.SdkRuntime;
+import io.rollcall.internal.address.HostAddress;
 import io.rollcall.internal.event.Listeners;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.time.TimeSource;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param backend the registry
  * @param timing when requests are due
- * @param ownAddress the host for instances without a host; blocks, and throws while it is unknown
+ * @param ownAddress the host for instances without a host
  * @param listeners receive the events of all registrations
  */
 record LeaseContext(
@@ -26,7 +26,7 @@ record LeaseContext(
         SdkRuntime runtime,
         LeaseTiming timing,
         RegistrationConfig config,
-        Supplier<String> ownAddress,
+        HostAddress ownAddress,
         Listeners listeners) {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseContext.class);
 

@@ -10,6 +10,7 @@ import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.Capability;
 import io.rollcall.registry.RegistryException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -34,22 +35,23 @@ public final class LeaseLoop implements ManagedRegistration {
     private final RegistrationLog log;
     private final RegistrationEvents events;
     private final LeaseState state;
-    private final Succession succession;
+    private final InstanceIdentity identity;
     private final CompletableFuture<Void> firstResult = new CompletableFuture<>();
     private @Nullable ScheduledFuture<?> timer;
     private boolean sending;
     private long reportedOverdue;
 
     /** @param health the combined result of the checks that this instance depends on; must not block */
-    LeaseLoop(ServiceInstance instance, Succession succession, LeaseContext context, Supplier<Health> health) {
+    LeaseLoop(CompletedInstance completed, LeaseContext context, Supplier<Health> health) {
+        ServiceInstance instance = completed.instance();
         this.context = context;
-        this.succession = succession;
         this.health = health;
         this.log = new RegistrationLog(instance.service() + "/" + instance.id());
+        this.identity = new InstanceIdentity(completed, context, log);
         this.events = new RegistrationEvents(this, log, context.listeners());
         boolean keepsStatus = context.backend().capabilities().contains(Capability.STATUS);
         this.state = new LeaseState(
-                instance, context.timing(), keepsStatus, context.time().nanoTime());
+                completed, context.timing(), keepsStatus, context.time().nanoTime());
         if (health.get().checked()) {
             state.health(InstanceStatus.STARTING, context.time().nanoTime());
         }
@@ -100,14 +102,25 @@ public final class LeaseLoop implements ManagedRegistration {
         if (!hasHost() && !findHost()) {
             return;
         }
+        followHost();
+        LeaseResult result = send();
+        if (result != null && result.isConflict() && resolves(Objects.requireNonNull(result.failure()))) {
+            result = Objects.requireNonNullElse(send(), result);
+        }
+        if (result != null) {
+            apply(result);
+        }
+    }
+
+    /** Sends the due request. Returns null if none is due. */
+    private @Nullable LeaseResult send() {
+        identity.removeFormerEntries();
         long sentAt = now();
         LeaseRequest request;
         synchronized (this) {
             request = state.next(sentAt);
         }
-        if (request.kind() != Kind.NOTHING) {
-            apply(succeeded(request.sendTo(context.backend(), sentAt, log)));
-        }
+        return request.kind() == Kind.NOTHING ? null : request.sendTo(context.backend(), sentAt, log);
     }
 
     /** Without a host, nothing can have been registered. */
@@ -118,7 +131,7 @@ public final class LeaseLoop implements ManagedRegistration {
     /** Looks for this process's host, which was unknown so far. A look-up without result counts as a failed request. */
     private boolean findHost() {
         try {
-            String host = context.ownAddress().get();
+            String host = identity.detectHost();
             synchronized (this) {
                 if (!hasHost()) { // Else it was set meanwhile.
                     state.choose(state.chosen().toBuilder().host(host).build(), now());
@@ -133,35 +146,72 @@ public final class LeaseLoop implements ManagedRegistration {
         }
     }
 
-    /**
-     * If the registry refused this instance because of an older process with a higher generation, registers it again
-     * with a still higher generation.
-     */
-    private LeaseResult succeeded(LeaseResult result) {
-        RegistryException failure = result.failure();
-        OptionalLong generation = failure == null ? OptionalLong.empty() : succession.generationAfter(failure);
-        long sentAt = now();
-        LeaseRequest again;
-        synchronized (this) {
-            if (generation.isEmpty() || !state.succeed(generation.getAsLong())) {
-                return result;
-            }
-            again = state.next(sentAt);
+    /** Moves the instance to a new address if this machine has lost the detected address. */
+    private void followHost() {
+        ServiceInstance before = instance();
+        String host = identity.newHost(before, shortestHeartbeat());
+        if (host != null && identifyAs(identity.idAt(before, host), host)) {
+            log.moved(before.host(), host);
         }
-        log.succeeds(generation.getAsLong());
-        return again.sendTo(context.backend(), sentAt, log);
+    }
+
+    private synchronized long shortestHeartbeat() {
+        return context.timing().shortestHeartbeat(state.lease());
+    }
+
+    /**
+     * Raises the generation if an older process holds the id, or takes another id if a replica holds it. Returns false
+     * if the conflict remains.
+     */
+    private boolean resolves(RegistryException conflict) {
+        OptionalLong generation = identity.generationAfter(conflict);
+        if (generation.isPresent() && succeed(generation.getAsLong())) {
+            log.succeeds(generation.getAsLong());
+            return true;
+        }
+        String id = identity.replicaId(instance());
+        boolean renamed = id != null && identifyAs(id, null);
+        if (renamed) {
+            log.replica(instance());
+        }
+        return renamed;
+    }
+
+    private synchronized boolean succeed(long generation) {
+        return state.succeed(generation);
+    }
+
+    /** Changes the id, and the host unless it is null. Returns false if the registration is closing. */
+    private synchronized boolean identifyAs(String id, @Nullable String host) {
+        if (isClosing()) {
+            return false;
+        }
+        ServiceInstance before = state.chosen();
+        ServiceInstance after = before.toBuilder()
+                .id(id)
+                .host(host == null ? before.host() : host)
+                .build();
+        state.choose(after, now());
+        identity.changed(before, after);
+        return true;
     }
 
     private void apply(LeaseResult result) {
         State before;
+        boolean isStandby;
         synchronized (this) {
             before = recordState();
             state.apply(result, now());
+            isStandby = result.isConflict() && state.isStandby();
             recordState();
         }
-        log.result(result, before);
+        if (isStandby) {
+            log.standby();
+        } else {
+            log.result(result, before);
+        }
         log.takenOut(isTakenOut());
-        if (result.failure() == null) {
+        if (result.failure() == null || isStandby) {
             firstResult.complete(null);
         } else {
             firstResult.completeExceptionally(result.failure());

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 record LeaseRequest(Kind kind, ServiceInstance instance, boolean checked) {
 
-    /** The time between two removals of a withheld instance, which has no lease to keep. */
-    private static final Lease WITHHELD = new Lease(Duration.ofSeconds(30), Duration.ofSeconds(10));
+    /** Paces the requests of an instance that is not listed, and so has no lease to keep. */
+    static final Lease UNLISTED = new Lease(Duration.ofSeconds(30), Duration.ofSeconds(10));
 
     enum Kind {
         NOTHING,
@@ -58,7 +58,7 @@ record LeaseRequest(Kind kind, ServiceInstance instance, boolean checked) {
             case RENEW -> renew(backend);
             case WITHHOLD -> {
                 backend.deregister(instance);
-                yield WITHHELD;
+                yield UNLISTED;
             }
             case DEREGISTER -> {
                 backend.deregister(instance);

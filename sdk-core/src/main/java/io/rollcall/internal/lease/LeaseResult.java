@@ -16,4 +16,10 @@ record LeaseResult(
         LeaseRequest request,
         @Nullable Lease lease,
         @Nullable RegistryException failure,
-        long sentAt) {}
+        long sentAt) {
+
+    /** Returns whether the registry rejected the request because of a newer process. */
+    boolean isConflict() {
+        return failure != null && failure.kind() == RegistryException.Kind.CONFLICT;
+    }
+}

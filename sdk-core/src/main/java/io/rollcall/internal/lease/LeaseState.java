@@ -7,6 +7,7 @@ import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration.State;
 import io.rollcall.registry.Lease;
 import io.rollcall.registry.RegistryException;
+import java.util.Objects;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,14 @@ import org.jspecify.annotations.Nullable;
  *
  * While OPEN the instance is registered, and again whenever the registry does not know it. While DRAINING it is only
  * renewed, so that nothing registers it again. While REMOVING only the removal is sent, until the registry acknowledges
- * it. Times are monotonic nanoseconds. Not threadsafe: guarded by the loop.
+ * it.
+ *
+ * <p>A newer generation ends the registration only if the user chose the id. With a default id, the newer process is a
+ * replica at the same address. If even a unique id does not resolve that conflict, the registry holds one entry per
+ * address. The instance is then on <em>standby</em>: it counts as registered, because callers reach it through the
+ * replica's entry, and it tries to register with every heartbeat.
+ *
+ * <p>Times are monotonic nanoseconds. Not threadsafe: guarded by the loop.
  */
 final class LeaseState {
     enum Phase {
@@ -33,11 +41,13 @@ final class LeaseState {
 
     private final LeaseTiming timing;
     private final boolean keepsStatus;
+    private final boolean hasDefaultId;
     private final DesiredState desired;
     private final LeaseValidity validity = new LeaseValidity();
     private Phase phase = Phase.OPEN;
     private State end = State.CLOSED;
     private @Nullable RegistryException lastError;
+    private boolean standby;
     private boolean singleRemovalAttempt;
     private boolean drainingAcknowledged;
     private long drainingSince;
@@ -47,8 +57,9 @@ final class LeaseState {
     /**
      * @param keepsStatus whether the registry stores the status; otherwise only instances that are UP are registered
      */
-    LeaseState(ServiceInstance instance, LeaseTiming timing, boolean keepsStatus, long now) {
-        this.desired = new DesiredState(instance);
+    LeaseState(CompletedInstance completed, LeaseTiming timing, boolean keepsStatus, long now) {
+        this.desired = new DesiredState(completed.instance());
+        this.hasDefaultId = completed.hasDefaultId();
         this.timing = timing;
         this.keepsStatus = keepsStatus;
         this.due = now;
@@ -60,7 +71,7 @@ final class LeaseState {
         }
         boolean valid = validity.stillValid(now);
         return switch (phase) {
-            case OPEN -> valid && isRenewalEnough() ? renewal() : registration();
+            case OPEN -> valid && !standby && isRenewalEnough() ? renewal() : registration();
             case DRAINING -> valid ? renewal() : LeaseRequest.nothing(instance());
             case REMOVING -> new LeaseRequest(Kind.DEREGISTER, instance(), false);
             case OVER -> LeaseRequest.nothing(instance());
@@ -118,7 +129,12 @@ final class LeaseState {
             return;
         }
         if (result.failure() == null) {
+            standby = false;
             acknowledged(result, result.request(), now);
+        } else if (result.isConflict() && hasDefaultId && result.request().kind() != Kind.DEREGISTER) {
+            standby = true;
+            Lease pace = Objects.requireNonNullElse(validity.lease(), LeaseRequest.UNLISTED);
+            acknowledged(new LeaseResult(result.request(), pace, null, result.sentAt()), result.request(), now);
         } else {
             failed(result.request(), result.failure(), now);
         }
@@ -291,6 +307,10 @@ final class LeaseState {
     /** The instance with the status that the user chose, whatever the health checks report. */
     ServiceInstance chosen() {
         return desired.chosen();
+    }
+
+    boolean isStandby() {
+        return standby;
     }
 
     Phase phase() {

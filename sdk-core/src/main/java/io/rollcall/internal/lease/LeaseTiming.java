@@ -18,9 +18,17 @@ record LeaseTiming(Randomness randomness, @Nullable Duration heartbeat) {
     private static final Backoff REMOVAL_BACKOFF = new Backoff(FIRST_BACKOFF, Duration.ofSeconds(1));
 
     long untilNextHeartbeat(Lease lease) {
+        return Math.round(period(lease) * (0.9 + 0.2 * randomness.unit()));
+    }
+
+    /** Returns the shortest time between two heartbeats. */
+    long shortestHeartbeat(@Nullable Lease lease) {
+        return Math.round(0.9 * period(lease == null ? LeaseRequest.UNLISTED : lease));
+    }
+
+    private long period(Lease lease) {
         long configured = (heartbeat == null ? lease.heartbeat() : heartbeat).toNanos();
-        long period = Math.min(configured, lease.ttl().toNanos() / 2);
-        return Math.round(period * (0.9 + 0.2 * randomness.unit()));
+        return Math.min(configured, lease.ttl().toNanos() / 2);
     }
 
     /**

@@ -82,10 +82,11 @@ public final class ProcessRegistrations implements AutoCloseable {
         }
         Map<String, HealthCheck> ownChecks = options.healthChecks();
         ownChecks.forEach(common.toBuilder()::healthCheck); // refuses a name that is in use
-        ServiceInstance complete = networks.checkOwn(registrars.complete(instance));
+        CompletedInstance completed = registrars.complete(instance);
+        ServiceInstance complete = networks.checkOwn(completed.instance());
         HealthMonitor own = monitor(complete.service() + "/" + complete.id(), ownChecks);
         ManagedRegistration added =
-                registrars.register(complete, () -> health.health().and(own.health()));
+                registrars.register(completed, () -> health.health().and(own.health()));
         own.start(added::healthChanged);
         added.whenOver().thenRun(own::close);
         listeners.notify(RollcallListener::onRegistrationAdded, new RegistrationAddedEvent(added));

@@ -1,6 +1,7 @@
 package io.rollcall.internal.lease;
 
 import io.rollcall.internal.SdkRuntime;
+import io.rollcall.internal.address.HostAddress;
 import io.rollcall.internal.event.Listeners;
 import io.rollcall.internal.health.Health;
 import io.rollcall.model.ServiceInstance;
@@ -43,7 +44,7 @@ public final class Registrar implements AutoCloseable {
             RegistryBackend backend,
             SdkRuntime runtime,
             RegistrationConfig config,
-            Supplier<String> ownAddress,
+            HostAddress ownAddress,
             Listeners listeners) {
         LeaseTiming timing = new LeaseTiming(runtime.randomness(), config.heartbeat());
         this.context = new LeaseContext(backend, runtime, timing, config, ownAddress, listeners);
@@ -60,21 +61,13 @@ public final class Registrar implements AutoCloseable {
     /**
      * Registers {@code instance} and keeps it registered. Returns at once, unless fail-fast is configured.
      *
-     * @param instance as {@link #complete} returned it; without a generation it gets the next one
      * @param health the combined result of the checks that the instance depends on; must not block
      * @throws IllegalStateException if this process has registered the id already, or the registrar is closed
      * @throws RegistryException with fail-fast, if the first attempt failed
      */
-    public LeaseLoop register(ServiceInstance instance, Supplier<Health> health) {
-        boolean numbered = instance.generation() > 0;
-        Succession succession =
-                new Succession(!numbered, context.time(), context.runtime().randomness());
-        ServiceInstance first = numbered
-                ? instance
-                : instance.toBuilder()
-                        .generation(Generations.next(context.time()))
-                        .build();
-        LeaseLoop loop = new LeaseLoop(first, succession, context, health);
+    public LeaseLoop register(CompletedInstance completed, Supplier<Health> health) {
+        ServiceInstance instance = completed.instance();
+        LeaseLoop loop = new LeaseLoop(completed, context, health);
         String key = instance.service() + "/" + instance.id();
         claim(key, loop);
         loop.whenOver().thenRun(() -> loops.remove(key, loop));
@@ -90,13 +83,18 @@ public final class Registrar implements AutoCloseable {
     }
 
     /**
-     * Returns {@code instance} with defaults for what is unset: this process's host, the time. A host that is not known
-     * yet, since its look-up is slow, is left to the registration.
+     * Returns {@code instance} with defaults for what is unset: this process's host, the time, the next generation. A
+     * host that is not known yet, since its look-up is slow, is left to the registration.
      */
-    public ServiceInstance complete(ServiceInstance instance) {
+    public CompletedInstance complete(ServiceInstance instance) {
         ServiceInstance.Builder builder = instance.toBuilder();
-        if (instance.registeredAt() == 0) {
+        // An instance with a registration time was registered before, under its id. The relay forwards such instances.
+        boolean isNew = instance.registeredAt() == 0;
+        if (isNew) {
             builder.registeredAt(context.time().currentTimeMillis());
+        }
+        if (instance.generation() == 0) {
+            builder.generation(Generations.next(context.time()));
         }
         if (instance.host().isEmpty()) {
             try {
@@ -105,11 +103,21 @@ public final class Registrar implements AutoCloseable {
                 if (instance.id().isEmpty()) {
                     long random = context.runtime().randomness().bits();
                     String host = "unknown-" + Long.toUnsignedString(random, Character.MAX_RADIX);
-                    builder.id(instance.toBuilder().host(host).build().id());
+                    builder.id(InstanceIdentity.defaultId(instance, host));
                 }
             }
         }
-        return builder.build();
+        return new CompletedInstance(
+                builder.build(),
+                isNew && hasDefaultId(instance),
+                instance.host().isEmpty(),
+                instance.generation() == 0);
+    }
+
+    private static boolean hasDefaultId(ServiceInstance instance) {
+        return instance.host().isEmpty()
+                ? instance.id().isEmpty()
+                : instance.id().equals(InstanceIdentity.defaultId(instance, instance.host()));
     }
 
     private void claim(String key, LeaseLoop loop) {

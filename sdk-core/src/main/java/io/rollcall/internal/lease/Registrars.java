@@ -48,7 +48,7 @@ public final class Registrars implements AutoCloseable {
     }
 
     /** Returns {@code instance} as {@link Registrar#complete} does. */
-    public ServiceInstance complete(ServiceInstance instance) {
+    public CompletedInstance complete(ServiceInstance instance) {
         return registrars.get(0).complete(instance);
     }
 
@@ -59,7 +59,7 @@ public final class Registrars implements AutoCloseable {
      * @throws IllegalStateException if this process has registered the id already, or the registrars are closed
      * @throws RegistryException with fail-fast, if the first attempt failed
      */
-    public ManagedRegistration register(ServiceInstance instance, Supplier<Health> health) {
+    public ManagedRegistration register(CompletedInstance instance, Supplier<Health> health) {
         if (registrars.size() == 1) {
             return registrars.get(0).register(instance, health);
         }

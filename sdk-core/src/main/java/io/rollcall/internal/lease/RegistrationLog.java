@@ -2,6 +2,7 @@ package io.rollcall.internal.lease;
 
 import io.rollcall.internal.NextStep;
 import io.rollcall.internal.lease.LeaseRequest.Kind;
+import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration.State;
 import io.rollcall.registry.Lease;
 import io.rollcall.registry.RegistryException;
@@ -25,6 +26,7 @@ final class RegistrationLog {
     private volatile RegistryException.@Nullable Kind currentFailure;
     private volatile boolean clampReported;
     private volatile boolean takenOut;
+    private volatile boolean standby;
 
     RegistrationLog(String name) {
         this.name = name;
@@ -50,6 +52,7 @@ final class RegistrationLog {
             LOG.info("{}: the registry responds again", name);
         }
         currentFailure = null;
+        standby = false;
     }
 
     private void failed(LeaseRequest request, RegistryException failure, State before) {
@@ -86,6 +89,27 @@ final class RegistrationLog {
                         + " over, with generation {}.",
                 name,
                 generation);
+    }
+
+    void replica(ServiceInstance instance) {
+        LOG.info(
+                "{}: a newer process has registered the same default id, so {} is shared by replicas. This process"
+                        + " continues as {}.",
+                name,
+                instance.authority(),
+                instance.id());
+    }
+
+    /** Logs only the start of a standby period. */
+    void standby() {
+        if (!standby) {
+            standby = true;
+            LOG.info("{}: the registry lists a newer replica for this address instead of this process.", name);
+        }
+    }
+
+    void moved(String from, String to) {
+        LOG.warn("{}: this machine no longer has the address {}. Registering {} instead.", name, from, to);
     }
 
     void over(State state) {

@@ -31,6 +31,36 @@ class OwnAddressTest {
     }
 
     @Test
+    void onlyADetectedAddressThatNoInterfaceHasIsGone() {
+        OwnAddress detecting = own(null, List.of(), null, null);
+
+        assertThat(detecting.isGone("203.0.113.77")).isTrue();
+        assertThat(own("203.0.113.77", List.of(), null, null).isGone("203.0.113.77"))
+                .isFalse();
+        assertThat(NetworkInterfaceInfo.all())
+                .flatMap(NetworkInterfaceInfo::addresses)
+                .noneMatch(address -> detecting.isGone(address.getHostAddress().replaceAll("%.*", "")));
+    }
+
+    @Test
+    void replacementIsNeverLoopback() {
+        assertThat(own(null, List.of(), null, "127.0.0.1").replacementFor("203.0.113.77"))
+                .isEqualTo("192.0.2.5");
+        assertThat(own(null, List.of(), "lo", null).replacementFor("203.0.113.77"))
+                .isNull();
+    }
+
+    @Test
+    void replacementStaysInTheConfiguredNetworkOrInterface() {
+        assertThat(own(null, List.of("10.0.0.0/8"), null, "192.0.2.5").replacementFor("10.9.9.9"))
+                .isEqualTo("10.1.2.3");
+        assertThat(own(null, List.of("203.0.113.0/24"), null, "192.0.2.5").replacementFor("203.0.113.77"))
+                .isNull();
+        assertThat(own(null, List.of(), "tun0", "192.0.2.5").replacementFor("203.0.113.77"))
+                .isNull();
+    }
+
+    @Test
     @DisplayName("F21 then the preferred networks, the first first")
     void preferredNetworksComeNext() {
         assertThat(own(null, List.of("10.0.0.0/8", "192.0.2.0/24"), "eth0", "192.0.2.5")

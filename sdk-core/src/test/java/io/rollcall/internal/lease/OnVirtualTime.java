@@ -5,6 +5,7 @@ import io.rollcall.event.HeartbeatOverdueEvent;
 import io.rollcall.event.RegistrationStateChangedEvent;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.internal.SdkRuntime;
+import io.rollcall.internal.address.HostAddress;
 import io.rollcall.internal.event.Listeners;
 import io.rollcall.internal.health.Health;
 import io.rollcall.model.InstanceStatus;
@@ -16,7 +17,7 @@ import io.rollcall.time.TimeSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A registrar and a scripted registry on virtual time. Calls to the registry run on the thread that moves time. */
 class OnVirtualTime {
@@ -33,7 +34,7 @@ class OnVirtualTime {
     Runnable onEvent = () -> {};
 
     /** Finds this process's host. */
-    Supplier<String> ownAddress = () -> "192.0.2.7";
+    HostAddress ownAddress = () -> "192.0.2.7";
 
     Health health = Health.UNCHECKED;
 
@@ -46,7 +47,7 @@ class OnVirtualTime {
                 registry,
                 new SdkRuntime(new Clock(), Randomness.seeded(7), time, task -> blocking.execute(task), Runnable::run),
                 config,
-                () -> ownAddress.get(),
+                new CurrentAddress(),
                 new Listeners(List.of(new Recording())));
     }
 
@@ -68,6 +69,24 @@ class OnVirtualTime {
 
     static void status(LeaseLoop lease, InstanceStatus status) {
         lease.update(instance -> instance.status(status));
+    }
+
+    private final class CurrentAddress implements HostAddress {
+
+        @Override
+        public String get() {
+            return ownAddress.get();
+        }
+
+        @Override
+        public boolean isGone(String address) {
+            return ownAddress.isGone(address);
+        }
+
+        @Override
+        public @Nullable String replacementFor(String gone) {
+            return ownAddress.replacementFor(gone);
+        }
     }
 
     private final class Clock implements TimeSource {

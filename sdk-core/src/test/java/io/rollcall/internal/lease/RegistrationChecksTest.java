@@ -186,7 +186,8 @@ class RegistrationChecksTest {
     @Test
     @DisplayName("F10 F24 the checks of a registration that a newer process took over end as well")
     void checksOfASupersededRegistrationEnd() {
-        Registration orders = register("orders", "db");
+        Registration orders = registrations.register(
+                ServiceInstance.named("orders").id("o-1").port(80).build(), options("db"));
         time.advance(ofSeconds(1));
         registry.holdsFromElsewhere(
                 orders.instance().toBuilder().generation(Long.MAX_VALUE).build());

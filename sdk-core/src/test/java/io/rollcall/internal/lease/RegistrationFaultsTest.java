@@ -141,8 +141,8 @@ class RegistrationFaultsTest extends OnVirtualTime {
         ServiceInstance anywhere =
                 ServiceInstance.named("o".repeat(128)).port(8080).build();
 
-        assertThat(registrar.complete(anywhere).id())
-                .isNotEqualTo(registrar.complete(anywhere).id());
+        assertThat(registrar.complete(anywhere).instance().id())
+                .isNotEqualTo(registrar.complete(anywhere).instance().id());
     }
 
     @Test

@@ -53,6 +53,19 @@ public final class ConsulAgent implements RegistryServer {
         return new ConsulAgent(true, "-dev").start();
     }
 
+    /** Starts a client agent that has joined {@code server}. */
+    public static ConsulAgent clientOf(ConsulAgent server) {
+        ConsulAgent agent = new ConsulAgent(true, "-retry-join=127.0.0.1:" + server.serfPort, "-retry-interval=200ms");
+        agent.process.with("-data-dir=" + agent.process.folder());
+        return agent.start();
+    }
+
+    /** Starts an agent that also serves DNS. */
+    public static ConsulAgent withDns(int dnsPort, boolean enableTruncate) {
+        String config = "-hcl=dns_config { enable_truncate = " + enableTruncate + " }";
+        return new ConsulAgent(true, "-dev", "-dns-port=" + dnsPort, config).start();
+    }
+
     /** Keeps its data in a folder, through every kill. */
     public static ConsulAgent withData() {
         ConsulAgent agent = new ConsulAgent(true, "-server", "-bootstrap-expect=1");

@@ -172,6 +172,11 @@ public final class NacosProcess implements RegistryServer {
 
     /** Nobody else remembers its ephemeral instances. */
     @Override
+    public boolean holdsSeveralEntriesPerAddress() {
+        return false;
+    }
+
+    @Override
     public boolean keepsData() {
         return false;
     }

@@ -31,6 +31,11 @@ public interface RegistryServer extends AutoCloseable {
         return true;
     }
 
+    /** Returns whether instances with different ids may have the same host and port. */
+    default boolean holdsSeveralEntriesPerAddress() {
+        return true;
+    }
+
     /**
      * Writes an entry of {@code service} that is not a valid instance, as some other tool or a person may have; then
      * callers are told of all others.

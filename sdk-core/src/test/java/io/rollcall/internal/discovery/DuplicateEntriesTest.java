@@ -3,12 +3,17 @@ package io.rollcall.internal.discovery;
 import static io.rollcall.internal.discovery.DiscoveryFixture.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.loadbalancer.Selection;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.model.InstanceStatus;
+import io.rollcall.model.Outcome;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.Departure;
 import io.rollcall.registry.ServiceView;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,10 +22,11 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A registry that lists one process under several ids. */
 @DisplayName("F79 an address counts once")
-class TwinsTest {
+class DuplicateEntriesTest {
     private final DiscoveryFixture fixture = new DiscoveryFixture();
     private final ServiceInstance own = at("10.0.0.1", "own").generation(7).build();
     private final ServiceInstance stranger = at("10.0.0.1", "stranger").build();
@@ -167,5 +173,102 @@ class TwinsTest {
         listed(own, stranger, other);
         assertThat(ids(listed(Map.of("stranger", Departure.DEREGISTERED), Set.of(), own, other)))
                 .containsExactly("other", "own");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STARTING", "DRAINING", "DOWN"})
+    void addressOfAnOlderReplicaIsALastResort(InstanceStatus status) {
+        ServiceInstance newer = with(replica(8), status);
+
+        assertThat(statuses(listed(own, newer))).containsOnly(Map.entry("own", InstanceStatus.UP));
+        assertThat(picks(listed(own, newer, other))).containsOnly("other");
+    }
+
+    @Test
+    void lastResortServesRequestsWhoseRouteAllowsNoOtherAddress() {
+        fixture.policies.put(
+                "users",
+                ServicePolicy.builder().require(Subset.metadata("pool").is("a")).build());
+        ServiceInstance older = own.toBuilder().metadata("pool", "a").build();
+
+        assertThat(picks(listed(older, with(replica(8), InstanceStatus.STARTING), other)))
+                .containsOnly("own");
+    }
+
+    @Test
+    void olderReplicaIsALastResortAfterTheNewestHasLeft() {
+        listed(own, replica(8));
+
+        assertThat(statuses(listed(Map.of("replica-8", Departure.DRAINED), Set.of(), own)))
+                .containsOnly(Map.entry("own", InstanceStatus.UP));
+        assertThat(picks(listed(own, other))).containsOnly("other");
+    }
+
+    @Test
+    void overdueEntryIsNoLastResort() {
+        assertThat(statuses(listed(Map.of(), Set.of("own"), own, with(replica(8), InstanceStatus.STARTING))))
+                .containsOnly(Map.entry("replica-8", InstanceStatus.STARTING));
+    }
+
+    @Test
+    void addressIsSharedAfterFiveMinutesAndUntilOneEntryRemains() {
+        ServiceInstance draining = with(replica(8), InstanceStatus.DRAINING);
+        listed(own, replica(8), other);
+        fixture.advance(Duration.ofSeconds(290));
+        assertThat(picks(listed(own, draining, other))).containsOnly("other");
+
+        fixture.advance(Duration.ofSeconds(10));
+        assertThat(picks(listed(own, draining, other))).containsOnly("own", "other");
+        assertThat(picks(listed(own, with(replica(9), InstanceStatus.STARTING), other)))
+                .containsOnly("own", "other");
+        assertThat(picks(listed(Map.of("replica-9", Departure.DEREGISTERED), Set.of(), own, other)))
+                .containsOnly("own", "other");
+
+        assertThat(picks(listed(own, with(replica(10), InstanceStatus.STARTING), other)))
+                .containsOnly("other");
+    }
+
+    @Test
+    void twoForeignEntriesShareAnAddressAfterFiveMinutes() {
+        ServiceInstance second = at("10.0.0.1", "second").build();
+        listed(stranger, second, other);
+        fixture.advance(Duration.ofMinutes(5));
+
+        assertThat(picks(listed(stranger, with(second, InstanceStatus.DRAINING), other)))
+                .containsOnly("stranger", "other");
+    }
+
+    @Test
+    void processThatIsRegisteredTwiceDrainsAsAWholeHoweverLongItHasRun() {
+        listed(own, stranger);
+        fixture.advance(Duration.ofMinutes(10));
+
+        assertThat(statuses(listed(with(own, InstanceStatus.DRAINING), stranger)))
+                .containsOnly(Map.entry("own", InstanceStatus.DRAINING));
+        assertThat(ids(listed(stranger))).isEmpty();
+    }
+
+    @Test
+    void replicaWithoutWeightDoesNotTakeOutASharedAddress() {
+        listed(own, replica(8), other);
+        fixture.advance(Duration.ofMinutes(5));
+
+        assertThat(picks(listed(own, replica(8).toBuilder().weight(0).build(), other)))
+                .containsOnly("own", "other");
+    }
+
+    private static ServiceInstance replica(int generation) {
+        return at("10.0.0.1", "replica-" + generation).generation(generation).build();
+    }
+
+    /** Returns the ids that get calls. */
+    private static Set<String> picks(CachedService users) {
+        Set<String> picked = new HashSet<>();
+        for (int i = 0; i < 500; i++) {
+            Selection selection = users.balancer().select(RequestContext.empty());
+            picked.add(selection.instance().id());
+            selection.complete(Outcome.SUCCESS);
+        }
+        return picked;
     }
 }
