@@ -63,7 +63,7 @@ final class EurekaRegistry implements RegistryBackend {
     public Lease register(ServiceInstance instance) {
         String operation = "registering " + named(instance);
         Optional<JsonNode> before = registered(operation, instance);
-        write(operation, instance, before);
+        write(operation, instance);
         unconfirmed.add(pathOf(instance));
         return lease(before.flatMap(InstanceInfo::operatorStatus));
     }
@@ -72,34 +72,12 @@ final class EurekaRegistry implements RegistryBackend {
         return new Lease(url.ttl(), url.ttl().dividedBy(HEARTBEATS_PER_TTL), operatorStatus.orElse(null));
     }
 
-    /**
-     * Registers an instance. A server ignores that an instance which was UP or OUT_OF_SERVICE is registered with the
-     * other of the two: such a change is an operator's to it, so it is made as operators do. What an operator has set
-     * stays: what Rollcall sets is marked in the metadata.
-     */
-    private void write(String operation, ServiceInstance instance, Optional<JsonNode> before) {
-        boolean isOperators = before.flatMap(InstanceInfo::operatorStatus).isPresent();
-        boolean drains = instance.status() == InstanceStatus.DRAINING && !isOperators;
-        boolean drained = before.filter(json -> InstanceInfo.status(json) == InstanceStatus.DRAINING)
-                .isPresent();
-        if (drained && !drains && !isOperators) {
-            server.delete(operation, overrideOf(instance));
-        }
+    /** Registers an instance. An operator's status override stays in place. */
+    private void write(String operation, ServiceInstance instance) {
         server.post(
                 operation,
                 url.path("apps", InstanceInfo.application(instance.service())),
-                InstanceInfo.write(instance, url.ttl(), drains));
-        if (drains) {
-            server.put(operation, overrideOf(instance));
-        }
-    }
-
-    private HttpUrl overrideOf(ServiceInstance instance) {
-        return pathOf(instance)
-                .newBuilder()
-                .addPathSegment("status")
-                .addQueryParameter("value", InstanceInfo.write(instance.status()))
-                .build();
+                InstanceInfo.write(instance, url.ttl()));
     }
 
     /** A heartbeat changes no status in Eureka: a new one is registered. */
@@ -114,7 +92,7 @@ final class EurekaRegistry implements RegistryBackend {
         HttpUrl path = pathOf(instance);
         boolean isChange = operatorStatus.isEmpty() && InstanceInfo.status(registered) != instance.status();
         if (isChange || unconfirmed.contains(path)) {
-            write(operation, instance, Optional.of(registered));
+            write(operation, instance);
         } else {
             server.put(operation, path);
         }

@@ -27,6 +27,8 @@ final class InstanceInfo {
             "ipAddr",
             "leaseInfo",
             "metadata",
+            "overriddenStatus",
+            "overriddenstatus",
             "port",
             "securePort",
             "secureVipAddress",
@@ -35,7 +37,10 @@ final class InstanceInfo {
 
     private static final String GENERATION = "rollcall.generation";
     private static final String REGISTERED_AT = "rollcall.registered-at";
-    /** Marks an override as the instance's own: it drains. */
+    /**
+     * Marks an instance as draining, although its status is DOWN. OUT_OF_SERVICE would need a status override, which
+     * Eureka stores by instance id alone, so it would also take out other applications' instances with the same id.
+     */
     private static final String DRAINING = "rollcall.draining";
     /** Not shown as metadata. */
     private static final Set<String> OWN_KEYS = Set.of("@class", GENERATION, REGISTERED_AT, DRAINING);
@@ -47,15 +52,15 @@ final class InstanceInfo {
         return service.toUpperCase(Locale.ROOT);
     }
 
-    /** @param drains whether the instance will set an override to drain */
-    static ObjectNode write(ServiceInstance instance, Duration ttl, boolean drains) {
+    static ObjectNode write(ServiceInstance instance, Duration ttl) {
+        boolean drains = instance.status() == InstanceStatus.DRAINING;
         ObjectNode envelope = Json.newObject();
         ObjectNode json = envelope.putObject("instance")
                 .put("instanceId", instance.id())
                 .put("app", application(instance.service()))
                 .put("hostName", instance.host())
                 .put("ipAddr", instance.host())
-                .put("status", write(instance.status()))
+                .put("status", (drains ? InstanceStatus.DOWN : instance.status()).name())
                 .put("overriddenStatus", "UNKNOWN")
                 .put("vipAddress", instance.service())
                 .put("secureVipAddress", instance.service());
@@ -96,10 +101,6 @@ final class InstanceInfo {
         json.put("$", instance.port()).put("@enabled", Boolean.toString(enabled));
     }
 
-    static String write(InstanceStatus status) {
-        return status == InstanceStatus.DRAINING ? "OUT_OF_SERVICE" : status.name();
-    }
-
     /**
      * Reads an instance.
      *
@@ -108,7 +109,8 @@ final class InstanceInfo {
      * @throws IllegalArgumentException if it is not a valid instance; the message begins with the offending field
      */
     static ServiceInstance read(String service, JsonNode json, Set<String> own) {
-        boolean secure = isSecure(json.path("port"), json.path("securePort"));
+        // Spring Cloud calls the secure port if it is enabled, even if the plain port is enabled too.
+        boolean secure = json.path("securePort").path("@enabled").asString("").equals("true");
         String host = json.path("hostName").asString("");
         String address = json.path("ipAddr").asString("");
         ServiceInstance.Builder builder = ServiceInstance.named(service)
@@ -151,7 +153,10 @@ final class InstanceInfo {
 
     /** The status in force: the server has applied what an operator has set. */
     static InstanceStatus status(JsonNode json) {
-        return status(json.path("status").asString(""));
+        String name = json.path("status").asString("");
+        boolean drains =
+                name.equals("DOWN") && json.path("metadata").path(DRAINING).asBoolean(false);
+        return drains ? operatorStatus(json).orElse(InstanceStatus.DRAINING) : status(name);
     }
 
     private static InstanceStatus status(String name) {
@@ -163,18 +168,13 @@ final class InstanceInfo {
         };
     }
 
-    /**
-     * The status with which an operator has taken the instance out, if any: neither UP, which returns it and leaves its
-     * status to itself, nor one that the instance has set to drain.
-     */
+    /** Returns the status with which an operator has taken the instance out, if any. An override of UP is none. */
     static Optional<InstanceStatus> operatorStatus(JsonNode json) {
         String set = json.path("overriddenStatus")
                 .asString(json.path("overriddenstatus").asString(""));
         InstanceStatus status = status(set);
-        boolean isOwn = status == InstanceStatus.DRAINING
-                && json.path("metadata").path(DRAINING).asBoolean(false);
         boolean isNone = set.isEmpty() || set.equals("UNKNOWN") || status == InstanceStatus.UP;
-        return isNone || isOwn ? Optional.empty() : Optional.of(status);
+        return isNone ? Optional.empty() : Optional.of(status);
     }
 
     /** The generation, or -1 if the instance was not registered by this SDK. */
@@ -185,16 +185,5 @@ final class InstanceInfo {
     private static long registeredAt(JsonNode json) {
         long registered = json.path("leaseInfo").path("registrationTimestamp").asLong(0);
         return Math.max(0, json.path("metadata").path(REGISTERED_AT).asLong(registered));
-    }
-
-    /** Both are enabled, with one number, where an application only says that it serves HTTPS. */
-    private static boolean isSecure(JsonNode port, JsonNode securePort) {
-        boolean isPlain = isEnabled(port)
-                && port.path("$").asInt(0) != securePort.path("$").asInt(0);
-        return isEnabled(securePort) && !isPlain;
-    }
-
-    private static boolean isEnabled(JsonNode port) {
-        return port.path("@enabled").asString("false").equals("true");
     }
 }

@@ -1,9 +1,12 @@
 package io.rollcall.eureka;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
+import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration;
 import io.rollcall.registration.Registration.State;
@@ -12,6 +15,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import okhttp3.MediaType;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.RequestBody;
@@ -68,20 +72,57 @@ class EurekaOperatorTest {
         Registration orders = register(1);
         orders.awaitUp(SOON);
         orders.drain();
-        await().atMost(SOON).until(() -> status().equals("OUT_OF_SERVICE"));
+        await().atMost(SOON).until(() -> status().equals("DOWN"));
 
         register(2).awaitUp(SOON);
 
         assertThat(status()).isEqualTo("UP");
     }
 
+    @Test
+    void drainingDoesNotAffectAnotherServiceWithTheSameId() throws IOException {
+        Registration stock = register("stock", 1);
+        stock.awaitUp(SOON);
+        stock.drain();
+        DiscoveredService seen = open.get(0).service("stock");
+        await().atMost(SOON)
+                .until(() -> seen.instances().stream().anyMatch(one -> one.status() == InstanceStatus.DRAINING));
+
+        register(1).awaitUp(SOON);
+
+        assertThat(status()).isEqualTo("UP");
+    }
+
+    @Test
+    void securePortIsUsedIfBothPortsAreEnabled() throws IOException {
+        String json = """
+                {"instance":{"instanceId":"b-1","app":"BOTH","hostName":"127.0.0.1","ipAddr":"127.0.0.1","status":"UP",
+                 "port":{"$":8080,"@enabled":"true"},"securePort":{"$":8443,"@enabled":"true"},
+                 "dataCenterInfo":{"@class":"com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo","name":"MyOwn"}}}""";
+        Request request = new Request.Builder()
+                .url(instance().replace("ORDERS/o-1", "BOTH"))
+                .post(RequestBody.create(json, MediaType.get("application/json")))
+                .build();
+        HTTP.newCall(request).execute().close();
+
+        try (Rollcall caller = Rollcall.connect(EUREKA.uri())) {
+            assertThat(caller.service("both").awaitInstances(1, SOON).instances())
+                    .extracting(ServiceInstance::secure, ServiceInstance::port)
+                    .containsExactly(tuple(true, 8443));
+        }
+    }
+
     private Registration register(long generation) {
+        return register("orders", generation);
+    }
+
+    private Registration register(String service, long generation) {
         Rollcall rollcall = Rollcall.builder()
                 .registry(EUREKA.uri().toString())
                 .drainDelay(Duration.ZERO)
                 .build();
         open.add(rollcall);
-        return rollcall.register(ServiceInstance.named("orders")
+        return rollcall.register(ServiceInstance.named(service)
                 .id("o-1")
                 .host("127.0.0.1")
                 .port(8080)

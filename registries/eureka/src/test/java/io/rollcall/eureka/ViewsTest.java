@@ -27,7 +27,7 @@ class ViewsTest {
     @Test
     @DisplayName("F79 what Eureka's client registers by the machine's name has the address of Rollcall's own entry")
     void machinesNameIsNoSecondAddress() {
-        JsonNode own = InstanceInfo.write(OWN, Duration.ofSeconds(30), false).path("instance");
+        JsonNode own = InstanceInfo.write(OWN, Duration.ofSeconds(30)).path("instance");
         JsonNode here = stranger("here", "10.0.0.1");
         JsonNode elsewhere = stranger("elsewhere", "10.0.0.2");
 
