@@ -21,7 +21,8 @@ import org.xbill.DNS.Section;
  *
  * @param records the records of the requested type; empty if there are none
  * @param alias another name to ask for, if there are none
- * @param added addresses of hosts that the records name, if the server added them
+ * @param added the IPv4 addresses of hosts that the records name, if the server added them. Added IPv6 addresses are
+ *     ignored: a cache adds only what it has, so they do not show that the host has no IPv4 address
  * @param ttl in seconds, also of the fact that there are no records
  */
 record DnsAnswer(List<Record> records, @Nullable Name alias, Map<Name, List<InetAddress>> added, long ttl) {
@@ -41,9 +42,9 @@ record DnsAnswer(List<Record> records, @Nullable Name alias, Map<Name, List<Inet
         }
         Map<Name, List<InetAddress>> added = new HashMap<>();
         for (Record record : response.getSection(Section.ADDITIONAL)) {
-            address(record)
-                    .forEach(address -> added.computeIfAbsent(record.getName(), name -> new ArrayList<>())
-                            .add(address));
+            if (record instanceof ARecord four) {
+                added.computeIfAbsent(four.getName(), name -> new ArrayList<>()).add(four.getAddress());
+            }
         }
         return new DnsAnswer(
                 records, records.isEmpty() ? alias : null, added, ttl == Long.MAX_VALUE ? none(response) : ttl);

@@ -4,12 +4,15 @@ import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
 import io.rollcall.registry.support.RegistryFailures;
 import io.rollcall.time.TimeSource;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.ExtendedResolver;
 import org.xbill.DNS.Flags;
@@ -64,7 +67,7 @@ final class NameServers {
             if (address.isUnresolved()) {
                 throw failures.failed(Kind.UNAVAILABLE, "looking up the name server", "its host has no address");
             }
-            SimpleResolver one = new SimpleResolver(address);
+            SimpleResolver one = new NameServer(address);
             one.setTCP(url.isTcp());
             one.setTimeout(timeout.dividedBy(TRIES));
             each.add(one);
@@ -155,15 +158,40 @@ final class NameServers {
         }
     }
 
+    /**
+     * Treats an error response, such as SERVFAIL or REFUSED, as a failure. dnsjava then asks the next name server, as
+     * glibc does.
+     */
+    private static final class NameServer extends SimpleResolver {
+        NameServer(InetSocketAddress address) {
+            super(address);
+        }
+
+        @Override
+        public CompletionStage<Message> sendAsync(Message query, Executor executor) {
+            return super.sendAsync(query, executor).thenCompose(response -> {
+                int code = response.getRcode();
+                return code == Rcode.NOERROR || code == Rcode.NXDOMAIN
+                        ? CompletableFuture.completedFuture(response)
+                        : CompletableFuture.failedFuture(new ErrorResponse(code));
+            });
+        }
+    }
+
+    private static final class ErrorResponse extends IOException {
+        private static final long serialVersionUID = 1;
+
+        private final int code;
+
+        ErrorResponse(int code) {
+            super(Rcode.string(code));
+            this.code = code;
+        }
+    }
+
     private DnsAnswer read(String operation, Message query, Message response, int type) {
         if (!response.getHeader().getFlag(Flags.QR)) {
             throw failures.failed(Kind.UNAVAILABLE, operation, "the answer is unreadable");
-        }
-        int code = response.getRcode();
-        if (code != Rcode.NOERROR && code != Rcode.NXDOMAIN) {
-            // After a failure the name may still exist; a refusal would be repeated.
-            boolean fails = code == Rcode.SERVFAIL;
-            throw failures.failed(fails ? Kind.UNAVAILABLE : Kind.INVALID, operation, Rcode.string(code));
         }
         Message relevant = contradictsItself(response) ? null : response.normalize(query);
         if (relevant == null) {
@@ -182,6 +210,11 @@ final class NameServers {
         Throwable cause = failure;
         while (cause instanceof CompletionException && cause.getCause() != null) {
             cause = cause.getCause();
+        }
+        if (cause instanceof ErrorResponse error) {
+            // After a failure the name may still exist; a refusal would be repeated.
+            Kind kind = error.code == Rcode.SERVFAIL ? Kind.UNAVAILABLE : Kind.INVALID;
+            return failures.failed(kind, operation, Rcode.string(error.code));
         }
         if (url.isOfMachine()) {
             ResolverConfig.refresh(); // A laptop may be in another network by now.

@@ -36,7 +36,11 @@ final class ServiceLookup {
      *
      * @param ttl in seconds
      */
-    record Found(List<Endpoint> endpoints, long ttl) {}
+    record Found(List<Endpoint> endpoints, long ttl) {
+        boolean hasAddress() {
+            return endpoints.stream().anyMatch(endpoint -> endpoint.address() != null);
+        }
+    }
 
     /** Looks {@code service} up; a service that does not exist has no endpoints. */
     CompletableFuture<Found> find(String service) {
@@ -47,11 +51,22 @@ final class ServiceLookup {
         }
     }
 
+    /** Tries each name of the search path until one has endpoints. */
     private CompletableFuture<Found> first(NameServers.Questions questions, Iterator<Name> names) {
-        return at(questions, names.next())
-                .thenCompose(found -> found.endpoints.isEmpty() && names.hasNext()
-                        ? first(questions, names)
-                        : CompletableFuture.completedFuture(found));
+        CompletableFuture<Found> result = at(questions, names.next());
+        if (!names.hasNext()) {
+            return result;
+        }
+        return result.handle((found, failure) -> {
+                    if (failure != null) {
+                        // The service may exist under the name that failed, so an empty result would be a guess.
+                        return first(questions, names)
+                                .thenCompose(later ->
+                                        later.hasAddress() ? CompletableFuture.completedFuture(later) : result);
+                    }
+                    return found.endpoints.isEmpty() ? first(questions, names) : result;
+                })
+                .thenCompose(next -> next);
     }
 
     private CompletableFuture<Found> at(NameServers.Questions questions, Name name) {
@@ -99,10 +114,11 @@ final class ServiceLookup {
         }
         return complete.thenApply(all -> {
             // If one host cannot be looked up, the others are not affected.
-            if (known.isEmpty() && !failures.isEmpty()) {
+            Found found = new Found(endpoints(records, known), srv.ttl());
+            if (!found.hasAddress() && !failures.isEmpty()) {
                 throw new CompletionException(failures.element());
             }
-            return new Found(endpoints(records, known), srv.ttl());
+            return found;
         });
     }
 

@@ -49,6 +49,17 @@ class DnsDiscoveryTest {
     }
 
     @Test
+    void hostWithBothAddressFamiliesIsOneInstance() {
+        KNOT.address("n1", "10.0.0.1");
+        KNOT.set("n1", Type.AAAA, List.of("2001:db8::1"));
+        KNOT.srv("orders", "0 0 8080 n1");
+
+        assertThat(orders("domain=shop.test"))
+                .extracting(ServiceInstance::authority)
+                .containsExactly("10.0.0.1:8080");
+    }
+
+    @Test
     void theServiceStandsWhereTheDomainSaysSo() {
         KNOT.address("n1", "10.0.0.1");
         KNOT.srv("_http._tcp.orders.prod", "0 0 8080 n1");

@@ -1,0 +1,11 @@
+#!/usr/bin/env bash
+# Installs the resolver unbound for this module's tests into its own folder, and prints its path.
+#
+#   ROLLCALL_UNBOUND_DIR   the folder (default: ~/.cache/rollcall/unbound-1.17)
+set -euo pipefail
+
+dir=${ROLLCALL_UNBOUND_DIR:-$HOME/.cache/rollcall/unbound-1.17}
+packages="unbound libevent-2.1-7 libprotobuf-c1 libnghttp2-14 libpython3.11 libsystemd0"
+"$(dirname "$0")/../../.ci/unpack-debian" "$packages" bookworm "$dir" unbound
+LD_LIBRARY_PATH=$dir "$dir/unbound" -V | sed -n 1p >&2
+echo "$dir/unbound"
