@@ -284,7 +284,9 @@ paths:
       responses:
         '200':
           description: The stream. When the registry stops, the stream ends with a `retry` field.
-          headers: {X-Rollcall-Incarnation: {$ref: '#/components/headers/Incarnation'}}
+          headers:
+            X-Rollcall-Incarnation: {$ref: '#/components/headers/Incarnation'}
+            X-Accel-Buffering: {description: Always `no`. It keeps nginx from buffering events., schema: {type: string}}
           content:
             text/event-stream:
               schema: {type: string}

@@ -1,6 +1,7 @@
 package io.rollcall.etcd;
 
 import io.rollcall.registry.RegistryException;
+import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.internal.json.Json;
 import io.rollcall.registry.internal.json.UnreadableException;
 import io.rollcall.registry.internal.json.Untrusted;
@@ -10,7 +11,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import okhttp3.Response;
 import okio.BufferedSource;
@@ -20,6 +23,9 @@ import tools.jackson.databind.JsonNode;
  * One watch: lists the services, and then reads the events of all of them from one stream. etcd sends nothing while
  * nothing changes, so a silent stream may be broken: each stream is replaced after a while, and the next one begins
  * with what followed the last known event.
+ *
+ * <p>The lists are published only after etcd has confirmed the stream with {@code created}. A proxy that buffers
+ * responses holds that message back, so the SDK keeps polling instead of trusting a watch that delivers nothing.
  *
  * <p>The watch ends when etcd fails: it does not reconnect, and a new watch begins with complete lists. A service that
  * etcd refuses to list affects that service only.
@@ -40,6 +46,10 @@ final class EventStream extends HttpStream {
     private final List<FollowedService> services;
     /** Whether this user may not read all that is between the services. */
     private boolean isFenced;
+    /** The listed views that wait for the next stream's confirmation, by service. */
+    private final Map<String, ServiceView> unpublished = new LinkedHashMap<>();
+    /** Whether the services were listed right before the current stream, so that its token was valid. */
+    private boolean isAfterList;
 
     EventStream(Gateway gateway, Keys keys, Ranges ranges, EtcdViews views, Set<String> services, WatchEvents events) {
         super(events);
@@ -57,7 +67,8 @@ final class EventStream extends HttpStream {
         try {
             List<FollowedService> listed = List.of();
             while (!events.isOver()) {
-                if (listed.size() < services.size()) {
+                isAfterList = listed.size() < services.size();
+                if (isAfterList) {
                     listed = list();
                 }
                 if (!follow(listed)) {
@@ -89,7 +100,6 @@ final class EventStream extends HttpStream {
         if (listed.isEmpty() && !services.isEmpty()) {
             listTogether(services.subList(0, 1)); // Why none is.
         }
-        events.alive();
         return listed;
     }
 
@@ -101,7 +111,8 @@ final class EventStream extends HttpStream {
             Ranges.Entries change = changes.get(i);
             if (!service.isCurrent(change)) {
                 boolean isComplete = service.query().after() == 0;
-                events.changed(service.list(isComplete ? change : ranges.of(OPERATION, service.name())));
+                unpublished.put(
+                        service.name(), service.list(isComplete ? change : ranges.of(OPERATION, service.name())));
             }
         }
     }
@@ -168,6 +179,9 @@ final class EventStream extends HttpStream {
             return false; // etcd has forgotten the events.
         }
         if (result.path("canceled").booleanValue(false)) {
+            if (!isAfterList) {
+                return false; // The token may be outdated. Listing the services logs in again.
+            }
             // Without a leader, or no longer allowed: a new watch begins with lists.
             String reason = Untrusted.line(result.path("cancel_reason").asString(""));
             RegistryException canceled = gateway.canceled(OPERATION, reason);
@@ -178,6 +192,8 @@ final class EventStream extends HttpStream {
             return false;
         }
         events.alive();
+        unpublished.values().forEach(events::changed);
+        unpublished.clear();
         int watchId = (int) Ranges.number(result, "watch_id");
         return watchId < 1 || watchId > ranges.size() || receive(ranges.get(watchId - 1), result);
     }

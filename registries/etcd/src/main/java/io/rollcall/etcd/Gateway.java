@@ -113,7 +113,12 @@ final class Gateway extends EndpointClient {
         try (Response response =
                 newLogin(request("auth/authenticate", Json.write(body))).execute()) {
             if (!response.isSuccessful()) {
-                throw refused("login", GatewayError.of(response).ofLogin());
+                GatewayError error = GatewayError.of(response);
+                if (!error.isAuthenticationDisabled()) {
+                    throw refused("login", error.ofLogin());
+                }
+                token.notRequired();
+                return;
             }
             byte[] json = Untrusted.bytes(response.body().byteStream(), Untrusted.MAX_BODY);
             token.issued(Json.object(json).path("token").stringValue(""), TOKEN_TTL);

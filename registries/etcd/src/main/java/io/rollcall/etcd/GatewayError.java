@@ -26,7 +26,9 @@ record GatewayError(Kind kind, String reason) {
             body = Untrusted.bytes(response.body().byteStream(), Untrusted.MAX_BODY);
         }
         try {
-            return of(Json.object(body));
+            JsonNode json = Json.object(body);
+            // Streaming calls, such as a lease's keep-alive, wrap their error.
+            return of(json.path("error").isObject() ? json.path("error") : json);
         } catch (UnreadableException e) {
             String text = Untrusted.line(new String(body, UTF_8));
             // etcd's own text, if it has users, for a client certificate that names one. Any other is a proxy's.
@@ -50,6 +52,11 @@ record GatewayError(Kind kind, String reason) {
         return kind == Kind.UNAUTHORIZED && !reason.endsWith("permission denied");
     }
 
+    /** Returns whether a login failed only because {@code auth enable} has not been run. */
+    boolean isAuthenticationDisabled() {
+        return reason.endsWith("authentication is not enabled");
+    }
+
     /** The same where a user and a password were refused, which is an illegal argument to etcd. */
     GatewayError ofLogin() {
         return kind == Kind.INVALID ? new GatewayError(Kind.UNAUTHORIZED, reason) : this;
@@ -61,9 +68,14 @@ record GatewayError(Kind kind, String reason) {
             case 4 -> Kind.TIMEOUT;
             case 5 -> Kind.NOT_FOUND;
             case 7, 16 -> Kind.UNAUTHORIZED;
-            case 3 -> message.contains("user name is empty") ? Kind.UNAUTHORIZED : Kind.INVALID;
+            case 3 -> needsLogin(message) ? Kind.UNAUTHORIZED : Kind.INVALID;
             case 9, 11, 12 -> Kind.INVALID;
             default -> Kind.UNAVAILABLE;
         };
+    }
+
+    /** etcd reports a missing token, and a JWT from before the last change of a user or role, as invalid arguments. */
+    private static boolean needsLogin(String message) {
+        return message.contains("user name is empty") || message.contains("revision of auth store is old");
     }
 }

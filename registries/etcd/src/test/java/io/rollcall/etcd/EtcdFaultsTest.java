@@ -134,7 +134,7 @@ class EtcdFaultsTest {
         try (EtcdRegistry patient = connect(ETCD, CONTEXT, Duration.ofMinutes(2));
                 Watch watch = patient.watch(many, listener)) {
             assertThat(watch).isNotNull();
-            listener.awaitSigns(2); // the lists, and the stream
+            listener.awaitSigns(1);
 
             for (String service : List.of("orders-0", "orders-500", "orders-999")) {
                 ServiceInstance added = instance(service, 1);

@@ -12,6 +12,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
@@ -55,6 +56,15 @@ final class EtcdServer implements RegistryServer, BeforeAllCallback, AfterEachCa
     static EtcdServer shared() {
         EtcdServer server = new EtcdServer("solo");
         server.configure(List.of(server));
+        return server;
+    }
+
+    /** Starts one server that issues JWTs instead of simple tokens. */
+    static EtcdServer withJwt() {
+        EtcdServer server = shared();
+        String key = server.file("key", UUID.randomUUID().toString());
+        server.process.with("--auth-token", "jwt,priv-key=" + key + ",sign-method=HS256", "--bcrypt-cost", "4");
+        server.launch();
         return server;
     }
 

@@ -68,7 +68,10 @@ final class WatchConnection implements WatchListener {
         Duration bound = connected ? SILENCE : FIRST_SIGN;
         if (nowNanos - lastSignNanos >= bound.toNanos()) {
             ended(new RegistryException(
-                    RegistryException.Kind.TIMEOUT, "The watch received no sign of life for " + bound + "."));
+                    RegistryException.Kind.TIMEOUT,
+                    "The watch received no " + (connected ? "keep-alive" : "confirmation") + " for " + bound.toSeconds()
+                            + " s. Next: if a proxy is in front of the registry, disable its response buffering"
+                            + " (nginx: proxy_buffering off)."));
         }
     }
 

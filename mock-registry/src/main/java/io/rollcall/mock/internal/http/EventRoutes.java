@@ -65,6 +65,8 @@ record EventRoutes(
         exchange.setQueryString("");
         exchange.getResponseHeaders().put(Headers.CONTENT_TYPE, "text/event-stream");
         exchange.getResponseHeaders().put(Headers.CACHE_CONTROL, "no-store");
+        // Without this header, nginx holds events back until its buffer is full.
+        exchange.getResponseHeaders().put(HttpString.tryFromString("X-Accel-Buffering"), "no");
         boolean isPacked = Compression.isAccepted(exchange);
         if (isPacked) {
             Compression.announce(exchange);

@@ -172,6 +172,16 @@ public abstract class ForeignAnswersContract {
         assertThatThrownBy(backend::services).as("the list of services").isInstanceOf(RegistryException.class);
     }
 
+    @Test
+    final void rejectionByAProxyIsNotReportedAsWrongCredentials() {
+        answer = Answer.of(403, HTML, PAGE);
+
+        assertThatThrownBy(() -> backend.fetch("orders", null))
+                .isInstanceOfSatisfying(
+                        RegistryException.class,
+                        e -> assertThat(e.kind()).isNotEqualTo(RegistryException.Kind.UNAUTHORIZED));
+    }
+
     /** It may not be modified, and fail; but it is no list. */
     private void assertNoView(@Nullable ServiceView known) {
         try {

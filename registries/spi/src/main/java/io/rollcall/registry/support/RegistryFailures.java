@@ -5,6 +5,7 @@ import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
 import io.rollcall.registry.internal.json.UnreadableException;
 import io.rollcall.registry.internal.json.Untrusted;
+import io.rollcall.registry.internal.proxy.ProxyRejections;
 import io.rollcall.registry.security.Credentials;
 import io.rollcall.registry.security.CredentialsException;
 import java.io.InterruptedIOException;
@@ -101,6 +102,10 @@ public final class RegistryFailures {
 
     /** There was no response, or a successful one that is unreadable: the request was valid, so a retry may help. */
     public RegistryException broken(String operation, Throwable cause) {
+        if (cause instanceof ProxyRejections.Rejected) {
+            String next = "Check the access rules of the proxy in front of the registry.";
+            return advised(Kind.UNAVAILABLE, operation, reason(cause), next, cause);
+        }
         boolean unreadable = cause instanceof UnreadableException;
         Kind kind = cause instanceof InterruptedIOException ? Kind.TIMEOUT : Kind.UNAVAILABLE;
         return advised(kind, operation, reason(cause), unreadable ? advice.wrongUrl : advice.unreachable, cause);

@@ -1,6 +1,7 @@
 package io.rollcall.registry.internal.http;
 
 import io.rollcall.registry.BackendContext;
+import io.rollcall.registry.internal.proxy.ProxyRejections;
 import io.rollcall.registry.security.Tls;
 import java.time.Duration;
 import java.util.List;
@@ -34,6 +35,7 @@ public final class HttpClients {
         Duration timeout = context.requestTimeout();
         OkHttpClient.Builder builder = new OkHttpClient.Builder()
                 .addInterceptor(new Interruptions())
+                .addInterceptor(new ProxyRejections())
                 .connectionPool(new ConnectionPool(MAX_IDLE, 1, TimeUnit.MINUTES))
                 .callTimeout(timeout.multipliedBy(LONGEST))
                 .connectTimeout(timeout)

@@ -9,6 +9,7 @@ import io.rollcall.registry.support.Answers;
 import io.rollcall.registry.support.Login;
 import io.rollcall.registry.support.RegistryFailures;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -59,7 +60,7 @@ public final class LoginToken {
         this.spread = spread;
     }
 
-    private record Issued(String token, long nanos, long renewedAfterNanos) {}
+    private record Issued(@Nullable String token, long nanos, long renewedAfterNanos) {}
 
     /**
      * Call it before each request. Begins a login if that is needed, and waits for it if there is no token.
@@ -124,6 +125,11 @@ public final class LoginToken {
         issued = new Issued(token, context.clock().nanoTime(), ttl.toNanos() / 5 * 4);
     }
 
+    /** Records that the registry has authentication disabled. Requests carry no token until it rejects one of them. */
+    public void notRequired() {
+        issued = new Issued(null, context.clock().nanoTime(), Long.MAX_VALUE);
+    }
+
     /** Returns {@code request} with the token, if there is one. */
     public Request addTo(Request request) {
         String token = value();
@@ -149,7 +155,7 @@ public final class LoginToken {
             return RegistryFailures.authorized(() -> credentials.renewedAfter(used == null ? null : "Bearer " + used));
         }
         Issued now = issued;
-        if (now != null && now.token.equals(used)) {
+        if (now != null && Objects.equals(now.token, used)) {
             if (age(now) < fresh.toNanos()) {
                 return false;
             }

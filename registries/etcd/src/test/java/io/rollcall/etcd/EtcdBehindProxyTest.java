@@ -1,0 +1,68 @@
+package io.rollcall.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.DiscoveredService;
+import io.rollcall.Rollcall;
+import io.rollcall.model.ServiceSnapshot.Source;
+import io.rollcall.registry.RegistryException;
+import io.rollcall.testing.process.Nginx;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A real etcd behind a real nginx. */
+@Tag("process")
+class EtcdBehindProxyTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    @RegisterExtension
+    static final EtcdServer ETCD = EtcdServer.shared();
+
+    private static Rollcall connect(Nginx proxy) {
+        return Rollcall.builder()
+                .registry("etcd://" + proxy.authority())
+                .requestTimeout(Duration.ofSeconds(15))
+                .build();
+    }
+
+    @Test
+    void pollsWhileTheProxyBuffersTheWatch() {
+        try (Nginx proxy = Nginx.inFrontOf(ETCD.port(), "");
+                Rollcall caller = connect(proxy)) {
+            DiscoveredService orders = caller.service("orders");
+            orders.ready().toCompletableFuture().join();
+
+            ETCD.put("/rollcall/services/orders/o-1", "10.0.0.1:8080");
+
+            assertThat(orders.awaitInstances(1, TIMEOUT).source()).isEqualTo(Source.PULL);
+        }
+    }
+
+    @Test
+    void watchesIfTheProxyDoesNotBuffer() {
+        try (Nginx proxy = Nginx.inFrontOf(ETCD.port(), "proxy_buffering off;");
+                Rollcall caller = connect(proxy)) {
+            ETCD.put("/rollcall/services/orders/o-1", "10.0.0.1:8080");
+
+            DiscoveredService orders = caller.service("orders");
+
+            await().atMost(TIMEOUT).until(() -> orders.snapshot().source() == Source.PUSH);
+        }
+    }
+
+    @Test
+    void rejectionByTheProxyIsNotReportedAsWrongCredentials() {
+        try (Nginx proxy = Nginx.inFrontOf(ETCD.port(), "deny all;");
+                Rollcall caller = connect(proxy)) {
+            assertThatThrownBy(caller::services)
+                    .hasMessageContainingAll("403", "proxy")
+                    .isInstanceOfSatisfying(
+                            RegistryException.class,
+                            e -> assertThat(e.kind()).isEqualTo(RegistryException.Kind.UNAVAILABLE));
+        }
+    }
+}
