@@ -87,11 +87,12 @@ class EurekaRollcallTest {
 
     @Test
     void httpsInstanceThatAlsoEnablesItsPlainPortIsSecure() throws IOException {
-        registerForeign("USERS", "host:users:8443", 8443, ",\"securePort\":{\"$\":8443,\"@enabled\":\"true\"}");
+        registerForeign("USERS", "host:users:8443", 8080, ",\"securePort\":{\"$\":8443,\"@enabled\":\"true\"}");
 
         rollcall.service("users").awaitInstances(1, PATIENCE);
 
-        assertThat(rollcall.service("users").instances()).allMatch(ServiceInstance::secure);
+        assertThat(rollcall.service("users").instances()).allMatch(one -> one.secure() && one.port() == 8443);
+        assertThat(registry.instances("users")).allMatch(one -> one.secure() && one.port() == 8443);
     }
 
     /** Operators return an instance to traffic with the status UP as often as by deleting theirs. */

@@ -138,13 +138,13 @@ record InstanceInfos(LeaseConfig leases) {
             EurekaStatus status = reported.isOwnWord()
                     ? reported
                     : override == EurekaStatus.UNKNOWN ? known(existing).orElse(reported) : override;
-            builder.status(status.status());
+            // Rollcall's Eureka backend drains as DOWN with this mark.
+            boolean drains = status == EurekaStatus.DOWN
+                    && info.path("metadata").path("rollcall.draining").asBoolean(false);
+            RegisteredStatus here = drains ? RegisteredStatus.DRAINING : status.status();
+            builder.status(here);
             KEPT.keep(builder, OVERRIDE, override.name(), EurekaStatus.UNKNOWN.name());
-            KEPT.keep(
-                    builder,
-                    STATUS,
-                    status.name(),
-                    EurekaStatus.of(status.status()).name());
+            KEPT.keep(builder, STATUS, status.name(), EurekaStatus.of(here).name());
         }
 
         /** Between UP and OUT_OF_SERVICE, only operators change a status: a server keeps what it knows. */

@@ -62,8 +62,9 @@ record Ports(Port plain, Port secure) {
                 (int) Long.parseLong(text.group(group)), text.group(group + 1).equals("true"));
     }
 
+    /** Spring Cloud calls the secure port if it is enabled, even if the plain port is enabled too. */
     boolean isSecure() {
-        return secure.enabled && !plain.enabled;
+        return secure.enabled;
     }
 
     /** The port that clients call. */
