@@ -45,7 +45,7 @@ final class FailingRequests {
 
     /** Records the outcome of a first attempt or of a retry. */
     void completed(Selection selection, Outcome outcome) {
-        if (outcome == Outcome.SUCCESS && !streaks.isEmpty()) {
+        if (outcome.isSuccess() && !streaks.isEmpty()) {
             RequestTraits.forEach(selection.request(), trait -> {
                 if (streaks.containsKey(trait)) {
                     streaks.remove(trait);
