@@ -60,7 +60,10 @@ class StatedPoliciesTest {
                 load-weights: named_metrics.queue
                 locality: {zone: eu-1a, min-instances: 3, fallback: [eu-1b, eu-1c]}
                 instances-per-caller: {size: 20, caller: me}
-                retry: {attempts: 4, budget: 0.1, min-per-second: 5, on-status: [502, 503], on-timeout: false, per-attempt-timeout: 1s, total-timeout: 3s, backoff: {base: 10ms, max: 50ms}, max-retry-after: 2s}
+                timeout: 3s
+                attempt-timeout: 1s
+                bulkhead: {max-concurrent-calls: 50, max-queued-calls: 10}
+                retry: {attempts: 4, budget: 0.1, min-per-second: 5, on-status: [502, 503], on-timeout: false, backoff: {base: 10ms, max: 50ms}, max-retry-after: 2s}
                 hedging: {percentile: 0.95}
               order-service:
                 strategy: ring-hash
@@ -88,8 +91,9 @@ class StatedPoliciesTest {
                 "min-per-second",
                 "on-status",
                 "on-timeout",
-                "per-attempt-timeout",
-                "total-timeout",
+                "attempt-timeout",
+                "max-concurrent-calls",
+                "max-queued-calls",
                 "max-retry-after")) {
             inRules = inRules.replace(key + ":", camelCase(key) + ":");
         }
@@ -102,7 +106,7 @@ class StatedPoliciesTest {
         ServicePolicy users = policies.of("user-service");
         assertThat(users.routes()).hasSize(3);
         assertThat(users.outlierDetection().maxEjected()).isEqualTo(0.3);
-        assertThat(users.retry().totalTimeout()).isEqualTo(Duration.ofSeconds(3));
+        assertThat(users.timeout()).isEqualTo(Duration.ofSeconds(3));
     }
 
     /** So that a new key of the rules cannot be forgotten here. */
@@ -226,6 +230,8 @@ class StatedPoliciesTest {
             strategy: {name: random, decay: 3s} | rollcall.services.users.strategy.decay: unknown key
             outlier-detection: {max-ejected: 7} | rollcall.services.users.outlier-detection.max-ejected: 7.0 (expected: a share
             retry: {backoff: {max: 3s}}         | rollcall.services.users.retry.backoff: has no base (expected: base)
+            retry: {enabled: false, total-timeout: 1s} | rollcall.services.users.retry.total-timeout: no longer supported (expected: rollcall.services.users.timeout)
+            retry: {per-attempt-timeout: 1s}    | rollcall.services.users.retry.per-attempt-timeout: no longer supported (expected: rollcall.services.users.attempt-timeout)
             hedging: {enabled: true}            | rollcall.services.users.hedging: has neither after nor percentile
             routes: [{strict: true}]            | rollcall.services.users.routes[0]: has neither to nor split
             require: {version: two}             | rollcall.services.users.require.version: "two" (expected: a SemVer range
@@ -251,7 +257,7 @@ class StatedPoliciesTest {
     private static TreeSet<String> keys(Class<? extends Record> type) {
         return Arrays.stream(type.getRecordComponents())
                 .map(RecordComponent::getName)
-                .filter(name -> !name.equals("enabled"))
+                .filter(name -> !List.of("enabled", "totalTimeout", "perAttemptTimeout").contains(name))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 

@@ -57,7 +57,7 @@ class InterceptorsTest {
             assertThat(response.body().string()).isEqualTo("u-2");
             assertThat(response.request().tag(ServiceInstance.class).id()).isEqualTo("u-2");
         }
-        assertThat(users.outcomes).containsExactly(Outcome.SUCCESS, Outcome.SUCCESS);
+        assertThat(users.outcomes).containsExactly(Outcome.REJECTED, Outcome.SUCCESS);
     }
 
     @Test
@@ -66,7 +66,7 @@ class InterceptorsTest {
         HttpInstance second = users.start();
 
         assertThatThrownBy(() -> users.text(TestedService.request().build()))
-                .isInstanceOf(ProtocolException.class)
+                .hasCauseInstanceOf(ProtocolException.class)
                 .hasMessageContaining("Too many follow-up requests");
         assertThat(second.requests()).isEmpty();
     }

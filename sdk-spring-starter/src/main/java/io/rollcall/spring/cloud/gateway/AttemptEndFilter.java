@@ -8,12 +8,15 @@ import org.springframework.web.server.ServerWebExchange;
 import reactor.core.publisher.Mono;
 
 /** Ends an exchange's last attempt when the response was written. Before the filter that writes it. Stateless. */
-final class AttemptEndFilter implements GlobalFilter, Ordered {
+class AttemptEndFilter implements GlobalFilter, Ordered {
     private static final String ATTRIBUTE = SpringAttempt.class.getName();
 
-    /** {@code attempt} is the exchange's last one so far; returns whether there was another one before. */
-    static boolean begun(ServerWebExchange exchange, SpringAttempt attempt) {
-        return exchange.getAttributes().put(ATTRIBUTE, attempt) != null;
+    /**
+     * Records the exchange's newest attempt. Ends the previous one, whose response Gateway's Retry may have dropped.
+     */
+    static void begun(ServerWebExchange exchange, SpringAttempt attempt) {
+        end(exchange);
+        exchange.getAttributes().put(ATTRIBUTE, attempt);
     }
 
     @Override

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class Start implements Experiment {
     private static final int ROUNDS = 10;
     /** In ms. */
-    private static final int MOST_OF_MAIN_THREAD = 100;
+    private static final int MAX_MAIN_THREAD_PERCENT = 15;
 
     private static final Path APPLICATION = Path.of("examples/order-service/target/order-service.jar");
     /** Its libraries are those of all clients. */
@@ -143,8 +143,10 @@ final class Start implements Experiment {
     @Override
     public List<MeasuredValue> run(Consumer<String> progress) throws Exception {
         try (TemporaryFolder folder = TemporaryFolder.create("rollcall-start");
-                MockRegistry registry =
-                        MockRegistry.builder().ttl(Duration.ofHours(1)).start()) {
+                MockRegistry registry = MockRegistry.builder()
+                        .refreshCallers(false)
+                        .ttl(Duration.ofHours(1))
+                        .start()) {
             Map<Kind, List<StartedApplication>> started = new EnumMap<>(Kind.class);
             for (int round = 1; round <= ROUNDS; round++) {
                 for (Kind kind : kinds) {
@@ -175,11 +177,11 @@ final class Start implements Experiment {
                 } else if (figure != Figure.FOUND || kind.isRollcall()) {
                     double more = figure.medianDifference(runs, started.getOrDefault(kind.plain(), List.of()));
                     String text = kind.text + ": more " + figure.text;
-                    boolean hasTarget = kind == Kind.BOOT_ROLLCALL && figure == Figure.MAIN;
-                    figures.add(
-                            hasTarget
-                                    ? atMost(MOST_OF_MAIN_THREAD, text, more, figure.unit)
-                                    : reported(text, more, figure.unit));
+                    figures.add(reported(text, more, figure.unit));
+                    if (kind == Kind.BOOT_ROLLCALL && figure == Figure.MAIN) {
+                        double percent = 100 * more / figure.median(started.getOrDefault(kind.plain(), List.of()));
+                        figures.add(atMost(MAX_MAIN_THREAD_PERCENT, text + ", relative", percent, "%"));
+                    }
                 }
             }
         });

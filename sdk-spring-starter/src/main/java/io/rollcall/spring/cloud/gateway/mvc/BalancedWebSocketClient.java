@@ -18,7 +18,12 @@ import reactor.util.context.Context;
  * Opens the WebSockets of balanced routes: a failed connection is tried on another instance, and the attempt is in
  * flight until the WebSocket is closed. Threadsafe.
  */
-record BalancedWebSocketClient(WebSocketClient client) implements WebSocketClient {
+class BalancedWebSocketClient implements WebSocketClient {
+    private final WebSocketClient client;
+
+    BalancedWebSocketClient(WebSocketClient client) {
+        this.client = client;
+    }
 
     @Override
     public CompletableFuture<WebSocketSession> execute(WebSocketHandler handler, String url, Object... variables) {
@@ -37,7 +42,7 @@ record BalancedWebSocketClient(WebSocketClient client) implements WebSocketClien
 
     private Mono<WebSocketSession> open(
             SpringAttempt attempt, WebSocketHandler handler, @Nullable WebSocketHttpHeaders headers, URI url) {
-        URI instance = URI.create(attempt.url(url).toString().replaceFirst("http", "ws"));
+        URI instance = attempt.url(attempt.instance().secure() ? "wss" : "ws", url);
         WebSocketHandler counted = new WebSocketHandlerDecorator(handler) {
             @Override
             public void afterConnectionClosed(WebSocketSession session, CloseStatus status) throws Exception {
