@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The statistics of the calls to one instance. They exist as long as snapshots contain the instance.
  *
- * <p><em>Concurrency:</em> any thread begins and ends calls, without a lock. Ejection and ramp are written under the balancer's lock.
+ * <p><em>Concurrency:</em> any thread begins and ends calls, without a lock. Ejection and ramp are written under the
+ * balancer's lock.
  */
 final class CandidateStats extends CallCounts {
     private static final long REPORT_VALID_NANOS = 1_000_000_000L;
@@ -144,7 +145,8 @@ final class CandidateStats extends CallCounts {
     /**
      * Why an instance gets no calls.
      *
-     * @param untilNanos when the ejection is expected to end; if the instance is unreachable, when its next probe is due
+     * @param untilNanos when the ejection is expected to end; if the instance is unreachable, when its next probe is
+     *     due
      * @param probes the number of that probe
      */
     record Ejection(Cause cause, String reason, long untilNanos, int probes) {

@@ -102,7 +102,10 @@ final class CurrentPlan {
         outdated = false;
         all.forEach(candidate -> candidate.stats().leaving(false));
         atRest = all.stream()
-                .noneMatch(c -> c.isEjected() || c.isOverloaded() || c.isSuspect() || c.stats().startShare(slowStart, now) < 1);
+                .noneMatch(c -> c.isEjected()
+                        || c.isOverloaded()
+                        || c.isSuspect()
+                        || c.stats().startShare(slowStart, now) < 1);
         noteFailure(compiled);
         return compiled;
     }

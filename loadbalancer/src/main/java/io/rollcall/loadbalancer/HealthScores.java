@@ -16,12 +16,14 @@ import java.util.StringJoiner;
  *
  * <p><b>Scores.</b> An instance has a {@link Score} for each {@link Symptom}: failing, being slow, and rejecting every
  * request with 401, 403 or 404. A score is a cumulative sum of log-likelihood ratios (Page's CUSUM test, 1954). A bad
- * call adds about 5 bits if the peers have no bad calls, and nothing if all their calls are bad. A call without a response counts double. A good call subtracts
- * evidence. The peers are the instances that do at least as well as the average, so most of a fleet can be suspect.
+ * call adds about 5 bits if the peers have no bad calls, and nothing if all their calls are bad. A call without a
+ * response counts double. A good call subtracts evidence. The peers are the instances that do at least as well as the
+ * average, so most of a fleet can be suspect.
  *
- * <p><b>Shares.</b> From 6.5 bits on, every 2 bits halve the share, down to 1/128. At 18.5 bits for failing, the instance is
- * ejected, so that routes and preferences give way, too. The lowest score is subtracted from all scores, so the best
- * instance always has its full share. Scores decay with time, which brings a suspect the calls that show its recovery.
+ * <p><b>Shares.</b> From 6.5 bits on, every 2 bits halve the share, down to 1/128. At 18.5 bits for failing, the
+ * instance is ejected, so that routes and preferences give way, too. The lowest score is subtracted from all scores, so
+ * the best instance always has its full share. Scores decay with time, which brings a suspect the calls that show its
+ * recovery.
  *
  * <p><b>Safeguards.</b>
  *
@@ -97,8 +99,7 @@ final class HealthScores {
         if (outcome.isSuccess() && !hashes) {
             rejections.noteRun(health.rejecting, outcome == Outcome.REJECTED, overlap);
         }
-        return halvings(health, hashes) > health.halvings
-                || (wasRejecting && outcome == Outcome.SUCCESS);
+        return halvings(health, hashes) > health.halvings || (wasRejecting && outcome == Outcome.SUCCESS);
     }
 
     /** Notes how long a first attempt took until its response began. Call it before {@link #note}. */
@@ -198,8 +199,8 @@ final class HealthScores {
     }
 
     /**
-     * Lets the scores decay for {@code seconds}, sets the shares, and ejects instances or lets them return. Returns true if
-     * the plan must be compiled.
+     * Lets the scores decay for {@code seconds}, sets the shares, and ejects instances or lets them return. Returns
+     * true if the plan must be compiled.
      */
     boolean apply(PlanInputs inputs, double seconds, long now) {
         OutlierDetection detection = inputs.policy().outlierDetection();
@@ -220,7 +221,8 @@ final class HealthScores {
         List<TrackedCandidate> serving =
                 TrackedCandidate.filter(scored, c -> c.takesTraffic() && (!c.isEjected() || isEjectedForFailing(c)));
         // An instance that serves nothing is never slow, and so it is no measure for the others.
-        List<TrackedCandidate> responding = TrackedCandidate.filter(serving, c -> errorHalvings(c.stats().health()) == 0);
+        List<TrackedCandidate> responding =
+                TrackedCandidate.filter(serving, c -> errorHalvings(c.stats().health()) == 0);
         failures.decay(scored, serving, clean, detection.isOn() ? decay : Score.MAX);
         rejections.decay(scored, serving, clean, detection.isOn() && !hashes ? decay / 4 : Score.MAX);
         slowness.decay(scored, responding, clean, Plan.avoidsSlowInstances(inputs.policy()) ? decay : Score.MAX);
@@ -268,14 +270,17 @@ final class HealthScores {
         health.reason = () -> describe(health);
         if (health.degraded ? halvings == 0 : halvings >= DEGRADED_HALVINGS) {
             health.degraded = !health.degraded;
-            events.healthChanged(candidate.instance(), health.degraded, health.degraded ? describe(health) : "recovered");
+            events.healthChanged(
+                    candidate.instance(), health.degraded, health.degraded ? describe(health) : "recovered");
         }
         return changed;
     }
 
     private static int halvings(Health health, boolean hashes) {
         if (hashes) {
-            return health.failing.bits() >= (health.halvings > 0 ? Score.RETURNS : Score.EJECTED) ? Score.MAX_HALVINGS : 0;
+            return health.failing.bits() >= (health.halvings > 0 ? Score.RETURNS : Score.EJECTED)
+                    ? Score.MAX_HALVINGS
+                    : 0;
         }
         int slow = health.slow.halvings();
         if (slow > 0) { // A slightly slow instance keeps enough calls to fill its caches.
@@ -292,7 +297,8 @@ final class HealthScores {
     /** Ejects an instance because the client asked for it, unless it is the only one. Returns true if it did. */
     boolean ejectForClient(TrackedCandidate candidate, String reason, PlanInputs inputs, long now) {
         boolean hasPeer = inputs.all().stream()
-                .anyMatch(other -> other.stats() != candidate.stats() && other.takesTraffic() && !other.isUnreachable());
+                .anyMatch(
+                        other -> other.stats() != candidate.stats() && other.takesTraffic() && !other.isUnreachable());
         if (candidate.isEjected() || !inputs.has(candidate) || !hasPeer) {
             return false;
         }

@@ -101,9 +101,7 @@ public final class LoadBalancer {
         update(ServiceSnapshot.of(service, instances));
     }
 
-    /**
-     * Applies a policy to new calls. Shares and ejections that the new policy would not have caused end.
-     */
+    /** Applies a policy to new calls. Shares and ejections that the new policy would not have caused end. */
     public void setPolicy(ServicePolicy policy) {
         plan.change(true, now -> feedback.reconsider(now.with(policy)));
     }
@@ -223,9 +221,9 @@ public final class LoadBalancer {
     }
 
     /**
-     * Does periodic work: lets health scores decay, probes unreachable instances, adjusts the shares of
-     * new and of overloaded instances, and lets the strategy decay its statistics. Call it every 100 ms to 1 s; it is
-     * quick if nothing is due.
+     * Does periodic work: lets health scores decay, probes unreachable instances, adjusts the shares of new and of
+     * overloaded instances, and lets the strategy decay its statistics. Call it every 100 ms to 1 s; it is quick if
+     * nothing is due.
      */
     public void tick() {
         feedback.tick();

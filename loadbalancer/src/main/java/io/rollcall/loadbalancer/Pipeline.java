@@ -204,7 +204,10 @@ final class Pipeline {
         } else if (scope.healthy() == 0) {
             narrowing.note("panic: all instances that the route allows are ejected, and are used");
         } else {
-            narrowing.keep("not ejected", c -> !c.isEjected() || (healthy > 0 && c.stats().health().needed), this::whyEjected);
+            narrowing.keep(
+                    "not ejected",
+                    c -> !c.isEjected() || (healthy > 0 && c.stats().health().needed),
+                    this::whyEjected);
         }
     }
 

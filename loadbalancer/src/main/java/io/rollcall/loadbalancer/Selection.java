@@ -177,9 +177,7 @@ public sealed class Selection implements AutoCloseable {
         return balancer.selectAgain(this);
     }
 
-    /**
-     * Ejects the instance for 30 seconds, whatever its health score, unless it is the only one.
-     */
+    /** Ejects the instance for 30 seconds, whatever its health score, unless it is the only one. */
     public void eject(String reason) {
         balancer.feedback().eject(candidate, reason);
     }
@@ -230,7 +228,8 @@ public sealed class Selection implements AutoCloseable {
     }
 
     /**
-     * A selection whose latency is measured, and the finished call that the strategy receives: one object, to reduce garbage.
+     * A selection whose latency is measured, and the finished call that the strategy receives: one object, to reduce
+     * garbage.
      *
      * <p><em>Concurrency:</em> the outcome is written and read by the one thread whose outcome counts.
      */

@@ -30,8 +30,8 @@ record Zones(Map<String, List<TrackedCandidate>> candidates, Map<String, Double>
                         TreeMap::new,
                         Collectors.toList()));
         Map<String, Double> capacity = new TreeMap<>();
-        byZone.forEach((zone, members) -> capacity.put(
-                zone, members.stream().mapToDouble(Zones::capacity).sum()));
+        byZone.forEach((zone, members) ->
+                capacity.put(zone, members.stream().mapToDouble(Zones::capacity).sum()));
         return new Zones(byZone, ZoneSpill.shares(locality, capacity, callers.zoneShares()));
     }
 

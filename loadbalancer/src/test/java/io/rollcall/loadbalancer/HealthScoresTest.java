@@ -102,8 +102,8 @@ class HealthScoresTest {
         LoadBalancer balancer = balancer(3, ServicePolicy.builder());
         call(balancer, 300);
         List<List<Selection>> polls = Fleet.of(3).stream()
-                .map(instance -> Stream.generate(
-                                () -> balancer.select(RequestContext.empty(), instance).orElseThrow())
+                .map(instance -> Stream.generate(() -> balancer.select(RequestContext.empty(), instance)
+                                .orElseThrow())
                         .limit(10)
                         .toList())
                 .toList();
@@ -130,7 +130,9 @@ class HealthScoresTest {
                 .contains("were rejected")
                 .doesNotContain("not ejected");
 
-        balancer.select(RequestContext.empty(), Fleet.of(3).get(0)).orElseThrow().succeeded();
+        balancer.select(RequestContext.empty(), Fleet.of(3).get(0))
+                .orElseThrow()
+                .succeeded();
         assertThat(balancer.explain(RequestContext.empty()).toString()).doesNotContain("were rejected");
     }
 
@@ -182,7 +184,9 @@ class HealthScoresTest {
         millis = id -> 15 + random.below(10);
         call(balancer, 300);
 
-        balancer.select(RequestContext.empty(), Fleet.of(3).get(0)).orElseThrow().complete(Outcome.SERVER_ERROR);
+        balancer.select(RequestContext.empty(), Fleet.of(3).get(0))
+                .orElseThrow()
+                .complete(Outcome.SERVER_ERROR);
 
         assertThat(call(balancer, 1_000)).isGreaterThan(0.2);
     }

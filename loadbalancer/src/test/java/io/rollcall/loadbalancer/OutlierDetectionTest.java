@@ -163,7 +163,8 @@ class OutlierDetectionTest {
         pass(balancer, Duration.ofSeconds(18));
 
         assertThat(balancer.explain(RequestContext.empty()).toString())
-                .contains("left out: i1 ejected for 23 s (2 of its last 2 calls failed, against 0% at the other instances)");
+                .contains(
+                        "left out: i1 ejected for 23 s (2 of its last 2 calls failed, against 0% at the other instances)");
     }
 
     @Test

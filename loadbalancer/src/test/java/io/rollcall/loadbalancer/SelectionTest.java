@@ -204,9 +204,7 @@ class SelectionTest {
     @Test
     void aFailureCountsOnceThoughItsBodyBreaksToo() {
         balancer.update(Fleet.of(2));
-        balancer.setPolicy(ServicePolicy.builder()
-                .strategy(strategy)
-                .build());
+        balancer.setPolicy(ServicePolicy.builder().strategy(strategy).build());
 
         for (int i = 0; i < 2; i++) {
             Selection selection = balancer.select(ANY);

@@ -21,9 +21,8 @@ record IstioService(
 
     /** A service with Istio's defaults. */
     static IstioService of(String name, Value origin) {
-        ServicePolicy.Builder policy = ServicePolicy.builder()
-                .outlierDetection(OutlierDetection.off())
-                .drainingAsLastResort(false);
+        ServicePolicy.Builder policy =
+                ServicePolicy.builder().outlierDetection(OutlierDetection.off()).drainingAsLastResort(false);
         return new IstioService(name, origin, policy, new TreeMap<>(), new HashSet<>());
     }
 }

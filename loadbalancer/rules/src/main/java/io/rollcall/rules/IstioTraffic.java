@@ -91,14 +91,17 @@ record IstioTraffic(CallerIdentity caller) {
                     .read("baseEjectionTime", v -> v.duration(time -> v.ignored(SCORE)))
                     .read("minHealthPercent", v -> v.integer(0, 100, percent -> v.ignored(SCORE)));
             for (String key : THRESHOLDS) {
-                fields.read(key, v -> v.integer(0, MAX, count -> {
-                    thresholds.put(key, count);
-                    if (count > 0) {
-                        v.ignored(SCORE);
-                    }
-                }));
+                fields.read(
+                        key,
+                        v -> v.integer(0, MAX, count -> {
+                            thresholds.put(key, count);
+                            if (count > 0) {
+                                v.ignored(SCORE);
+                            }
+                        }));
             }
         });
-        to.outlierDetection(detection.enabled(Collections.max(thresholds.values()) > 0).build());
+        to.outlierDetection(
+                detection.enabled(Collections.max(thresholds.values()) > 0).build());
     }
 }

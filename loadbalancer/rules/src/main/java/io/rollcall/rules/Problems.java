@@ -36,7 +36,9 @@ final class Problems {
     }
 
     List<RuleProblem> warnings() {
-        return warnings.stream().sorted(Comparator.comparingInt(RuleProblem::line)).toList();
+        return warnings.stream()
+                .sorted(Comparator.comparingInt(RuleProblem::line))
+                .toList();
     }
 
     /** The number of problems, to check later whether any was added. */

@@ -118,9 +118,7 @@ public final class RuleDocument {
         }
         Map<String, ServicePolicy> policies = Documents.read(TreeReader.read(text, problems), caller, base, problems);
         problems.refuseAny();
-        List<RuleProblem> warnings = problems.warnings();
-        warnings.forEach(warning -> LOG.log(Level.WARNING, warning.toString()));
-        return new RuleDocument(sourceName, policies, warnings);
+        return new RuleDocument(sourceName, policies, problems.warnings());
     }
 
     /**
@@ -162,7 +160,7 @@ public final class RuleDocument {
         return policies;
     }
 
-    /** Returns the values that have no effect, at most 100. They are also logged when the document is read. */
+    /** Returns the values that have no effect, at most 100. They are also logged when a file is read. */
     public List<RuleProblem> warnings() {
         return warnings;
     }
@@ -207,7 +205,9 @@ public final class RuleDocument {
                     .newDecoder()
                     .decode(ByteBuffer.wrap(bytes))
                     .toString();
-            return parse(text, sourceName, caller, base);
+            RuleDocument document = parse(text, sourceName, caller, base);
+            document.warnings.forEach(warning -> LOG.log(Level.WARNING, warning.toString()));
+            return document;
         } catch (CharacterCodingException e) {
             throw refusal(sourceName, "not UTF-8 (expected: YAML or JSON in UTF-8)", e);
         }

@@ -8,8 +8,8 @@ import java.time.Duration;
  *
  * @param instance the instance
  * @param reason the reason, such as {@code 4 of its last 4 calls failed, against 0% at the other instances}
- * @param duration the expected length of the ejection; if no connection could be made, the time until the
- *     instance is probed
+ * @param duration the expected length of the ejection; if no connection could be made, the time until the instance is
+ *     probed
  * @since 0.1
  */
 public record InstanceEjectedEvent(ServiceInstance instance, String reason, Duration duration) {}

@@ -39,7 +39,11 @@ public record OutlierDetection(boolean isOn, boolean slowness, Duration maxEject
 
     /** Returns a builder that starts from these values. */
     public Builder toBuilder() {
-        return builder().enabled(isOn).slowness(slowness).maxEjection(maxEjection).maxEjected(maxEjected);
+        return builder()
+                .enabled(isOn)
+                .slowness(slowness)
+                .maxEjection(maxEjection)
+                .maxEjected(maxEjected);
     }
 
     /**

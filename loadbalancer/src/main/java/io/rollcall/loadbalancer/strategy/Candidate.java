@@ -18,8 +18,8 @@ public interface Candidate {
     double weight();
 
     /**
-     * The part of its registered weight that the instance gets now: 1, or less while it starts slowly, refuses calls or is less healthy than its peers.
-     * Included in {@link #weight()}.
+     * The part of its registered weight that the instance gets now: 1, or less while it starts slowly, refuses calls or
+     * is less healthy than its peers. Included in {@link #weight()}.
      */
     default double share() {
         return 1;

@@ -10,21 +10,18 @@ import java.util.Locale;
  * Of a few instances drawn at random, the one likely to respond soonest: its latency, as a {@linkplain LatencyAverage
  * peak EWMA}, times the calls it has in flight and this one (Finagle, tower).
  *
- * <p>Failures are left to the health score. An instance without
- * a sample gets its fair share and no more: it ties with any that is not slow, until its first call is in flight; then
- * it waits for that call's outcome. A call that did not succeed only shows that a response would have taken longer: so
- * an instance that hangs is avoided although its callers gave up, and no instance looks faster than it is. The average
- * is stored when a call ends and decays with each tick, so that a slow instance is eventually tried again.
+ * <p>Failures are left to the health score. An instance without a sample gets its fair share and no more: it ties with
+ * any that is not slow, until its first call is in flight; then it waits for that call's outcome. A call that did not
+ * succeed only shows that a response would have taken longer: so an instance that hangs is avoided although its callers
+ * gave up, and no instance looks faster than it is. The average is stored when a call ends and decays with each tick,
+ * so that a slow instance is eventually tried again.
  */
 record PeakEwma(double decayNanos, double initialNanos, int choices) implements Strategy {
     /** The cost of a call to an instance without a sample whose first call is in flight: more than any latency. */
     private static final double UNSAMPLED = Duration.ofDays(1).toNanos();
 
     PeakEwma(PeakEwmaOptions options) {
-        this(
-                (double) options.decay.toNanos(),
-                (double) options.initial.toNanos(),
-                options.choices);
+        this((double) options.decay.toNanos(), (double) options.initial.toNanos(), options.choices);
     }
 
     @Override

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * busy, and would win most comparisons. For the same reason, a candidate never wins against a
  * {@linkplain Candidate#reliability more reliable} one that was drawn first.
  *
- * <p>While all are healthy, there is no branch on what is drawn or on which of two is better: both are unpredictable, and a mispredicted
- * branch costs as much as the rest of the pick.
+ * <p>While all are healthy, there is no branch on what is drawn or on which of two is better: both are unpredictable,
+ * and a mispredicted branch costs as much as the rest of the pick.
  */
 abstract class PowerOfChoices implements Draws {
     static final int DEFAULT_CHOICES = 2;

@@ -75,6 +75,17 @@ class CircuitBreakerTest {
     }
 
     @Test
+    void staysClosedIfRequestsAreRejected() throws IOException {
+        HttpInstance only = users.start(404);
+
+        for (int i = 0; i < 4; i++) {
+            get();
+        }
+
+        assertThat(only.requests()).hasSize(4);
+    }
+
+    @Test
     void whenAllAreOpenNothingIsSentUntilATrialSucceeds() throws IOException {
         HttpInstance only = users.start(exchange -> HttpInstance.answer(exchange, status, "answered"));
         get();

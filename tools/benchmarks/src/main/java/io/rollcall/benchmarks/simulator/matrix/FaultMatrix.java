@@ -17,7 +17,10 @@ public final class FaultMatrix {
 
     private FaultMatrix() {}
 
-    /** Plays all situations. Those about a particular strategy are only played with the default, and the oracle knows no routes or weights. */
+    /**
+     * Plays all situations. Those about a particular strategy are only played with the default, and the oracle knows no
+     * routes or weights.
+     */
     public static Report play(String strategy, long seed) {
         boolean isDefault = strategy.equals(ServicePolicy.defaults().strategy().name());
         List<Figure> figures = new ArrayList<>();
@@ -26,10 +29,12 @@ public final class FaultMatrix {
             boolean hasRules = situation.policy != null || situation.firstWeight != 100;
             if (isDefault || (situation.strategy == null && !(hasRules && strategy.equals(Cluster.ORACLE)))) {
                 Play play = new Play(situation, strategy, seed);
-                situation.goals.forEach((metric, goal) -> figures.add(
-                        Figure.of(situation.name + ": " + metric.label, play.figure(metric)).must(isDefault, goal)));
+                situation.goals.forEach((metric, goal) ->
+                        figures.add(Figure.of(situation.name + ": " + metric.label, play.figure(metric))
+                                .must(isDefault, goal)));
                 if (situation.name.equals(Situations.CHARTED)) {
-                    curves.add(new Report.Curve("failed calls if 2 of 3 return 500", "seconds", play.failuresOverTime()));
+                    curves.add(
+                            new Report.Curve("failed calls if 2 of 3 return 500", "seconds", play.failuresOverTime()));
                 }
             }
         }

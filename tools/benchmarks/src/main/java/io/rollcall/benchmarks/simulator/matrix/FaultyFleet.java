@@ -81,7 +81,8 @@ final class FaultyFleet {
                 caller.accept(result);
             }
         };
-        double work = situation.workSeconds * Math.exp(0.5 * random.nextGaussian()) * (otherPath ? situation.otherFactor : 1);
+        double work =
+                situation.workSeconds * Math.exp(0.5 * random.nextGaussian()) * (otherPath ? situation.otherFactor : 1);
         Runnable job = () -> after(response.delaySeconds + work * response.factor, () -> {
             open[server]--;
             Runnable next = queues.get(server).poll();

@@ -46,17 +46,26 @@ final class Situations {
                 of("2 fail 30%", 3, 200, status(2, 500, 0.3)).failed(2),
                 of("1 hangs", 3, 1, hang(1)).failed(2),
                 of("2 hang", 3, 200, hang(2)).failed(2.5),
-                of("2 hang, one call at a time", 5, 10, hang(2)).with(it -> it.oneAtATime = true).failed(2),
+                of("2 hang, one call at a time", 5, 10, hang(2))
+                        .with(it -> it.oneAtATime = true)
+                        .failed(2),
                 of("500 moves every 2 s", 3, 200, status(ALL, 500).when(r -> r.server() == (int) (r.seconds() / 2) % 3))
                         .failed(5),
-                of("2 return 500, the third is slow", 3, 10, status(2, 500).and(slower(3, 10))).failed(5),
+                of("2 return 500, the third is slow", 3, 10, status(2, 500).and(slower(3, 10)))
+                        .failed(5),
                 of("2 return 500, paths differ 1000x", 5, 10, status(2, 500))
                         .paths(0.2, 1_000)
                         .with(it -> it.workSeconds = 0.002)
                         .failed(5),
-                of("2 return 500, slow database", 5, 10, status(2, 500).and(delay(ALL, 2).when(r -> r.seconds() > 100)))
+                of(
+                                "2 return 500, slow database",
+                                5,
+                                10,
+                                status(2, 500).and(delay(ALL, 2).when(r -> r.seconds() > 100)))
                         .failed(15),
-                of("1 returns 500, 600 open streams", 3, 10, status(1, 500)).with(it -> it.streams = 600).failed(2),
+                of("1 returns 500, 600 open streams", 3, 10, status(1, 500))
+                        .with(it -> it.streams = 600)
+                        .failed(2),
                 of("1 returns 404", 3, 10, status(1, 404)).failed(10),
                 of("1 returns 404", 2, 10, status(1, 404)).failed(10),
                 of("2 return 404", 3, 10, status(2, 404)).failed(10),
@@ -69,17 +78,33 @@ final class Situations {
                 of("1 is 10x slower", 3, 1, slower(1, 10)).mean(35),
                 of("1 is 10x slower", 3, 10, slower(1, 10)).mean(30),
                 of("2 are 10x slower", 5, 200, slower(2, 10)).mean(30).p99(150),
-                of("1 is 10x slower, 60% load", 5, 13.2, slower(1, 10)).queues(20, 2).p99(300),
-                of("3 are 3x slower and needed", 5, 220, slower(3, 3)).queues(1, 2).mean(95).p99(450),
+                of("1 is 10x slower, 60% load", 5, 13.2, slower(1, 10))
+                        .queues(20, 2)
+                        .p99(300),
+                of("3 are 3x slower and needed", 5, 220, slower(3, 3))
+                        .queues(1, 2)
+                        .mean(95)
+                        .p99(450),
                 of("1 is 4x faster", 5, 3, slower(1, 0.25)).queues(60, 1).p99(330));
     }
 
     private static List<Situation> overloaded() {
         return List.of(
-                of("3 return 500, the rest at 75%", 5, 6.6, status(3, 500)).queues(20, 2).failed(5),
-                of("2 return 500, the rest at 117%", 5, 15.4, status(2, 500)).queues(20, 2).failed(18).p99(1_500),
-                of("3 return 500, the rest at 175%", 5, 15.4, status(3, 500)).queues(20, 2).failed(52).p99(2_000),
-                of("2 return 404, the rest at 117%", 5, 15.4, status(2, 404)).queues(20, 2).failed(47).p99(2_000),
+                of("3 return 500, the rest at 75%", 5, 6.6, status(3, 500))
+                        .queues(20, 2)
+                        .failed(5),
+                of("2 return 500, the rest at 117%", 5, 15.4, status(2, 500))
+                        .queues(20, 2)
+                        .failed(18)
+                        .p99(1_500),
+                of("3 return 500, the rest at 175%", 5, 15.4, status(3, 500))
+                        .queues(20, 2)
+                        .failed(52)
+                        .p99(2_000),
+                of("2 return 404, the rest at 117%", 5, 15.4, status(2, 404))
+                        .queues(20, 2)
+                        .failed(47)
+                        .p99(2_000),
                 newPath(404).p99(200),
                 newPath(500).p99(1_300));
     }
@@ -103,7 +128,10 @@ final class Situations {
                         .queues(1, 2)
                         .between(30, 60)
                         .p99(110),
-                of("short queues, 90% load", 5, 396, NONE).queues(1, 2).with(it -> it.maxQueue = 5).failed(0.8),
+                of("short queues, 90% load", 5, 396, NONE)
+                        .queues(1, 2)
+                        .with(it -> it.maxQueue = 5)
+                        .failed(0.8),
                 of("paths differ 1000x, 70% load", 5, 308, NONE)
                         .queues(1, 4)
                         .paths(0.02, 1_000)
@@ -115,20 +143,36 @@ final class Situations {
     private static List<Situation> promises() {
         Fault sharded = status(ALL, 404).when(r -> r.server() != r.owner() || r.otherPath());
         return List.of(
-                of("weights 10:100", 2, 10, NONE).with(it -> it.firstWeight = 10).share(7, 12),
+                of("weights 10:100", 2, 10, NONE)
+                        .with(it -> it.firstWeight = 10)
+                        .share(7, 12),
                 of("weights 10:100", 2, 1, NONE).with(it -> it.firstWeight = 10).share(7, 13),
-                of("the preferred zone returns 500", 6, 10, status(2, 500)).policy(Situations::prefer).failed(2),
-                of("the preferred zone returns 500", 6, 1, status(2, 500)).policy(Situations::prefer).failed(7),
-                of("a 10% canary is 5x slower", 5, 10, slower(1, 5)).policy(Situations::canary).share(9, 11),
-                of("a 10% canary returns 500", 5, 10, status(1, 500)).policy(Situations::canary).failed(1.2),
+                of("the preferred zone returns 500", 6, 10, status(2, 500))
+                        .policy(Situations::prefer)
+                        .failed(2),
+                of("the preferred zone returns 500", 6, 1, status(2, 500))
+                        .policy(Situations::prefer)
+                        .failed(7),
+                of("a 10% canary is 5x slower", 5, 10, slower(1, 5))
+                        .policy(Situations::canary)
+                        .share(9, 11),
+                of("a 10% canary returns 500", 5, 10, status(1, 500))
+                        .policy(Situations::canary)
+                        .failed(1.2),
                 of("zones, 2% fail everywhere", 6, 10, status(ALL, 500, 0.02))
                         .policy((policy, caller) -> policy.locality(Locality.auto("z" + caller % 3)))
                         .with(it -> it.zones = true)
                         .paths(0.1, 50)
                         .share(0, 2),
-                of("round robin: 2 return 500", 3, 50, status(2, 500)).strategy("round-robin").failed(1),
-                of("round robin: 1 is 10x slower", 5, 50, slower(1, 10)).strategy("round-robin").share(19, 21),
-                of("ring hash: 1 is 10x slower", 5, 50, slower(1, 10)).strategy("ring-hash").share(0, 1),
+                of("round robin: 2 return 500", 3, 50, status(2, 500))
+                        .strategy("round-robin")
+                        .failed(1),
+                of("round robin: 1 is 10x slower", 5, 50, slower(1, 10))
+                        .strategy("round-robin")
+                        .share(19, 21),
+                of("ring hash: 1 is 10x slower", 5, 50, slower(1, 10))
+                        .strategy("ring-hash")
+                        .share(0, 1),
                 of("ring hash: a hot key returns 500", 10, 100, onOtherPath(500))
                         .strategy("ring-hash")
                         .unmeasuredPath(0.1)
@@ -147,7 +191,11 @@ final class Situations {
 
     /** A rolling deploy has added a path to one of five servers so far. */
     private static Situation newPath(int status) {
-        return of("4 return " + status + " on a new path", 5, 20, onOtherPath(status).when(r -> r.server() > 0))
+        return of(
+                        "4 return " + status + " on a new path",
+                        5,
+                        20,
+                        onOtherPath(status).when(r -> r.server() > 0))
                 .queues(20, 2)
                 .unmeasuredPath(0.3)
                 .failed(0.1);

@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * S7: an instance joins, another fails everything, is ejected, heals and returns. The newcomer has a slow start
- * of 30 seconds, and the other one follows its health score. Their share rises to fair and never above it.
+ * S7: an instance joins, another fails everything, is ejected, heals and returns. The newcomer has a slow start of 30
+ * seconds, and the other one follows its health score. Their share rises to fair and never above it.
  */
 final class ComingAndGoing {
     private static final int SERVERS = 10;

@@ -75,7 +75,12 @@ public final class Scenarios {
                 new Scenario(
                         "M18",
                         "fault matrix: the default policy with many fleet sizes, call rates and faults",
-                        List.of("least-request", "peak-ewma", "round-robin", FaultMatrix.WITHOUT_SCORES, Cluster.ORACLE),
+                        List.of(
+                                "least-request",
+                                "peak-ewma",
+                                "round-robin",
+                                FaultMatrix.WITHOUT_SCORES,
+                                Cluster.ORACLE),
                         FaultMatrix::play));
     }
 }
