@@ -162,7 +162,13 @@ final class Feedback {
 
     private void note(Plan now, Selection selection, Outcome outcome) {
         if (selection instanceof Selection.Timed timed) {
-            CandidateStats stats = selection.candidate().stats();
+            noteLatency(now, timed, outcome);
+        }
+        score(now, selection, outcome);
+    }
+
+    private void noteLatency(Plan now, Selection.Timed timed, Outcome outcome) {
+            CandidateStats stats = timed.candidate().stats();
             timed.finished(outcome, clock.nanoTime());
             if (now.strategy().timed()) {
                 now.strategy().finished(timed);
@@ -170,12 +176,10 @@ final class Feedback {
             if (now.hasNewInstances()) {
                 newInstances.note(stats, outcome, timed.latencyNanos());
             }
-            if (selection.attempt() == 1) { // The time of a retry includes its backoff.
+            if (timed.attempt() == 1) { // The time of a retry includes its backoff.
                 scores.noteLatency(now, stats, outcome, timed.latencyNanos(), timed.endNanos());
             }
             tickIfForgotten(timed.endNanos());
-        }
-        score(now, selection, outcome);
     }
 
     void transferred(TrackedCandidate candidate, long bytes) {

@@ -12,6 +12,9 @@ final class Health {
     /** The number of responses over which the latency is averaged. */
     private static final int LATENCY_SAMPLES = 16;
 
+    /** More frequent samples would cost more than they add. */
+    private static final long MIN_SAMPLE_GAP_NANOS = 1_000_000;
+
     private static final long SUCCESS_VALID_NANOS = 1_000_000_000L;
 
     final Score failing = new Score();
@@ -53,6 +56,8 @@ final class Health {
         if (samples == 0) {
             warmSince = now;
             respondedQuicklyAt = now - nanos;
+        } else if (now - sampledAt < MIN_SAMPLE_GAP_NANOS) {
+            return;
         }
         samples = Math.min(LATENCY_SAMPLES, samples + 1);
         logNanos += (Math.log(Math.max(1, nanos)) - logNanos) / samples;

@@ -84,10 +84,18 @@ final class HealthScores {
 
     /** Notes the outcome of a call that is still in flight. Returns true if shares should be adjusted now. */
     boolean note(Plan plan, Selection call, Outcome outcome) {
-        CandidateStats stats = call.candidate().stats();
-        Health health = stats.health();
-        double overlap = stats.inFlight() > 1 ? OVERLAP_NANOS : 0;
+        Health health = call.candidate().stats().health();
         boolean hashes = plan.strategy().hashesKeys();
+        if (outcome == Outcome.SUCCESS && !hashes && health.isClean()) { // Nearly all calls; short enough to inline.
+            failures.sample(health.failing, false);
+            rejections.sample(health.rejecting, false);
+            return false;
+        }
+        return score(plan, call, health, outcome, hashes);
+    }
+
+    private boolean score(Plan plan, Selection call, Health health, Outcome outcome, boolean hashes) {
+        double overlap = call.candidate().stats().inFlight() > 1 ? OVERLAP_NANOS : 0;
         if (outcome.isFailure() || outcome.isSuccess()) {
             String key = hashes ? plan.keyOf(call.request()) : null;
             if (key == null || !health.isRepeatedFailure(key, outcome.isFailure(), clock.nanoTime())) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * except the statistics.
  */
 final class Plan {
-    private static final int SAMPLING = 16;
+    private static final int SAMPLING = 32;
 
     private final PlanInputs inputs;
     private final RouteChoice[] routes;

@@ -49,9 +49,7 @@ final class ObservedProcess implements AutoCloseable {
     }
 
     private static void policy(ServicePolicy.Builder policy) {
-        policy.strategy(Strategies.roundRobin())
-                .locality(Locality.auto("eu-1a"))
-                .outlierDetection(o -> o.maxEjection(Duration.ofSeconds(1)));
+        policy.strategy(Strategies.roundRobin()).locality(Locality.auto("eu-1a"));
     }
 
     static ObservedProcess start(String registry) throws IOException {

@@ -21,7 +21,6 @@ final class PickCases {
     private static final String HASH_TABLE = "baseline/hash-table";
     private static final String SUBSET = "baseline/cached-subset";
     private static final String P2C = "baseline/p2c";
-    private static final String P2C_CALL = "baseline/p2c-call";
 
     static final List<Case> ALL = List.of(
             Case.of(ARRAY, Baselines.class, "arrayCounter"),
@@ -32,14 +31,13 @@ final class PickCases {
             Case.of(HASH_TABLE, RequestPicks.class, "hashTable"),
             Case.of(SUBSET, Baselines.class, "cachedSubset"),
             Case.of(P2C, Baselines.class, "p2c"),
-            Case.of(P2C_CALL, Baselines.class, "p2cCall"),
             pick("choose", "round-robin", ARRAY),
             pick("select", "round-robin", ARRAY_CALL),
             pick("choose", "random", ARRAY),
             pick("choose", "weighted-random", ALIAS, ARRAY),
             pick("choose", "smooth-weighted-round-robin", ARRAY),
             pick("choose", "least-request", P2C, ARRAY),
-            pick("select", "least-request", P2C_CALL),
+            pick("select", "least-request", EWMA_CALL),
             pick("choose", "peak-ewma", EWMA),
             pick("select", "peak-ewma", EWMA_CALL),
             keyed("maglev"),
@@ -59,11 +57,10 @@ final class PickCases {
                     .with("strategy", "wasm:" + Checkout.folder().resolve("loadbalancer/wasm/samples/p2c.wasm")));
 
     /**
-     * What the quick form leaves out, for want of time. A whole call of peak-ewma takes longer to compile than the
-     * quick form has.
+     * What the quick form leaves out, for want of time. A whole call that is timed may take longer to compile than the
+     * quick form has, so check {@code select/least-request} with the long form, too.
      */
     private static final Set<String> SLOW = Set.of(
-            EWMA_CALL,
             "choose/random",
             "choose/smooth-weighted-round-robin",
             "select/peak-ewma",

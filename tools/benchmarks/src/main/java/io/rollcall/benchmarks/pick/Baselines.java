@@ -91,12 +91,6 @@ public class Baselines {
         return instances[lessBusy()];
     }
 
-    /** As above, the call counted as in flight and back. */
-    @Benchmark
-    public ServiceInstance p2cCall() {
-        return called(lessBusy());
-    }
-
     private int turn() {
         return (next.getAndIncrement() & Integer.MAX_VALUE) % n;
     }

@@ -43,7 +43,7 @@ class CatalogueTest {
                         .cases())
                 .extracting(Case::name)
                 .containsExactly(
-                        "baseline/p2c-call",
+                        "baseline/ewma-call",
                         "select/least-request",
                         "baseline/hash-table",
                         "choose/maglev",
