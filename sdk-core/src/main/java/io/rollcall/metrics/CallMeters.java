@@ -89,10 +89,7 @@ final class CallMeters {
         Counter known = finished.get(outcome.ordinal());
         if (known == null) {
             known = meters.counter(
-                    "rollcall.loadbalancer.calls",
-                    "Calls to selected instances that ended",
-                    "outcome",
-                    tag(outcome));
+                    "rollcall.loadbalancer.calls", "Calls to selected instances that ended", "outcome", tag(outcome));
             finished.set(outcome.ordinal(), known);
         }
         known.increment();

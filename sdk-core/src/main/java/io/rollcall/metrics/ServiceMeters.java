@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The meters of one called service.
  *
- * <p><b>Concurrency.</b> Threadsafe. Counting calls takes no lock. Each map of gauges of instances is its own
- * lock; other fields are volatile.
+ * <p><b>Concurrency.</b> Threadsafe. Counting calls takes no lock. Each map of gauges of instances is its own lock;
+ * other fields are volatile.
  */
 final class ServiceMeters {
     /** The most ejected, or degraded, instances of a service that have a gauge. */

@@ -257,7 +257,8 @@ class StatedPoliciesTest {
     private static TreeSet<String> keys(Class<? extends Record> type) {
         return Arrays.stream(type.getRecordComponents())
                 .map(RecordComponent::getName)
-                .filter(name -> !List.of("enabled", "totalTimeout", "perAttemptTimeout").contains(name))
+                .filter(name ->
+                        !List.of("enabled", "totalTimeout", "perAttemptTimeout").contains(name))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 

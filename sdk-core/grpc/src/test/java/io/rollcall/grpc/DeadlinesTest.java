@@ -1,5 +1,7 @@
 package io.rollcall.grpc;
 
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import java.util.concurrent.atomic.AtomicReference;
 import static io.rollcall.grpc.GreeterServer.greet;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,10 +24,13 @@ class DeadlinesTest {
     }
 
     /** Answers with the deadline that calls of its handler would have. */
+    private final AtomicReference<Deadline> served = new AtomicReference<>();
+
     private void serve() throws Exception {
         GreeterServer server =
                 fleet.add(GreeterServer.start("a", ServerBuilder.forPort(0).intercept(RollcallGrpc.deadlines())));
         server.answering("deadline", answer -> {
+            served.set(Deadline.current());
             answer.onNext(String.valueOf(Deadline.current().left()));
             answer.onCompleted();
         });
@@ -57,5 +62,23 @@ class DeadlinesTest {
         }
 
         assertThat(Duration.parse(left)).isLessThanOrEqualTo(Duration.ofSeconds(30));
+    }
+
+    @Test
+    void timeoutOfPolicyIsDeadlineOfUnaryCall() throws Exception {
+        serve();
+        fleet.rollcall.service("greeter").setPolicy(ServicePolicy.builder().timeout(Duration.ofMinutes(1)).build());
+
+        assertThat(Duration.parse(greet(fleet.channel(), "deadline"))).isBetween(Duration.ofSeconds(1), Duration.ofMinutes(1));
+    }
+
+    @Test
+    void deadlineIsLiftedWhenResponseIsComplete() throws Exception {
+        serve();
+        CallOptions limited = CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.MINUTES);
+
+        ClientCalls.blockingUnaryCall(fleet.channel(), GreeterServer.GREET, limited, "deadline");
+
+        assertThat(served.get()).isNotSameAs(Deadline.none()).extracting(Deadline::left).isNull();
     }
 }

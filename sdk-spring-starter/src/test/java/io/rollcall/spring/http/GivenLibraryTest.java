@@ -227,6 +227,36 @@ class GivenLibraryTest {
         });
     }
 
+    @Test
+    void attemptCustomizerSignsEachAttemptOfEveryClient() {
+        AttemptCustomizer signing = (instance, method, url, headers) ->
+                headers.add("Signature", instance.id() + " " + method + " " + url.getPath());
+        app.withBean(AttemptCustomizer.class, () -> signing).run(context -> {
+            RestClient.Builder rest = context.getBean("rollcallRestClientBuilder", RestClient.Builder.class);
+            RestClient own = rest.build();
+            RestClient given =
+                    rest.requestFactory(new SimpleClientHttpRequestFactory()).build();
+            WebClient web = context.getBean("rollcallWebClientBuilder", WebClient.Builder.class)
+                    .build();
+
+            assertBalanced(
+                    () -> own.get().uri("http://user-service/a").retrieve().body(String.class));
+            assertBalanced(
+                    () -> given.get().uri("http://user-service/a").retrieve().body(String.class));
+            assertBalanced(() -> web.get()
+                    .uri("http://user-service/a")
+                    .retrieve()
+                    .bodyToMono(String.class)
+                    .block(SOON));
+
+            assertThat(users.instance(2).requests())
+                    .hasSize(3 * CALLS)
+                    .allSatisfy(
+                            request -> assertThat(request.getRequestHeaders().get("Signature"))
+                                    .containsExactly("u-2 GET /a"));
+        });
+    }
+
     /** Of two instances, the first is dead. */
     private static void assertBalanced(Call call) {
         for (int i = 0; i < CALLS; i++) {

@@ -122,13 +122,17 @@ public final class RequestContent {
 
         @Override
         public void writeTo(OutputStream out) throws IOException {
-            // Jetty asks for the body before it connects, and then fails the first write.
+            // Jetty asks for the body before it connects, so only a write that was flushed shows a connection.
             progress.accept(SpringAttempt.Body.UNKNOWN);
             write(new FilterOutputStream(out) {
+                private boolean delivered;
+
                 @Override
                 public void write(byte[] part, int offset, int length) throws IOException {
                     out.write(part, offset, length);
-                    if (length > 0) {
+                    if (length > 0 && !delivered) {
+                        out.flush();
+                        delivered = true;
                         progress.accept(SpringAttempt.Body.WRITTEN);
                     }
                 }

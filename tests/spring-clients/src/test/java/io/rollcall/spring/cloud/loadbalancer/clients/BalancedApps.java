@@ -69,6 +69,11 @@ final class BalancedApps implements AutoCloseable {
         return ClientsApplication.client(kind, app(kind));
     }
 
+    /** Returns the port of a gateway. */
+    String port(ClientKind gateway) {
+        return app(gateway).getEnvironment().getRequiredProperty("local.server.port");
+    }
+
     /** Builds balanced clients. */
     RestClient.Builder restClient() {
         return clients.getBean(RestClient.Builder.class);

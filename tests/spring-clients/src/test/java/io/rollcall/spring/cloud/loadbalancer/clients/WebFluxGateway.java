@@ -44,6 +44,18 @@ class WebFluxGateway {
     @Bean
     RouteLocator routes(RouteLocatorBuilder routes) {
         return routes.routes()
+                .route(route -> route.path("/{service}/retrying")
+                        .filters(filters -> filters.retry(3))
+                        .uri("lb://by-path"))
+                .route(route -> route.path("/{service}/limited")
+                        .metadata("response-timeout", 500)
+                        .uri("lb://by-path"))
+                .route(route -> route.path("/{service}/cookie")
+                        .filters(filters -> filters.filter((exchange, chain) -> {
+                            exchange.getResponse().getHeaders().add("Set-Cookie", "visitor=1");
+                            return chain.filter(exchange);
+                        }))
+                        .uri("lb://by-path"))
                 .route(route -> route.path("/{service}/**")
                         .filters(filters -> filters.stripPrefix(1))
                         .uri("lb://by-path"))

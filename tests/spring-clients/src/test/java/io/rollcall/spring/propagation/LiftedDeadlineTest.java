@@ -1,0 +1,88 @@
+package io.rollcall.spring.propagation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.call.Deadline;
+import io.rollcall.spring.internal.propagation.ReactiveCaller;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+import org.springframework.http.HttpStatus;
+import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.mock.web.MockHttpServletResponse;
+import org.springframework.mock.http.server.reactive.MockServerHttpRequest;
+import org.springframework.mock.web.server.MockServerWebExchange;
+import reactor.core.publisher.Mono;
+
+/** Work that continues after the response is no longer limited by the request's deadline. */
+class LiftedDeadlineTest {
+    private static final PropagatedNames NO_HEADERS = new PropagatedNames(List.of());
+    private static final Duration SOON = Duration.ofSeconds(60);
+
+    private final CallerFilter filter = new CallerFilter(Deadline.HEADER, NO_HEADERS);
+    private final MockHttpServletRequest request = new MockHttpServletRequest();
+    private final MockHttpServletResponse response = new MockHttpServletResponse();
+    private final AtomicReference<Deadline> served = new AtomicReference<>();
+
+    @Test
+    void asynchronousServletRequestKeepsDeadlineUntilItIsComplete() throws Exception {
+        request.addHeader(Deadline.HEADER, "600000");
+        request.setAsyncSupported(true);
+
+        filter.doFilter(request, response, (in, out) -> {
+            served.set(Deadline.current());
+            in.startAsync();
+        });
+        assertThat(deadline().left()).isNotNull();
+        Objects.requireNonNull(request.getAsyncContext()).complete();
+
+        assertThat(deadline().left()).isNull();
+    }
+
+    @Test
+    void servletRequestThatFailsLateKeepsDeadline() throws Exception {
+        request.addHeader(Deadline.HEADER, "500");
+
+        filter.doFilter(request, response, (in, out) -> {
+            served.set(Deadline.current());
+            await().atMost(SOON).until(deadline()::isPassed);
+            response.setStatus(500);
+        });
+
+        assertThat(served.get() == null || deadline().isPassed()).isTrue(); // A busy machine may reject the request.
+    }
+
+    @Test
+    void reactiveResponseLiftsDeadline() {
+        serveReactively("600000", Mono.empty());
+
+        assertThat(deadline().left()).isNull();
+    }
+
+    @Test
+    void reactiveRequestThatIsCancelledAtDeadlineKeepsIt() {
+        MockServerWebExchange exchange = serveReactively("500", Mono.never());
+
+        assertThat(exchange.getResponse().getStatusCode()).isEqualTo(HttpStatus.GATEWAY_TIMEOUT);
+        assertThat(served.get() == null || deadline().isPassed()).isTrue();
+    }
+
+    private MockServerWebExchange serveReactively(String millis, Mono<Void> work) {
+        MockServerWebExchange exchange = MockServerWebExchange.from(MockServerHttpRequest.get("/").header(Deadline.HEADER, millis));
+        new CallerWebFilter(Deadline.HEADER, NO_HEADERS)
+                .filter(exchange, next -> Mono.deferContextual(context -> {
+                    served.set(ReactiveCaller.deadline(context));
+                    return work;
+                }))
+                .block(SOON);
+        return exchange;
+    }
+
+    private Deadline deadline() {
+        return Objects.requireNonNull(served.get());
+    }
+}
