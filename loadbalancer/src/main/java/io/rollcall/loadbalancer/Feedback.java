@@ -168,18 +168,18 @@ final class Feedback {
     }
 
     private void noteLatency(Plan now, Selection.Timed timed, Outcome outcome) {
-            CandidateStats stats = timed.candidate().stats();
-            timed.finished(outcome, clock.nanoTime());
-            if (now.strategy().timed()) {
-                now.strategy().finished(timed);
-            }
-            if (now.hasNewInstances()) {
-                newInstances.note(stats, outcome, timed.latencyNanos());
-            }
-            if (timed.attempt() == 1) { // The time of a retry includes its backoff.
-                scores.noteLatency(now, stats, outcome, timed.latencyNanos(), timed.endNanos());
-            }
-            tickIfForgotten(timed.endNanos());
+        CandidateStats stats = timed.candidate().stats();
+        timed.finished(outcome, clock.nanoTime());
+        if (now.strategy().timed()) {
+            now.strategy().finished(timed);
+        }
+        if (now.hasNewInstances()) {
+            newInstances.note(stats, outcome, timed.latencyNanos());
+        }
+        if (timed.attempt() == 1) { // The time of a retry includes its backoff.
+            scores.noteLatency(now, stats, outcome, timed.latencyNanos(), timed.endNanos());
+        }
+        tickIfForgotten(timed.endNanos());
     }
 
     void transferred(TrackedCandidate candidate, long bytes) {

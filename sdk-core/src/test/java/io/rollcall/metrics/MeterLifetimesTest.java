@@ -56,6 +56,7 @@ class MeterLifetimesTest {
 
     @Test
     void removesGaugeOfDegradedInstanceWhenItRecovers() {
+        follow("user-service");
         metrics.onHealthChanged(new InstanceHealthEvent(ONE, true, "slow"));
         assertThat(meters.find("rollcall.loadbalancer.degraded").gauges()).hasSize(1);
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *         .strategy(Strategies.peakEwma())
  *         .route(Route.when(attribute("x-canary").is("true")).to(version("2.x")))
  *         .require(env("prod"))
- *         .outlierDetection(o -> o.consecutiveFailures(5).maxEjected(0.1))
+ *         .outlierDetection(o -> o.slowness(false).maxEjected(0.5))
  *         .timeout(Duration.ofSeconds(2))
  *         .retry(r -> r.attempts(3).budget(0.2))
  *         .build();

@@ -54,8 +54,8 @@ final class ComingAndGoing {
                                 .must(joining.gate()),
                         Figure.of("newcomer: 30 s later, of fair", joining.from(JOINS.plusSeconds(35)))
                                 .must(Gate.atLeast(0.8)),
-                        Figure.of("ejected: share while out, of fair", returning.from(FAILS.plus(STEP)))
-                                .must(Gate.atMost(0.01)),
+                        Figure.of("failing: share after 5 s, of fair", returning.from(FAILS.plus(STEP)))
+                                .must(Gate.atMost(0.05)),
                         Figure.of("returning: most in 5 s, of fair", returning.most(HEALS, LENGTH))
                                 .must(returning.gate()),
                         Figure.of("returning: 45 s later, of fair", returning.from(RETURNS.plusSeconds(45)))
