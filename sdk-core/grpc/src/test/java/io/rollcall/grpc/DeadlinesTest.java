@@ -1,7 +1,5 @@
 package io.rollcall.grpc;
 
-import io.rollcall.loadbalancer.policy.ServicePolicy;
-import java.util.concurrent.atomic.AtomicReference;
 import static io.rollcall.grpc.GreeterServer.greet;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,8 +7,10 @@ import io.grpc.CallOptions;
 import io.grpc.ServerBuilder;
 import io.grpc.stub.ClientCalls;
 import io.rollcall.call.Deadline;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -67,9 +67,13 @@ class DeadlinesTest {
     @Test
     void timeoutOfPolicyIsDeadlineOfUnaryCall() throws Exception {
         serve();
-        fleet.rollcall.service("greeter").setPolicy(ServicePolicy.builder().timeout(Duration.ofMinutes(1)).build());
+        fleet.rollcall
+                .service("greeter")
+                .setPolicy(
+                        ServicePolicy.builder().timeout(Duration.ofMinutes(1)).build());
 
-        assertThat(Duration.parse(greet(fleet.channel(), "deadline"))).isBetween(Duration.ofSeconds(1), Duration.ofMinutes(1));
+        assertThat(Duration.parse(greet(fleet.channel(), "deadline")))
+                .isBetween(Duration.ofSeconds(1), Duration.ofMinutes(1));
     }
 
     @Test
@@ -79,6 +83,9 @@ class DeadlinesTest {
 
         ClientCalls.blockingUnaryCall(fleet.channel(), GreeterServer.GREET, limited, "deadline");
 
-        assertThat(served.get()).isNotSameAs(Deadline.none()).extracting(Deadline::left).isNull();
+        assertThat(served.get())
+                .isNotSameAs(Deadline.none())
+                .extracting(Deadline::left)
+                .isNull();
     }
 }

@@ -1,7 +1,6 @@
 package io.rollcall.spring.propagation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.call.Deadline;
@@ -12,9 +11,9 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.springframework.http.HttpStatus;
+import org.springframework.mock.http.server.reactive.MockServerHttpRequest;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
-import org.springframework.mock.http.server.reactive.MockServerHttpRequest;
 import org.springframework.mock.web.server.MockServerWebExchange;
 import reactor.core.publisher.Mono;
 
@@ -72,12 +71,15 @@ class LiftedDeadlineTest {
     }
 
     private MockServerWebExchange serveReactively(String millis, Mono<Void> work) {
-        MockServerWebExchange exchange = MockServerWebExchange.from(MockServerHttpRequest.get("/").header(Deadline.HEADER, millis));
+        MockServerWebExchange exchange =
+                MockServerWebExchange.from(MockServerHttpRequest.get("/").header(Deadline.HEADER, millis));
         new CallerWebFilter(Deadline.HEADER, NO_HEADERS)
-                .filter(exchange, next -> Mono.deferContextual(context -> {
-                    served.set(ReactiveCaller.deadline(context));
-                    return work;
-                }))
+                .filter(
+                        exchange,
+                        next -> Mono.deferContextual(context -> {
+                            served.set(ReactiveCaller.deadline(context));
+                            return work;
+                        }))
                 .block(SOON);
         return exchange;
     }

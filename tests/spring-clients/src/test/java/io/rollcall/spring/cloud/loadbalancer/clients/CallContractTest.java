@@ -177,11 +177,11 @@ class CallContractTest {
         startOneShotInstance(orders, dead);
         configure(client, 2, policy -> policy);
 
-        catchThrowable(() -> post(client));
+        Throwable thrown = catchThrowable(() -> post(client));
 
         boolean probes = client.documented("retries", "Evidence that a POST was not sent")
                 .contains("probe");
-        assertThat(orders).hasValueBetween(1, probes ? 2 : 1);
+        assertThat(orders).as("after %s", thrown).hasValueBetween(1, probes ? 2 : 1);
     }
 
     @ParameterizedTest

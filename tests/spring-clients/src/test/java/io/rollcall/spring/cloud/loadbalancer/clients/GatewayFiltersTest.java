@@ -1,14 +1,13 @@
 package io.rollcall.spring.cloud.loadbalancer.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpHandler;
 import io.rollcall.DiscoveredService;
 import io.rollcall.event.CallAttemptEvent;
-import io.rollcall.model.Outcome;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.model.Outcome;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.testing.HttpInstance;
 import java.net.URI;
@@ -27,7 +26,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class GatewayFiltersTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final AtomicInteger SERVICES = new AtomicInteger();
-    private static final HttpClient BROWSER = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final HttpClient BROWSER =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     private final BalancedApps apps;
     private final String service = "users-filters-" + SERVICES.incrementAndGet();
@@ -54,7 +54,9 @@ class GatewayFiltersTest {
         });
 
         assertThat(get("/limited").statusCode()).isEqualTo(200);
-        assertThat(apps.attempts(ClientKind.GATEWAY, service)).extracting(CallAttemptEvent::outcome).startsWith(Outcome.TIMEOUT);
+        assertThat(apps.attempts(ClientKind.GATEWAY, service))
+                .extracting(CallAttemptEvent::outcome)
+                .startsWith(Outcome.TIMEOUT);
     }
 
     @Test
@@ -70,17 +72,23 @@ class GatewayFiltersTest {
 
     @Test
     void gatewaysRetryFilterLeavesNothingInFlight() throws Exception {
-        DiscoveredService called = start(exchange -> HttpInstance.answer(exchange, requests.incrementAndGet() < 3 ? 500 : 200, "ok"));
+        DiscoveredService called =
+                start(exchange -> HttpInstance.answer(exchange, requests.incrementAndGet() < 3 ? 500 : 200, "ok"));
 
         assertThat(get("/retrying").statusCode()).isEqualTo(200);
-        await().atMost(SOON).untilAsserted(() -> assertThat(called.explain().toString()).contains("0 in flight").doesNotContainPattern("[1-9] in flight"));
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(called.explain().toString())
+                        .contains("0 in flight")
+                        .doesNotContainPattern("[1-9] in flight"));
     }
 
     @Test
     void queryArrivesAsWritten() throws Exception {
-        start(exchange -> HttpInstance.answer(exchange, 200, exchange.getRequestURI().getRawQuery()));
+        start(exchange ->
+                HttpInstance.answer(exchange, 200, exchange.getRequestURI().getRawQuery()));
 
-        assertThat(get("/cookie?sig=YWI%2Bcd==&sort=a&dir=up&sort=b").body()).isEqualTo("sig=YWI%2Bcd==&sort=a&dir=up&sort=b");
+        assertThat(get("/cookie?sig=YWI%2Bcd==&sort=a&dir=up&sort=b").body())
+                .isEqualTo("sig=YWI%2Bcd==&sort=a&dir=up&sort=b");
     }
 
     private DiscoveredService start(HttpHandler handler) {
@@ -89,7 +97,8 @@ class GatewayFiltersTest {
         }
         DiscoveredService called = apps.rollcall(ClientKind.GATEWAY).service(service);
         called.awaitInstances(5, SOON);
-        called.setPolicy(ServicePolicy.builder().retry(retry -> retry.attempts(5)).build());
+        called.setPolicy(
+                ServicePolicy.builder().retry(retry -> retry.attempts(5)).build());
         return called;
     }
 
