@@ -41,6 +41,9 @@ final class Score {
         calls = isClean() ? 1 : Math.min(Integer.SIZE, calls + 1);
         addedAt = now;
         history = history << 1 | (bad ? 1 : 0);
+        if (!bad && run >= EJECTED) {
+            bits /= 2; // The first good call after an outage probably ends it.
+        }
         run = bad ? run + weight * evidence : 0;
         bits = Math.max(0, Math.min(MAX, bits + weight * evidence));
     }

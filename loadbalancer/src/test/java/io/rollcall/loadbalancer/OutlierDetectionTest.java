@@ -65,6 +65,18 @@ class OutlierDetectionTest {
     }
 
     @Test
+    void recoversQuicklyAfterFirstSuccessFollowingAnOutage() {
+        LoadBalancer balancer = balancer(4, defaults -> {});
+        report(balancer, "i0", Outcome.TIMEOUT, 2);
+        pass(balancer, Duration.ofSeconds(45));
+
+        report(balancer, "i0", Outcome.SUCCESS, 4);
+        balancer.tick();
+
+        assertThat(Balancers.shares(balancer, 40)).containsEntry("i0", 10);
+    }
+
+    @Test
     void ejectsAfterTwoTimeoutsHoweverFarApart() {
         LoadBalancer balancer = balancer(4, defaults -> {});
 
