@@ -147,15 +147,15 @@ public final class DispatcherExecutor extends AbstractExecutorService {
         return result;
     }
 
-    private void run(Runnable task, Bulkheads.Ticket ticket, Runnable ifShutDown) {
+    private void run(Runnable task, Bulkheads.Ticket ticket, Runnable withoutThread) {
         try {
             threads.execute(() -> {
                 try (ticket) {
                     task.run();
                 }
             });
-        } catch (RejectedExecutionException e) {
-            ifShutDown.run();
+        } catch (RejectedExecutionException | OutOfMemoryError e) { // The JVM throws the error if it has no thread left.
+            withoutThread.run();
             failures.execute(ticket::close); // On this thread, closing would recurse through the whole queue.
         }
     }

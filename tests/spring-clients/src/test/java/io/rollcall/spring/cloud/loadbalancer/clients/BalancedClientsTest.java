@@ -541,7 +541,7 @@ class BalancedClientsTest {
 
         assertThat(reply.status()).isEqualTo(503);
         assertThat(reply.body())
-                .contains("No instance of " + users.service() + " answered")
+                .contains("No instance of " + users.service() + " responded")
                 .doesNotContain("u-1");
     }
 

@@ -76,16 +76,12 @@ class WebFluxGateway {
 
         @Override
         public Mono<Void> filter(ServerWebExchange exchange, GatewayFilterChain chain) {
-            URI url = exchange.getRequiredAttribute(GATEWAY_REQUEST_URL_ATTR);
             String service =
                     ServerWebExchangeUtils.getUriTemplateVariables(exchange).get("service");
             exchange.getAttributes()
                     .put(
                             GATEWAY_REQUEST_URL_ATTR,
-                            UriComponentsBuilder.fromUri(url)
-                                    .host(service)
-                                    .build(true)
-                                    .toUri());
+                            URI.create("lb://" + service));
             return chain.filter(exchange);
         }
     }
