@@ -145,9 +145,10 @@ public final class DiscoveredService {
      *
      * @param sender makes each attempt, on this thread
      * @return the reply of the last attempt
-     * @throws io.rollcall.http.ServiceCallException if no instance may take the request, if all attempts failed, or if
-     *     nothing is known of the service yet because the registry could not be reached
-     * @throws IOException what {@code sender} threw, if that is never retried; so are its unchecked exceptions
+     * @throws io.rollcall.http.ServiceCallException if the call gets no response, except after a timeout
+     * @throws IOException after a timeout: a {@link java.net.SocketTimeoutException}, or the client's own timeout
+     *     exception. {@link io.rollcall.http.ServiceCallException#find} returns the details. Exceptions of the sender's
+     *     own code, which may be unchecked, are thrown unchanged.
      */
     public <R extends @Nullable Object> R call(CallRequest request, AttemptSender<R> sender) throws IOException {
         DelegatedCall call = new DelegatedCall(current().balancer(), request, calls);
@@ -167,7 +168,7 @@ public final class DiscoveredService {
      */
     public <R extends @Nullable Object> CompletableFuture<R> callAsync(
             CallRequest request, AttemptSender<? extends CompletionStage<R>> sender) {
-        CachedService followed = current();
+        CachedService followed = current().use();
         return new PendingCall<>(new DelegatedCall(followed.balancer(), request, calls), sender)
                 .start(followed.isKnown() ? null : followed.ready());
     }
@@ -190,6 +191,14 @@ public final class DiscoveredService {
     /** All known instances, whatever their status. Unmodifiable. */
     public List<ServiceInstance> instances() {
         return snapshot().instances();
+    }
+
+    /**
+     * Returns the instances that {@code request} could go to now, on its first attempt or on a retry. Selects nothing
+     * and never blocks. The list is unmodifiable, and empty until the service is {@linkplain #ready() known}.
+     */
+    public List<ServiceInstance> eligibleInstances(RequestContext request) {
+        return current().balancer().eligibleInstances(request);
     }
 
     /**
@@ -233,6 +242,16 @@ public final class DiscoveredService {
         return current().subscribe(subscriber);
     }
 
+    /** Returns how many calls hold a place in the service's {@link io.rollcall.loadbalancer.policy.Bulkhead}. */
+    public int runningCalls() {
+        return calls.bulkheads().running(name);
+    }
+
+    /** Returns how many calls wait in the queue of the service's {@link io.rollcall.loadbalancer.policy.Bulkhead}. */
+    public int queuedCalls() {
+        return calls.bulkheads().queued(name);
+    }
+
     /** The policy in force. */
     public ServicePolicy policy() {
         return current().balancer().policy();
@@ -257,7 +276,7 @@ public final class DiscoveredService {
             followed = current();
             followed.awaitKnown(end.get());
         }
-        return followed.balancer();
+        return followed.use().balancer();
     }
 
     private static CompletableFuture<?> endAfter(@Nullable Duration left) {

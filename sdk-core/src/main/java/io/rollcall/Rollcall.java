@@ -17,6 +17,7 @@ import io.rollcall.internal.http.jdk.BalancedHttpClient;
 import io.rollcall.internal.lease.ProcessRegistrations;
 import io.rollcall.internal.library.Library;
 import io.rollcall.internal.probe.ProbeServer;
+import io.rollcall.internal.refresh.LocalCaller;
 import io.rollcall.internal.runtime.Closing;
 import io.rollcall.internal.runtime.SdkThreads;
 import io.rollcall.internal.runtime.ShutdownHook;
@@ -34,6 +35,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -85,7 +87,9 @@ public final class Rollcall implements AutoCloseable {
     private final Discovery discovery;
     private final Map<String, DiscoveredService> services = new ConcurrentHashMap<>();
     private final CircuitBreakers breakers;
+    private final Collection<String> declared;
     private final BalancedClients clients;
+    private final LocalCaller localCaller;
     private final Duration outgoingCallsTimeout;
     private final Duration closeBound;
     private final Closing closing = new Closing();
@@ -109,7 +113,8 @@ public final class Rollcall implements AutoCloseable {
                 threads.scheduler(),
                 threads.health(),
                 listeners);
-        this.balancers = new ServiceBalancers(balancerFactory(from), from.policies, from.ownService, listeners);
+        this.balancers = new ServiceBalancers(
+                balancerFactory(from), from.policies, from.ownService, registries.anyIgnoresCase(), listeners);
         this.breakers = new CircuitBreakers(from.circuitBreaker, from.circuitBreakers, from.circuitBreakerRegistry);
         this.discovery = new Discovery(
                 registries.sources(),
@@ -117,9 +122,10 @@ public final class Rollcall implements AutoCloseable {
                 DiscoveryConfig.of(from.discoveryTtl, from.lookupTimeout, from.retainLostInstances),
                 balancers::of,
                 listeners.after(new ForgottenServices(), balancers, breakers));
+        this.declared = from.declaredServices();
         this.clients = new BalancedClients(
                 new FollowedBalancers(),
-                new ServiceNames(from.declaredServices(), services::keySet, registries::services),
+                new ServiceNames(declared, services::keySet, registries::services),
                 runtime,
                 from.calls
                         .withCircuitBreaker(breakers.isEnabled() ? breakers : null)
@@ -128,6 +134,7 @@ public final class Rollcall implements AutoCloseable {
                                         ? null
                                         : attempt -> listeners.notify(RollcallListener::onCallAttempt, attempt))
                         .withObserver(CallObservers.of(from.observers)));
+        this.localCaller = new LocalCaller(registries.read(), registries.sources(), discovery, balancers::fresh);
         from.prefetched.forEach(service -> discovery.follow(service).pin());
     }
 
@@ -147,6 +154,7 @@ public final class Rollcall implements AutoCloseable {
     /** Starts what must not run before the constructor has finished. */
     void open(RollcallBuilder from) {
         discoversFrom().forEach(url -> listeners.notify(RollcallListener::onRegistryRead, new RegistryReadEvent(url)));
+        localCaller.open();
         registrations.start();
         if (from.probes != null) {
             probes = new ProbeServer(
@@ -250,7 +258,8 @@ public final class Rollcall implements AutoCloseable {
     }
 
     /**
-     * The service {@code name}. Never blocks: the first call starts to look it up and follows it from then on.
+     * The service {@code name}. Never blocks: the first call starts to look it up and follows it from then on. If the
+     * registry ignores case, as Eureka, Consul and DNS do, all spellings of a name return the same service.
      *
      * @throws IllegalArgumentException if the name is not 1 to 128 characters of {@code A-Za-z0-9._:@-}
      * @throws IllegalStateException if this is closed
@@ -260,10 +269,24 @@ public final class Rollcall implements AutoCloseable {
         if (known != null) {
             return known;
         }
-        String valid = ServiceInstance.named(name).port(1).build().service();
+        String valid = usualSpelling(ServiceInstance.named(name).port(1).build().service());
+        known = services.get(valid);
+        if (known != null) {
+            return known;
+        }
         DiscoveredService created = new DiscoveredService(valid, discovery, clients.calls());
         DiscoveredService other = services.putIfAbsent(valid, created);
         return other == null ? created : other;
+    }
+
+    /** Returns the spelling that the application declared, or else the one that it used first. */
+    private String usualSpelling(String name) {
+        if (!registries.allIgnoreCase()) {
+            return name;
+        }
+        return ServiceBalancers.spelling(name, declared)
+                .or(() -> ServiceBalancers.spelling(name, services.keySet()))
+                .orElse(name);
     }
 
     /**
@@ -327,11 +350,11 @@ public final class Rollcall implements AutoCloseable {
      * No proxy is used. The response's request has the instance as its tag of type {@link ServiceInstance}. A request
      * with such a tag goes to that instance first, as long as the registry knows it.
      *
-     * <p>The service's {@link io.rollcall.loadbalancer.policy.RetryPolicy} and
-     * {@link io.rollcall.loadbalancer.policy.Hedging} decide how many attempts a call has, for how long, and when it is
-     * hedged. A request is sent again only if that is safe; a one-shot body is never sent twice. A call without a
-     * response fails with a {@link io.rollcall.http.ServiceCallException}; if responses caused the retries, the last
-     * one is returned. A call is in flight until its response's body is closed.
+     * <p>The service's {@link ServicePolicy} sets the timeouts, retries and hedging. A request is retried only if that
+     * is safe. If responses caused the retries, the last response is returned. A call without a response fails with a
+     * {@link io.rollcall.http.ServiceCallException}, or after a timeout with a {@link java.net.SocketTimeoutException}
+     * that is caused by one. The connect timeout is 2 s. The read and write timeouts are 10 s, unless the policy has a
+     * longer timeout. A call is in flight until its response's body is closed.
      *
      * @throws IllegalStateException if this is closed
      * @throws IncompatibleLibraryException if the application has an older OkHttp than 5.4
@@ -344,8 +367,8 @@ public final class Rollcall implements AutoCloseable {
      * A client that balances as {@link #httpClient()} does and otherwise equals {@code base}: it shares its threads,
      * interceptors and TLS. Interceptors of {@code base} run once for each call; those added to the returned client run
      * once for each attempt. The caller remains responsible for closing {@code base}. OkHttp's limits are for single
-     * hosts, so the returned client has a connection pool and a dispatcher for fleets: 256 idle connections, and 1,024
-     * asynchronous calls at a time.
+     * hosts, so the returned client has Rollcall's connection pool, and each service's
+     * {@link io.rollcall.loadbalancer.policy.Bulkhead} limits its asynchronous calls.
      *
      * @throws IllegalArgumentException if {@code base} has a socket factory of its own
      * @throws IncompatibleLibraryException if the application has an older OkHttp than 5.4
@@ -363,8 +386,8 @@ public final class Rollcall implements AutoCloseable {
 
     /**
      * The balanced client as the JDK's {@link HttpClient}, for code written against that: calls go through
-     * {@link #httpClient()}. docs/calls.md lists which settings of the JDK's API have no effect, because the OkHttp
-     * client decides them.
+     * {@link #httpClient()}. There is no read timeout, as in the JDK. docs/calls.md lists which settings of the JDK's
+     * API have no effect, because the OkHttp client decides them.
      *
      * @throws IllegalStateException if this is closed
      */
@@ -401,6 +424,7 @@ public final class Rollcall implements AutoCloseable {
                             + " Next: set time limits, close their responses, or raise outgoingCallsTimeout.",
                     outgoingCallsTimeout);
         }
+        localCaller.close();
         discovery.close();
         clients.close();
         breakers.close();
@@ -420,6 +444,11 @@ public final class Rollcall implements AutoCloseable {
         @Override
         public LoadBalancer find(String service) {
             return service(service).current().balancer();
+        }
+
+        @Override
+        public ServicePolicy policy(String service) {
+            return balancers.policy(service);
         }
 
         @Override

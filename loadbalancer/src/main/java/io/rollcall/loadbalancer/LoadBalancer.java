@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Chooses the instances of one service. A {@linkplain #update snapshot} is compiled into a plan once; each call then
  * reads the plan and picks, without a lock and without garbage. What depends on time (an ejection that ends, a slow
  * start, a latency that decays) happens in {@link #tick()}, which the owner calls a few times a second. If nobody does,
- * picks do it once a second while an instance is ejected, full or new, and so do calls that fail or report a load.
+ * picks do it once a second while an instance is suspect, full or new, and so do calls that fail or report a load.
  *
  * <p>{@code Rollcall} has one for each service and keeps it up to date. Create your own if you know the instances by
  * other means:
@@ -102,14 +102,10 @@ public final class LoadBalancer {
     }
 
     /**
-     * Applies a policy to new calls. Existing ejections are adjusted to it: they end if the new policy does not eject
-     * for that cause, or not for so long.
+     * Applies a policy to new calls. Shares and ejections that the new policy would not have caused end.
      */
     public void setPolicy(ServicePolicy policy) {
-        plan.change(true, now -> {
-            feedback.reconsider(now.all(), policy);
-            return now.with(policy);
-        });
+        plan.change(true, now -> feedback.reconsider(now.with(policy)));
     }
 
     /**
@@ -208,6 +204,18 @@ public final class LoadBalancer {
         }
     }
 
+    /**
+     * Returns the instances that {@code request} could go to now, on its first attempt or on a retry. Does not affect
+     * later picks. The list is unmodifiable.
+     */
+    public List<ServiceInstance> eligibleInstances(RequestContext request) {
+        return plan.get().poolsForRetry(request, PoolKey.ANY).stream()
+                .flatMap(pool -> pool.candidates().stream())
+                .map(TrackedCandidate::instance)
+                .distinct()
+                .toList();
+    }
+
     /** Explains to which instance {@code request} would go now, and why. Does not affect later picks. */
     public Explanation explain(RequestContext request) {
         plan.change(true, inputs -> inputs); // without those who leave
@@ -215,7 +223,7 @@ public final class LoadBalancer {
     }
 
     /**
-     * Does periodic work: ends ejections, compares success rates, probes unreachable instances, adjusts the shares of
+     * Does periodic work: lets health scores decay, probes unreachable instances, adjusts the shares of
      * new and of overloaded instances, and lets the strategy decay its statistics. Call it every 100 ms to 1 s; it is
      * quick if nothing is due.
      */
@@ -226,11 +234,13 @@ public final class LoadBalancer {
     Optional<Selection> selectNext(Selection last) {
         Plan now = plan.get();
         TrackedCandidate other = untried.after(last, now);
-        return other == null ? Optional.empty() : Optional.of(begin(now, other, last.request(), last));
+        return other == null
+                ? Optional.empty()
+                : Optional.of(feedback.retryStarted(begin(now, other, last.request(), last)));
     }
 
     Selection selectAgain(Selection last) {
-        return begin(plan.get(), last.candidate(), last.request(), last);
+        return feedback.retryStarted(begin(plan.get(), last.candidate(), last.request(), last));
     }
 
     Feedback feedback() {
@@ -266,7 +276,7 @@ public final class LoadBalancer {
                 listener.onLaneMissed(service, now.hasLane(lane));
             }
         }
-        return now.timed()
+        return now.times(picked)
                 ? new Selection.Timed(this, picked, request, before, clock.nanoTime())
                 : new Selection(this, picked, request, before);
     }

@@ -19,6 +19,7 @@ import io.rollcall.event.ServiceRefreshedEvent;
 import io.rollcall.event.WatchChangedEvent;
 import io.rollcall.event.WatchFailedEvent;
 import io.rollcall.loadbalancer.event.InstanceEjectedEvent;
+import io.rollcall.loadbalancer.event.InstanceHealthEvent;
 import io.rollcall.loadbalancer.event.InstanceReturnedEvent;
 import io.rollcall.loadbalancer.event.PanicEvent;
 import io.rollcall.loadbalancer.event.PlanCompiledEvent;
@@ -137,8 +138,14 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
         return now != null && now.isOf(registration) ? now : null;
     }
 
-    private static String key(Registration registration) {
-        return registration.instance().service() + "/" + registration.instance().id();
+    /** A registration keeps its meters if its default id changes. */
+    private String key(Registration registration) {
+        return registrations.entrySet().stream()
+                .filter(known -> known.getValue().isOf(registration))
+                .map(Map.Entry::getKey)
+                .findAny()
+                .orElse(registration.instance().service() + "/"
+                        + registration.instance().id());
     }
 
     /** While a fleet moves, it tells who still reads the former registry. */
@@ -266,6 +273,11 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
     @Override
     public void onFinished(ServiceInstance instance, Outcome outcome) {
         count(instance.service(), outcome, (service, own) -> service.calls.finished(own));
+    }
+
+    @Override
+    public void onHealthChanged(InstanceHealthEvent event) {
+        count(event.instance().service(), event, ServiceMeters::healthChanged);
     }
 
     @Override

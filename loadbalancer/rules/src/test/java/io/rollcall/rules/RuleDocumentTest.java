@@ -3,6 +3,7 @@ package io.rollcall.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.loadbalancer.policy.Bulkhead;
 import io.rollcall.loadbalancer.policy.Hedging;
 import io.rollcall.loadbalancer.policy.InstancesPerCaller;
 import io.rollcall.loadbalancer.policy.LoadWeights;
@@ -67,7 +68,7 @@ class RuleDocumentTest {
     @ValueSource(
             strings = {
                 "peak-ewma",
-                "{name: peak-ewma, decay: 5s, penalty: 1s, initial: 10ms, choices: 3}",
+                "{name: peak-ewma, decay: 5s, initial: 10ms, choices: 3}",
                 "{name: ring-hash, minPoints: 10000, boundedLoad: 1.25}",
                 "{name: ring-hash, minPoints: 10, maxPoints: 20}",
                 "{name: maglev, tableSize: 10007, boundedLoad: 2}",
@@ -92,16 +93,7 @@ class RuleDocumentTest {
         assertThat(rules)
                 .usingRecursiveComparison()
                 .isEqualTo(OutlierDetection.builder()
-                        .consecutiveFailures(7)
-                        .consecutiveGatewayFailures(3)
-                        .consecutiveConnectionFailures(1)
-                        .successRateDeviations(2.5)
-                        .successRateMinRequests(50)
-                        .failureShare(0.5)
-                        .failureShareMinRequests(20)
-                        .minInstances(3)
-                        .interval(Duration.ofSeconds(5))
-                        .baseEjection(Duration.ofSeconds(20))
+                        .slowness(false)
                         .maxEjection(Duration.ofMinutes(2))
                         .maxEjected(0.25)
                         .build());
@@ -111,7 +103,6 @@ class RuleDocumentTest {
     void theOtherValuesAreRead() {
         ServicePolicy policy = policy("good/everything.yaml", "user-service");
 
-        assertThat(policy.panicThreshold()).isEqualTo(0.3);
         assertThat(policy.drainingAsLastResort()).isFalse();
         assertThat(policy.loadWeights()).isEqualTo(LoadWeights.by("named_metrics.queue"));
         assertThat(policy.slowStart())
@@ -128,6 +119,10 @@ class RuleDocumentTest {
                         .build());
         assertThat(policy.instancesPerCaller()).isEqualTo(InstancesPerCaller.of(20, "order-7"));
         assertThat(policy.hedging().percentile()).isEqualTo(0.95);
+        assertThat(policy.timeout()).isEqualTo(Duration.ofSeconds(2));
+        assertThat(policy.attemptTimeout()).isEqualTo(Duration.ofMillis(300));
+        assertThat(policy.bulkhead())
+                .isEqualTo(Bulkhead.defaults().withMaxConcurrentCalls(50).withMaxQueuedCalls(0));
         assertThat(policy.retry())
                 .usingRecursiveComparison()
                 .isEqualTo(RetryPolicy.builder()
@@ -136,8 +131,6 @@ class RuleDocumentTest {
                         .minPerSecond(5)
                         .onStatus(429, 503)
                         .onTimeout(false)
-                        .perAttemptTimeout(Duration.ofMillis(300))
-                        .totalTimeout(Duration.ofSeconds(2))
                         .backoff(Duration.ofMillis(40), Duration.ofSeconds(1))
                         .maxRetryAfter(Duration.ofMillis(500))
                         .build());
@@ -175,8 +168,8 @@ class RuleDocumentTest {
     @Test
     void anchorsSaveWriting() {
         assertThat(policy("good/anchors.yaml", "b").required()).hasToString("[env prod]");
-        assertThat(policy("good/anchors.yaml", "b").outlierDetection().consecutiveFailures())
-                .isEqualTo(20);
+        assertThat(policy("good/anchors.yaml", "b").outlierDetection().maxEjection())
+                .hasSeconds(20);
     }
 
     @Test

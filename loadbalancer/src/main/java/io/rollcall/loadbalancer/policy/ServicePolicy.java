@@ -5,6 +5,7 @@ import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.loadbalancer.strategy.Strategies;
 import io.rollcall.loadbalancer.strategy.Strategy;
 import io.rollcall.model.RequestContext;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *         .route(Route.when(attribute("x-canary").is("true")).to(version("2.x")))
  *         .require(env("prod"))
  *         .outlierDetection(o -> o.consecutiveFailures(5).maxEjected(0.1))
+ *         .timeout(Duration.ofSeconds(2))
  *         .retry(r -> r.attempts(3).budget(0.2))
  *         .build();
  * ServicePolicy patient = policy.toBuilder().retry(r -> r.attempts(5)).build();
@@ -39,12 +41,14 @@ import org.jspecify.annotations.Nullable;
  * @param required the subsets to which every instance must belong. Unmodifiable
  * @param preferred the preferred subsets, the most important first. Unmodifiable
  * @param outlierDetection when failing instances are ejected
- * @param panicThreshold the minimum share of instances that are not ejected; below it, all are used
  * @param drainingAsLastResort whether draining instances are used if no instance is up
  * @param slowStart how new instances reach their full weight
  * @param loadWeights whether instances get calls by the load that they report
  * @param locality how calls stay in the caller's zone
  * @param instancesPerCaller how many of the instances this caller uses
+ * @param timeout how long a call may take until the response headers arrive, or null for no limit
+ * @param attemptTimeout how long one attempt may take until the response headers arrive, or null for no limit
+ * @param bulkhead how many calls may run and wait concurrently
  * @param retry how often a call is retried
  * @param hedging when a request is also sent to a second instance
  * @since 0.1
@@ -57,12 +61,14 @@ public record ServicePolicy(
         List<Subset> required,
         List<Subset> preferred,
         OutlierDetection outlierDetection,
-        double panicThreshold,
         boolean drainingAsLastResort,
         SlowStart slowStart,
         LoadWeights loadWeights,
         Locality locality,
         InstancesPerCaller instancesPerCaller,
+        @Nullable Duration timeout,
+        @Nullable Duration attemptTimeout,
+        Bulkhead bulkhead,
         RetryPolicy retry,
         Hedging hedging) {
     private static final ServicePolicy DEFAULTS = builder().build();
@@ -106,12 +112,14 @@ public record ServicePolicy(
         values.put("required", required);
         values.put("preferred", preferred);
         values.put("outlierDetection", outlierDetection.isOn() ? outlierDetection : "off");
-        values.put("panicThreshold", panicThreshold);
         values.put("drainingAsLastResort", drainingAsLastResort);
         values.put("slowStart", slowStart);
         values.put("loadWeights", loadWeights);
         values.put("locality", locality);
         values.put("instancesPerCaller", instancesPerCaller);
+        values.put("timeout", timeout);
+        values.put("attemptTimeout", attemptTimeout);
+        values.put("bulkhead", bulkhead);
         values.put("retry", retry);
         values.put("hedging", hedging);
         return values;
@@ -130,12 +138,14 @@ public record ServicePolicy(
         private final List<Subset> required = new ArrayList<>();
         private final List<Subset> preferred = new ArrayList<>();
         private OutlierDetection outlierDetection = OutlierDetection.defaults();
-        private double panicThreshold = 0.5;
         private boolean drainingAsLastResort = true;
         private SlowStart slowStart = SlowStart.earned();
         private LoadWeights loadWeights = LoadWeights.off();
         private Locality locality = Locality.off();
         private InstancesPerCaller instancesPerCaller = InstancesPerCaller.off();
+        private @Nullable Duration timeout;
+        private @Nullable Duration attemptTimeout;
+        private Bulkhead bulkhead = Bulkhead.defaults();
         private RetryPolicy retry = RetryPolicy.defaults();
         private Hedging hedging = Hedging.off();
 
@@ -149,12 +159,14 @@ public record ServicePolicy(
             this.required.addAll(from.required);
             this.preferred.addAll(from.preferred);
             this.outlierDetection = from.outlierDetection;
-            this.panicThreshold = from.panicThreshold;
             this.drainingAsLastResort = from.drainingAsLastResort;
             this.slowStart = from.slowStart;
             this.loadWeights = from.loadWeights;
             this.locality = from.locality;
             this.instancesPerCaller = from.instancesPerCaller;
+            this.timeout = from.timeout;
+            this.attemptTimeout = from.attemptTimeout;
+            this.bulkhead = from.bulkhead;
             this.retry = from.retry;
             this.hedging = from.hedging;
         }
@@ -255,17 +267,6 @@ public record ServicePolicy(
         }
 
         /**
-         * The minimum share of healthy instances, 0 to 1. If a destination falls below it, and so do all instances that
-         * its route allows, ejected instances of the destination are used too: a failing instance is better than too
-         * few. A destination without any healthy instance gives way to another one that the route allows. Default: 0.5;
-         * 0 turns it off.
-         */
-        public Builder panicThreshold(double share) {
-            this.panicThreshold = PolicyChecks.share("panicThreshold", share);
-            return this;
-        }
-
-        /**
          * Whether draining instances are used if no instance that the route allows is up: they may still respond.
          * Default: yes, like kube-proxy.
          */
@@ -308,6 +309,36 @@ public record ServicePolicy(
             return this;
         }
 
+        /**
+         * Sets how long a call may take until the response headers arrive. The time runs from the start of the call,
+         * and includes queueing, the first lookup, all attempts and the backoff between them. It does not include
+         * reading the response body. Default: null, so that only the HTTP client's own timeouts apply.
+         *
+         * @throws IllegalArgumentException if the timeout is not positive, or longer than 365 days
+         */
+        public Builder timeout(@Nullable Duration timeout) {
+            this.timeout = timeout == null ? null : PolicyChecks.positive("timeout", timeout);
+            return this;
+        }
+
+        /**
+         * Sets how long one attempt may take until the response headers arrive, including the time to connect. After
+         * that, an idempotent request is retried on another instance. Default: null, so that one attempt may use the
+         * whole {@linkplain #timeout timeout}.
+         *
+         * @throws IllegalArgumentException if the timeout is not positive, or longer than 365 days
+         */
+        public Builder attemptTimeout(@Nullable Duration timeout) {
+            this.attemptTimeout = timeout == null ? null : PolicyChecks.positive("attemptTimeout", timeout);
+            return this;
+        }
+
+        /** Sets how many calls to the service may run and wait concurrently. Default: {@link Bulkhead#defaults()}. */
+        public Builder bulkhead(Bulkhead bulkhead) {
+            this.bulkhead = bulkhead;
+            return this;
+        }
+
         /** How often a call is retried. Default: {@link RetryPolicy#defaults()}. */
         public Builder retry(RetryPolicy retry) {
             this.retry = retry;
@@ -335,12 +366,14 @@ public record ServicePolicy(
                     required,
                     preferred,
                     outlierDetection,
-                    panicThreshold,
                     drainingAsLastResort,
                     slowStart,
                     loadWeights,
                     locality,
                     instancesPerCaller,
+                    timeout,
+                    attemptTimeout,
+                    bulkhead,
                     retry,
                     hedging);
         }

@@ -26,14 +26,16 @@ class PolicyValuesTest {
                 .route(Route.when(attribute("x-canary").is("true")).to(Subset.version("2.x")))
                 .require(Subset.env("prod"))
                 .prefer(Subset.zone("a"))
-                .outlierDetection(o -> o.consecutiveFailures(7).maxEjected(0.3))
-                .panicThreshold(0.2)
+                .outlierDetection(o -> o.slowness(false).maxEjected(0.3))
                 .drainingAsLastResort(false)
                 .slowStart(s -> s.window(Duration.ofSeconds(9)).minShare(0.3))
                 .loadWeights(LoadWeights.byUtilization())
                 .locality(l -> l.zone("a").fallback("b"))
                 .instancesPerCaller(InstancesPerCaller.of(20, "me"))
                 .retry(r -> r.attempts(4).budget(0.4))
+                .timeout(Duration.ofSeconds(70))
+                .attemptTimeout(Duration.ofSeconds(7))
+                .bulkhead(Bulkhead.defaults().withMaxConcurrentCalls(7))
                 .hedging(Hedging.atPercentile(0.9));
     }
 
@@ -54,14 +56,12 @@ class PolicyValuesTest {
     void noDurationIsLongerThanAYear() {
         Duration endless = ChronoUnit.FOREVER.getDuration();
         List<Consumer<Duration>> setters = List.of(
-                RetryPolicy.builder()::totalTimeout,
-                RetryPolicy.builder()::perAttemptTimeout,
+                ServicePolicy.builder()::timeout,
+                ServicePolicy.builder()::attemptTimeout,
                 RetryPolicy.builder()::maxRetryAfter,
                 max -> RetryPolicy.builder().backoff(Duration.ofMillis(1), max),
                 Hedging::after,
                 SlowStart::over,
-                OutlierDetection.builder()::interval,
-                OutlierDetection.builder()::baseEjection,
                 OutlierDetection.builder()::maxEjection);
 
         assertThat(setters)
@@ -137,22 +137,12 @@ class PolicyValuesTest {
                 .minPerSecond(7)
                 .onStatus(500)
                 .onTimeout(false)
-                .perAttemptTimeout(Duration.ofSeconds(7))
-                .totalTimeout(Duration.ofSeconds(70))
                 .backoff(Duration.ofMillis(7), Duration.ofMillis(70))
                 .maxRetryAfter(Duration.ofSeconds(7))
                 .build();
         OutlierDetection outlierDetection = OutlierDetection.builder()
-                .consecutiveFailures(7)
-                .consecutiveGatewayFailures(8)
-                .consecutiveConnectionFailures(9)
-                .successRateDeviations(7)
-                .successRateMinRequests(7)
-                .failureShare(0.7)
-                .failureShareMinRequests(8)
-                .minInstances(9)
-                .interval(Duration.ofSeconds(7))
-                .baseEjection(Duration.ofSeconds(8))
+                .enabled(false)
+                .slowness(false)
                 .maxEjection(Duration.ofSeconds(9))
                 .maxEjected(0.7)
                 .build();
@@ -193,16 +183,28 @@ class PolicyValuesTest {
 
     @Test
     void aTimeoutCanBeTakenBack() {
-        RetryPolicy bounded = RetryPolicy.builder()
-                .perAttemptTimeout(Duration.ofSeconds(1))
-                .totalTimeout(Duration.ofSeconds(2))
+        ServicePolicy bounded = ServicePolicy.builder()
+                .attemptTimeout(Duration.ofSeconds(1))
+                .timeout(Duration.ofSeconds(2))
                 .build();
 
-        assertThat(bounded.toBuilder()
-                        .perAttemptTimeout(null)
-                        .totalTimeout(null)
-                        .build())
-                .isEqualTo(RetryPolicy.defaults());
+        assertThat(bounded.toBuilder().attemptTimeout(null).timeout(null).build())
+                .isEqualTo(ServicePolicy.defaults());
+    }
+
+    @Test
+    void disablingRetriesKeepsTheTimeouts() {
+        ServicePolicy policy =
+                ServicePolicy.builder()
+                        .timeout(Duration.ofSeconds(2))
+                        .attemptTimeout(Duration.ofSeconds(1))
+                        .build()
+                        .toBuilder()
+                        .retry(RetryPolicy.off())
+                        .build();
+
+        assertThat(policy.timeout()).isEqualTo(Duration.ofSeconds(2));
+        assertThat(policy.attemptTimeout()).isEqualTo(Duration.ofSeconds(1));
     }
 
     @Test

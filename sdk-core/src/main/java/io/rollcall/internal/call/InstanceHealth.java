@@ -3,12 +3,12 @@ package io.rollcall.internal.call;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker.State;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
-import io.rollcall.http.ServiceCallException;
 import io.rollcall.internal.registry.guard.MonotonicClock;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.time.TimeSource;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -47,10 +47,7 @@ final class InstanceHealth {
             CircuitBreakers breakers, CircuitBreakerConfig config, TimeSource time, ServiceInstance instance) {
         CircuitBreaker made = breakers.create(
                 instance,
-                CircuitBreakerConfig.from(config)
-                        .clock(MonotonicClock.of(time))
-                        .currentTimestampFunction(clock -> time.nanoTime(), TimeUnit.NANOSECONDS)
-                        .build());
+                MonotonicClock.applyTo(CircuitBreakerConfig.from(config), time).build());
         made.getEventPublisher()
                 .onStateTransition(event -> opened = event.getStateTransition().getToState() == State.OPEN);
         return made;
@@ -73,7 +70,7 @@ final class InstanceHealth {
         if (breaker == null) {
             return;
         }
-        if (outcome == Outcome.SUCCESS) {
+        if (outcome.isSuccess()) {
             breaker.onSuccess(nanos, TimeUnit.NANOSECONDS);
         } else if (outcome == Outcome.CANCELLED || outcome == Outcome.OVERLOADED) {
             breaker.releasePermission();
@@ -86,8 +83,8 @@ final class InstanceHealth {
         }
     }
 
-    private static ServiceCallException status(Selection selection, Outcome outcome) {
-        return new ServiceCallException(selection.instance().service(), "The response was a " + outcome + ".", null);
+    private static IOException status(Selection selection, Outcome outcome) {
+        return new IOException("The response of " + selection.instance().id() + " was a " + outcome + ".");
     }
 
     void responded() {

@@ -45,8 +45,9 @@ class BalancedServiceGroups {
     /** Without Boot's settings. */
     @Bean
     @ConditionalOnMissingClass("org.springframework.boot.http.client.autoconfigure.HttpClientProperties")
-    BalancedGroups rollcallGroups(Rollcall rollcall) {
-        return group -> Optional.of(new BalancedGroups.Group(BALANCED + group, rollcall::javaHttpClient));
+    BalancedGroups rollcallGroups(Rollcall rollcall, BeanFactory beans) {
+        return group -> Optional.of(
+                new BalancedGroups.Group(BALANCED + group, () -> OwnHttpClient.of(BalancedCalls.of(rollcall, beans))));
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -65,8 +66,8 @@ class BalancedServiceGroups {
                 HttpClientProperties own = groups.get(group);
                 String url = own != null && StringUtils.hasText(own.getBaseUrl()) ? own.getBaseUrl() : BALANCED + group;
                 return url.startsWith(BALANCED)
-                        ? Optional.of(
-                                new BalancedGroups.Group(url, () -> ConfiguredClient.of(rollcall, settings.map(own))))
+                        ? Optional.of(new BalancedGroups.Group(
+                                url, () -> ConfiguredClient.of(BalancedCalls.of(rollcall, beans), settings.map(own))))
                         : Optional.empty();
             };
         }
@@ -87,8 +88,8 @@ class BalancedServiceGroups {
 
         @Bean
         @Order(FIRST)
-        RestClientHttpServiceGroupConfigurer rollcallServiceGroupBuilders(Rollcall rollcall) {
-            return groups -> init(groups, () -> BalancedRestCalls.byScheme(rollcall));
+        RestClientHttpServiceGroupConfigurer rollcallServiceGroupBuilders(Rollcall rollcall, BeanFactory beans) {
+            return groups -> init(groups, () -> BalancedRestCalls.byScheme(BalancedCalls.of(rollcall, beans)));
         }
 
         @Bean
@@ -110,8 +111,8 @@ class BalancedServiceGroups {
 
         @Bean
         @Order(FIRST)
-        WebClientHttpServiceGroupConfigurer rollcallReactiveServiceGroupBuilders(Rollcall rollcall) {
-            return groups -> init(groups, () -> BalancedWebCalls.byScheme(rollcall));
+        WebClientHttpServiceGroupConfigurer rollcallReactiveServiceGroupBuilders(Rollcall rollcall, BeanFactory beans) {
+            return groups -> init(groups, () -> BalancedWebCalls.byScheme(BalancedCalls.of(rollcall, beans)));
         }
 
         @Bean

@@ -90,6 +90,11 @@ public final class GuardedRegistry implements RegistryBackend {
     }
 
     @Override
+    public boolean ignoresCase() {
+        return endpoints.get(0).backend().ignoresCase();
+    }
+
+    @Override
     public Lease register(ServiceInstance instance) {
         return write(Operation.REGISTER, instance, backend -> backend.register(instance));
     }
@@ -134,6 +139,11 @@ public final class GuardedRegistry implements RegistryBackend {
     @Override
     public void close() {
         endpoints.forEach(endpoint -> endpoint.backend().close());
+    }
+
+    /** Discards the recorded failures of all endpoints. */
+    public void closeBreakers() {
+        endpoints.forEach(GuardedEndpoint::closeBreaker);
     }
 
     private <T> T observed(Operation operation, @Nullable String service, Supplier<T> request) {
