@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.rollcall.event.RegistryReadEvent;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.event.ServiceForgottenEvent;
@@ -36,11 +37,13 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -115,7 +118,10 @@ public final class Rollcall implements AutoCloseable {
                 listeners);
         this.balancers = new ServiceBalancers(
                 balancerFactory(from), from.policies, from.ownService, registries.anyIgnoresCase(), listeners);
-        this.breakers = new CircuitBreakers(from.circuitBreaker, from.circuitBreakers, from.circuitBreakerRegistry);
+        Map<String, CircuitBreakerConfig> breakerConfigs =
+                new TreeMap<>(registries.anyIgnoresCase() ? String.CASE_INSENSITIVE_ORDER : Comparator.naturalOrder());
+        breakerConfigs.putAll(from.circuitBreakers);
+        this.breakers = new CircuitBreakers(from.circuitBreaker, breakerConfigs, from.circuitBreakerRegistry);
         this.discovery = new Discovery(
                 registries.sources(),
                 runtime,

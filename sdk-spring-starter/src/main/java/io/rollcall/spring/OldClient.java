@@ -80,6 +80,11 @@ abstract class OldClient {
                 .toList();
     }
 
+    /** Returns whether a key is set that only the discovery client reads. */
+    final boolean hasDiscoveryKeys(OldSettings settings) {
+        return setKeys(settings).stream().anyMatch(key -> key.startsWith("eureka.") || key.contains(".discovery."));
+    }
+
     /** Returns how {@code key} is treated. The key may have any spelling that Spring Boot accepts. */
     final Treatment treatment(String key) {
         String plain = OldSettings.plain(key);

@@ -66,14 +66,18 @@ final class Translation {
         } else if (enabled.isEmpty()) {
             put("rollcall.enabled", "false", configured.get(0).prefixes().get(0));
         } else {
-            translate(enabled.get(0));
-            enabled.stream()
-                    .skip(1)
-                    .filter(client -> !client.hasStarter())
+            // An address alone may be meant for Consul Config or Nacos Config.
+            List<OldClient> discovering = enabled.stream()
+                    .filter(client -> client.hasDiscoveryKeys(settings))
+                    .toList();
+            OldClient chosen = (discovering.isEmpty() ? enabled : discovering).get(0);
+            translate(chosen);
+            discovering.stream()
+                    .filter(client -> !client.equals(chosen) && !client.hasStarter())
                     .forEach(client -> reject(
                             client.prefixes().get(0),
                             "rollcall.also-discover-from",
-                            "Rollcall reads the settings of one client, which is " + enabled.get(0) + "'s. Disable the"
+                            "Rollcall reads the settings of one client, which is " + chosen + "'s. Disable the"
                                     + " client that is not needed, or name " + client + " in rollcall.also-register-in"
                                     + " and rollcall.also-discover-from."));
         }

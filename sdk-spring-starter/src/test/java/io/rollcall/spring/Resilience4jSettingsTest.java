@@ -67,6 +67,21 @@ class Resilience4jSettingsTest {
     }
 
     @Test
+    void findsTheConfigurationInAnySpellingIfTheRegistryIgnoresCase() {
+        withoutBeans
+                .withBean(CircuitBreakerRegistry.class, () -> breakers)
+                .withPropertyValues(
+                        "rollcall.registry=eureka://127.0.0.1:" + registry.port(),
+                        PREFIX + "use-application-registries=true",
+                        PREFIX + "circuit-breaker-configs.USERS=strict")
+                .run(context -> {
+                    callUsers(context);
+
+                    assertThat(breakers.getAllCircuitBreakers()).hasSize(1);
+                });
+    }
+
+    @Test
     void rejectsAnUnknownConfiguration() {
         app.withPropertyValues(PREFIX + "circuit-breaker-configs.orders=lax")
                 .run(context -> assertThat(context)

@@ -29,6 +29,7 @@ public final class CircuitBreakers implements RollcallListener, AutoCloseable {
 
     /**
      * @param byDefault the configuration for services that have none of their own, or null for no breakers
+     * @param byService not copied, because it decides whether the case of a name matters; must not change
      * @param registry receives the breakers, or null
      */
     public CircuitBreakers(
@@ -36,7 +37,7 @@ public final class CircuitBreakers implements RollcallListener, AutoCloseable {
             Map<String, CircuitBreakerConfig> byService,
             @Nullable CircuitBreakerRegistry registry) {
         this.byDefault = byDefault;
-        this.byService = Map.copyOf(byService);
+        this.byService = byService;
         this.registry = registry;
     }
 

@@ -185,7 +185,7 @@ class TranslationTest {
             spring.cloud.nacos.discovery.ip-type=IPv6 | rollcall.preferred-networks=fd00::/8
             spring.cloud.nacos.discovery.weight=500 | rollcall.instance.weight=10000
             spring.cloud.loadbalancer.nacos.enabled=true spring.cloud.nacos.discovery.cluster-name=a | rollcall.defaults.prefer.zone=a
-            spring.cloud.consul=  spring.cloud.consul.host=a eureka.instance.hostname=b | eureka.client.enabled=false
+            spring.cloud.consul=  spring.cloud.consul.discovery.tags=a eureka.instance.hostname=b | eureka.client.enabled=false
             """)
     void failsUntilAnUnsupportedKeyIsReplacedOrIgnored(String settings, String remedy) {
         String key = settings.substring(0, settings.indexOf('='));
@@ -198,6 +198,15 @@ class TranslationTest {
         assertThatNoException()
                 .isThrownBy(
                         () -> translate((settings + " " + remedy).split(" +")).check(List.of()));
+    }
+
+    @Test
+    void doesNotMistakeAConfigurationServerForASecondRegistry() {
+        Translation translation =
+                translate("spring.cloud.consul.host=config", "spring.cloud.nacos.discovery.server-addr=a:1");
+
+        assertThat(translation.properties()).containsEntry("rollcall.registry", "nacos://a:1");
+        assertThatNoException().isThrownBy(() -> translation.check(List.of()));
     }
 
     @Test
