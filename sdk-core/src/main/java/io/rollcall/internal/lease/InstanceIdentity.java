@@ -1,17 +1,20 @@
 package io.rollcall.internal.lease;
 
+import io.rollcall.internal.lease.LeaseState.Phase;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.RegistryException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a registration changes the generation, id or host that Rollcall chose for it, and removes the entries
- * that remain under its former ids.
+ * Changes the generation, id or host that Rollcall chose for a registration, and removes the entries that remain under
+ * its former ids. Values that the user chose never change.
  *
- * <p><b>Concurrency.</b> Not threadsafe. Only the thread that holds the loop's claim to send uses it.
+ * <p><b>Concurrency.</b> Only the thread that holds the loop's claim to send calls this class. It accesses the state
+ * under the loop's monitor, and the network without it.
  */
 final class InstanceIdentity {
     /** The number of renewals for which an address must be missing before it is replaced. */
@@ -21,6 +24,8 @@ final class InstanceIdentity {
 
     private final LeaseContext context;
     private final RegistrationLog log;
+    private final LeaseState state;
+    private final Object monitor;
     private final Succession succession;
     private final boolean hasDefaultId;
     private final List<ServiceInstance> formerEntries = new ArrayList<>();
@@ -30,9 +35,13 @@ final class InstanceIdentity {
     private @Nullable Long missingSince;
     private boolean hasReplicaId;
 
-    InstanceIdentity(CompletedInstance completed, LeaseContext context, RegistrationLog log) {
+    /** @param monitor guards {@code state} */
+    InstanceIdentity(
+            CompletedInstance completed, LeaseContext context, RegistrationLog log, LeaseState state, Object monitor) {
         this.context = context;
         this.log = log;
+        this.state = state;
+        this.monitor = monitor;
         this.succession = new Succession(
                 completed.hasDefaultGeneration(),
                 context.time(),
@@ -50,83 +59,115 @@ final class InstanceIdentity {
                 .id();
     }
 
-    /** Returns the generation that replaces the older process that caused {@code conflict}, if there is one. */
-    OptionalLong generationAfter(RegistryException conflict) {
-        return succession.generationAfter(conflict);
-    }
-
     /**
-     * Returns the id to use after a newer process has taken the default id. Both processes run and have the same
-     * address, so they are replicas behind a router. Returns null if the user chose the id, or if it is unique already.
-     */
-    @Nullable
-    String replicaId(ServiceInstance instance) {
-        if (!hasDefaultId || hasReplicaId) {
-            return null;
-        }
-        hasReplicaId = true;
-        String suffix =
-                "-" + Long.toUnsignedString(context.runtime().randomness().bits(), Character.MAX_RADIX);
-        String id = instance.id();
-        return id.substring(Math.max(0, id.length() + suffix.length() - MAX_ID_LENGTH)) + suffix;
-    }
-
-    /**
-     * Detects the host of an instance that has none yet.
+     * Detects the host if it is not known yet, and replaces a detected address that this machine has lost.
      *
-     * @throws IllegalStateException if there is none
+     * @throws IllegalStateException if the instance has no host, and none is found
      */
-    String detectHost() {
-        detectedHost = context.ownAddress().get();
-        return detectedHost;
-    }
-
-    /**
-     * Returns the host that replaces a detected address which this machine has lost, or null to keep the host.
-     *
-     * @param renewalNanos the shortest time between two renewals
-     */
-    @Nullable
-    String newHost(ServiceInstance instance, long renewalNanos) {
-        if (!instance.host().equals(detectedHost) || !context.ownAddress().isGone(detectedHost)) {
+    void updateHost() {
+        ServiceInstance before = instance();
+        if (before.host().isEmpty()) {
+            String host = context.ownAddress().get();
+            synchronized (monitor) {
+                if (instance().host().isEmpty()) { // Otherwise the user has set it meanwhile.
+                    state.choose(state.chosen().toBuilder().host(host).build(), now());
+                    detectedHost = host;
+                }
+            }
+        } else if (before.host().equals(detectedHost) && context.ownAddress().isGone(detectedHost)) {
+            moveIfOverdue(before);
+        } else {
             missingSince = null;
-            return null;
         }
-        long now = context.time().nanoTime();
-        long since = missingSince == null ? now : missingSince;
+    }
+
+    private void moveIfOverdue(ServiceInstance before) {
+        long since = missingSince == null ? now() : missingSince;
         missingSince = since;
-        String host = now - since < RENEWALS_WITHOUT_ADDRESS * renewalNanos
-                ? null
-                : context.ownAddress().replacementFor(detectedHost);
-        if (host != null) {
+        if (now() - since < RENEWALS_WITHOUT_ADDRESS * shortestHeartbeat()) {
+            return;
+        }
+        String host = context.ownAddress().replacementFor(detectedHost);
+        // A default id follows the address, so that the clones of one machine have different ids.
+        if (host != null && change(next -> next.host(host).id(hasDefaultId ? defaultId(before, host) : before.id()))) {
+            log.moved(detectedHost, host);
             detectedHost = host;
             missingSince = null;
             hasReplicaId = false;
         }
-        return host;
-    }
-
-    /** Returns the id at a new host. A default id follows the address, so that clones of one machine differ. */
-    String idAt(ServiceInstance instance, String host) {
-        return hasDefaultId ? defaultId(instance, host) : instance.id();
-    }
-
-    /** Records that the registration now uses {@code after}. */
-    void changed(ServiceInstance before, ServiceInstance after) {
-        formerEntries.add(before);
-        formerEntries.removeIf(former -> former.id().equals(after.id()));
     }
 
     /**
-     * Removes the entries under former ids. A failed removal is retried with the next request, because some registries
-     * keep an entry for as long as its process runs.
+     * Raises the generation if an older process holds the id. If a newer process holds the default id, both processes
+     * run at the same address and so are replicas: this one takes a unique id.
+     *
+     * @return whether the instance has changed, and should be registered again
+     */
+    boolean resolve(RegistryException conflict) {
+        OptionalLong generation = succession.generationAfter(conflict);
+        if (generation.isPresent() && succeed(generation.getAsLong())) {
+            log.succeeds(generation.getAsLong());
+            return true;
+        }
+        if (!hasDefaultId || hasReplicaId) {
+            return false;
+        }
+        String suffix = Long.toUnsignedString(context.runtime().randomness().bits(), Character.MAX_RADIX);
+        String id = instance().id() + "-" + suffix;
+        hasReplicaId = change(next -> next.id(id.substring(Math.max(0, id.length() - MAX_ID_LENGTH))));
+        if (hasReplicaId) {
+            log.replica(instance());
+        }
+        return hasReplicaId;
+    }
+
+    /**
+     * Removes the entries under former ids. A failed removal is retried before the next request, because some
+     * registries keep an entry for as long as its process runs.
      */
     void removeFormerEntries() {
         formerEntries.removeIf(former -> {
             RegistryException failure = new LeaseRequest(LeaseRequest.Kind.DEREGISTER, former, false)
-                    .sendTo(context.backend(), context.time().nanoTime(), log)
+                    .sendTo(context.backend(), now(), log)
                     .failure();
             return failure == null || !failure.kind().isTransient();
         });
+    }
+
+    /** Returns false, and changes nothing, if the registration is closing. */
+    private boolean change(Consumer<ServiceInstance.Builder> change) {
+        synchronized (monitor) {
+            if (state.phase() != Phase.OPEN) {
+                return false;
+            }
+            ServiceInstance.Builder next = state.chosen().toBuilder();
+            change.accept(next);
+            formerEntries.add(state.instance());
+            state.choose(next.build(), now());
+            formerEntries.removeIf(former -> former.id().equals(state.instance().id()));
+            return true;
+        }
+    }
+
+    private boolean succeed(long generation) {
+        synchronized (monitor) {
+            return state.succeed(generation);
+        }
+    }
+
+    private ServiceInstance instance() {
+        synchronized (monitor) {
+            return state.instance();
+        }
+    }
+
+    private long shortestHeartbeat() {
+        synchronized (monitor) {
+            return context.timing().shortestHeartbeat(state.lease());
+        }
+    }
+
+    private long now() {
+        return context.time().nanoTime();
     }
 }

@@ -11,7 +11,6 @@ import io.rollcall.registry.Capability;
 import io.rollcall.registry.RegistryException;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledFuture;
@@ -47,11 +46,11 @@ public final class LeaseLoop implements ManagedRegistration {
         this.context = context;
         this.health = health;
         this.log = new RegistrationLog(instance.service() + "/" + instance.id());
-        this.identity = new InstanceIdentity(completed, context, log);
         this.events = new RegistrationEvents(this, log, context.listeners());
         boolean keepsStatus = context.backend().capabilities().contains(Capability.STATUS);
         this.state = new LeaseState(
                 completed, context.timing(), keepsStatus, context.time().nanoTime());
+        this.identity = new InstanceIdentity(completed, context, log, state, this);
         if (health.get().checked()) {
             state.health(InstanceStatus.STARTING, context.time().nanoTime());
         }
@@ -99,12 +98,16 @@ public final class LeaseLoop implements ManagedRegistration {
     }
 
     private void sendNext() {
-        if (!hasHost() && !findHost()) {
+        try {
+            identity.updateHost();
+        } catch (IllegalStateException e) { // A lookup without a result counts as a failed request.
+            RegistryException unknown =
+                    new RegistryException(RegistryException.Kind.UNAVAILABLE, String.valueOf(e.getMessage()), e);
+            apply(new LeaseResult(LeaseRequest.nothing(instance()), null, unknown, now()));
             return;
         }
-        followHost();
         LeaseResult result = send();
-        if (result != null && result.isConflict() && resolves(Objects.requireNonNull(result.failure()))) {
+        if (result != null && result.isConflict() && identity.resolve(Objects.requireNonNull(result.failure()))) {
             result = Objects.requireNonNullElse(send(), result);
         }
         if (result != null) {
@@ -126,74 +129,6 @@ public final class LeaseLoop implements ManagedRegistration {
     /** Without a host, nothing can have been registered. */
     private boolean hasHost() {
         return !instance().host().isEmpty();
-    }
-
-    /** Looks for this process's host, which was unknown so far. A look-up without result counts as a failed request. */
-    private boolean findHost() {
-        try {
-            String host = identity.detectHost();
-            synchronized (this) {
-                if (!hasHost()) { // Else it was set meanwhile.
-                    state.choose(state.chosen().toBuilder().host(host).build(), now());
-                }
-            }
-            return true;
-        } catch (IllegalStateException e) {
-            RegistryException unknown =
-                    new RegistryException(RegistryException.Kind.UNAVAILABLE, String.valueOf(e.getMessage()), e);
-            apply(new LeaseResult(LeaseRequest.nothing(instance()), null, unknown, now()));
-            return false;
-        }
-    }
-
-    /** Moves the instance to a new address if this machine has lost the detected address. */
-    private void followHost() {
-        ServiceInstance before = instance();
-        String host = identity.newHost(before, shortestHeartbeat());
-        if (host != null && identifyAs(identity.idAt(before, host), host)) {
-            log.moved(before.host(), host);
-        }
-    }
-
-    private synchronized long shortestHeartbeat() {
-        return context.timing().shortestHeartbeat(state.lease());
-    }
-
-    /**
-     * Raises the generation if an older process holds the id, or takes another id if a replica holds it. Returns false
-     * if the conflict remains.
-     */
-    private boolean resolves(RegistryException conflict) {
-        OptionalLong generation = identity.generationAfter(conflict);
-        if (generation.isPresent() && succeed(generation.getAsLong())) {
-            log.succeeds(generation.getAsLong());
-            return true;
-        }
-        String id = identity.replicaId(instance());
-        boolean renamed = id != null && identifyAs(id, null);
-        if (renamed) {
-            log.replica(instance());
-        }
-        return renamed;
-    }
-
-    private synchronized boolean succeed(long generation) {
-        return state.succeed(generation);
-    }
-
-    /** Changes the id, and the host unless it is null. Returns false if the registration is closing. */
-    private synchronized boolean identifyAs(String id, @Nullable String host) {
-        if (isClosing()) {
-            return false;
-        }
-        ServiceInstance before = state.chosen();
-        ServiceInstance after = before.toBuilder()
-                .id(id)
-                .host(host == null ? before.host() : host)
-                .build();
-        state.choose(after, now());
-        identity.changed(before, after);
-        return true;
     }
 
     private void apply(LeaseResult result) {
