@@ -20,6 +20,11 @@ public final class Metadata {
     public static final String WEIGHT = "weight";
     /** Prefix of further ports: {@code port.grpc} is read as {@code port("grpc")}. */
     public static final String PORT_PREFIX = "port.";
+    /**
+     * Set to {@code true} by discovery, not by instances. It marks an instance that reports UP, but is shown as
+     * DRAINING because a newer process at its address is not UP or has left.
+     */
+    public static final String LAST_RESORT = "rollcall.last-resort";
 
     /** A template may leave these empty. They are none then, not the name of a zone or a lane. */
     static final Set<String> NAMES = Set.of(VERSION, ENV, ZONE, LANE);

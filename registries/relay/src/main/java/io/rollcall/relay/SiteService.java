@@ -5,6 +5,7 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.LeasedInstance;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.model.InstanceStatus;
+import io.rollcall.model.Metadata;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.relay.StoredServices.Ended;
 import java.util.ArrayList;
@@ -114,7 +115,8 @@ final class SiteService {
             InstanceStatus own = leased.drained() ? InstanceStatus.UP : SiteInstances.status(instance);
             ServiceInstance echo = upstream.get(id);
             if (echo != null && echo.generation() == known.generation) {
-                obey(site, leased, known, echo.status());
+                boolean isLastResort = echo.metadata(Metadata.LAST_RESORT) != null;
+                obey(site, leased, known, isLastResort ? InstanceStatus.UP : echo.status());
             }
             inSite.put(id, instance);
             if (leased.heardHere()) {

@@ -6,6 +6,7 @@ import io.rollcall.Rollcall;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.model.InstanceStatus;
+import io.rollcall.model.Metadata;
 import io.rollcall.model.ServiceInstance;
 import java.time.Duration;
 import java.util.List;
@@ -43,6 +44,20 @@ class SiteServiceTest {
             assertThat(site.instances("till").get(0).status().name()).isEqualTo(listed.name());
             assertThat(connection.registrations().get(0).instance().status()).isEqualTo(InstanceStatus.UP);
         }
+    }
+
+    @Test
+    void replicaThatIsALastResortUpstreamIsNotDrainedInTheSite() {
+        site.register(RegistrationRequest.of("till", "10.0.0.1", 1).build());
+        refresh(null);
+        ServiceInstance till = connection.registrations().get(0).instance();
+
+        refresh(till.toBuilder()
+                .status(InstanceStatus.DRAINING)
+                .metadata(Metadata.LAST_RESORT, "true")
+                .build());
+
+        assertThat(site.instances("till").get(0).status().name()).isEqualTo("UP");
     }
 
     private void refresh(@Nullable ServiceInstance listed) {

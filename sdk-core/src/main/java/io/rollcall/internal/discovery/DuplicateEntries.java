@@ -1,6 +1,7 @@
 package io.rollcall.internal.discovery;
 
 import io.rollcall.model.InstanceStatus;
+import io.rollcall.model.Metadata;
 import io.rollcall.model.ServiceInstance;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,6 +27,9 @@ import okhttp3.HttpUrl;
  * <p>Not threadsafe.
  */
 final class DuplicateEntries {
+    /** The limit of {@link ServiceInstance}. */
+    private static final int MAX_METADATA = 64;
+
     /** The addresses whose earlier entries still matter. */
     private final Map<String, AddressEntries> remembered = new HashMap<>();
 
@@ -39,6 +43,15 @@ final class DuplicateEntries {
         Entry draining() {
             return new Entry(
                     instance.toBuilder().status(InstanceStatus.DRAINING).build(), registry, isOverdue);
+        }
+
+        /** The mark tells the relay, and people, that neither the instance nor an operator has set the status. */
+        Entry asLastResort() {
+            ServiceInstance.Builder marked = instance.toBuilder().status(InstanceStatus.DRAINING);
+            if (instance.metadata().size() < MAX_METADATA) {
+                marked.metadata(Metadata.LAST_RESORT, "true");
+            }
+            return new Entry(marked.build(), registry, isOverdue);
         }
 
         boolean takesTraffic() {
@@ -100,7 +113,7 @@ final class DuplicateEntries {
                 .anyMatch(choice -> !choice.isLastResort() && choice.entry().takesTraffic());
         return choices.stream()
                 .map(choice ->
-                        choice.isLastResort() && isServed ? choice.entry().draining() : choice.entry())
+                        choice.isLastResort() && isServed ? choice.entry().asLastResort() : choice.entry())
                 .toList();
     }
 }

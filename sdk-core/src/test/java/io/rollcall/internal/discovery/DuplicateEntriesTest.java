@@ -7,6 +7,7 @@ import io.rollcall.loadbalancer.Selection;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.model.InstanceStatus;
+import io.rollcall.model.Metadata;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
@@ -17,6 +18,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -182,6 +185,19 @@ class DuplicateEntriesTest {
 
         assertThat(statuses(listed(own, newer))).containsOnly(Map.entry("own", InstanceStatus.UP));
         assertThat(picks(listed(own, newer, other))).containsOnly("other");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "64,"})
+    void lastResortIsMarkedIfItsMetadataHasRoom(int entries, @Nullable String mark) {
+        ServiceInstance.Builder older = own.toBuilder();
+        IntStream.range(0, entries).forEach(i -> older.metadata("key-" + i, "value"));
+
+        CachedService users = listed(older.build(), with(replica(8), InstanceStatus.STARTING), other);
+
+        ServiceInstance shown = users.balancer().snapshot().instances().get(0);
+        assertThat(shown.status()).isEqualTo(InstanceStatus.DRAINING);
+        assertThat(shown.metadata(Metadata.LAST_RESORT)).isEqualTo(mark);
     }
 
     @Test
