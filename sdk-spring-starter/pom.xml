@@ -105,6 +105,8 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
+      <!-- The oldest supported version, because Gradle takes the highest that any pom declares. The BOM decides what it brings here. -->
+      <version>4.0.0</version>
     </dependency>
 
     <!-- Where the app has it, for development: the registry that is started if none is configured. -->
@@ -393,6 +395,11 @@
           <artifactId>rollcall-testing</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>com.tngtech.archunit</groupId>
+          <artifactId>archunit-junit5</artifactId>
           <scope>test</scope>
         </dependency>
         <!-- Child processes that are instances. -->

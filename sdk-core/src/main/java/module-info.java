@@ -8,7 +8,7 @@ module io.rollcall.core {
     requires static micrometer.observation;
     requires transitive io.github.resilience4j.circuitbreaker;
     requires io.github.resilience4j.core;
-    requires io.github.resilience4j.retry;
+    requires transitive io.github.resilience4j.retry;
     requires transitive okhttp3;
     requires transitive java.net.http;
     requires jdk.httpserver;
@@ -33,6 +33,8 @@ module io.rollcall.core {
             io.rollcall.relay;
     exports io.rollcall.internal.library to
             io.rollcall.spring;
+    exports io.rollcall.internal.refresh to
+            io.rollcall.mock;
     exports io.rollcall.metrics;
     exports io.rollcall.registration;
     exports io.rollcall.server;

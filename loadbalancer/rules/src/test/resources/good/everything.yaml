@@ -35,32 +35,23 @@ services:
           - {weight: 10, to: {version: 2}}
         stickyBy: x-user
     outlierDetection:
-      consecutiveFailures: 7
-      consecutiveGatewayFailures: 3
-      consecutiveConnectionFailures: 1
-      successRateDeviations: 2.5
-      successRateMinRequests: 50
-      failureShare: 50%
-      failureShareMinRequests: 20
-      minInstances: 3
-      interval: 5s
-      baseEjection: PT20S
-      maxEjection: 2m
-      maxEjected: 0.25
-    panicThreshold: 30%
+      slowness: false
+      maxEjection: PT2M
+      maxEjected: 25%
     drainingAsLastResort: false
     slowStart: {window: 1m30s, aggression: 1.5, minShare: 0.05}
     loadWeights: named_metrics.queue
     locality: {zone: eu-1a, minInstances: 3, fallback: [eu-1b, eu-1c]}
     instancesPerCaller: {size: 20, caller: order-7}
+    timeout: 2s
+    attemptTimeout: 300ms
+    bulkhead: {maxConcurrentCalls: 50, maxQueuedCalls: 0}
     retry:
       attempts: 4
       budget: 0.1
       minPerSecond: 5
       onStatus: [429, 503]
       onTimeout: false
-      perAttemptTimeout: 300ms
-      totalTimeout: 2s
       backoff: {base: 40ms, max: 1s}
       maxRetryAfter: 500ms
     hedging: {percentile: 0.95}

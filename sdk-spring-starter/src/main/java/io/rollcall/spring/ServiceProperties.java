@@ -18,13 +18,15 @@ import org.jspecify.annotations.Nullable;
  * @param require Metadata that every instance must have; "version" takes a SemVer range. Default: none.
  * @param prefer Metadata that instances should have, or a list applied in order. Default: none.
  * @param routes Routes; the first one that matches a request applies. Default: none.
- * @param outlierDetection When failing instances are ejected; "off" disables ejection.
- * @param panicThreshold Minimum share of healthy instances; below it, ejected instances are used too. Default: 0.5.
+ * @param outlierDetection Whether unhealthy instances get fewer calls; "off" disables it.
  * @param drainingAsLastResort Whether draining instances are used if no instance is up. Default: true.
  * @param slowStart How new instances reach their full traffic: a duration, or window and options. Default: earned.
  * @param loadWeights Metric by whose reports instances get calls, such as application_utilization. Default: off.
  * @param locality How calls stay in the caller's zone: auto, or zone and options. Default: off.
  * @param instancesPerCaller How many instances of a large fleet this caller uses. Default: all.
+ * @param timeout Time until the response headers arrive, over all attempts. Default: no limit.
+ * @param attemptTimeout Time until the response headers of one attempt arrive. Default: no limit.
+ * @param bulkhead How many calls may run and wait concurrently.
  * @param retry How often calls are retried; "off" disables retries.
  * @param hedging When a request is also sent to a second instance. Default: off.
  * @since 0.1
@@ -37,12 +39,14 @@ public record ServiceProperties(
         @Nullable Map<String, String> prefer,
         @Nullable List<Route> routes,
         @Nullable OutlierDetection outlierDetection,
-        @Nullable Double panicThreshold,
         @Nullable Boolean drainingAsLastResort,
         @Nullable SlowStart slowStart,
         @Nullable String loadWeights,
         @Nullable Locality locality,
         @Nullable InstancesPerCaller instancesPerCaller,
+        @Nullable Duration timeout,
+        @Nullable Duration attemptTimeout,
+        @Nullable Bulkhead bulkhead,
         @Nullable Retry retry,
         @Nullable Hedging hedging) {
 
@@ -52,7 +56,6 @@ public record ServiceProperties(
      * @param name Name of the strategy.
      * @param choices Candidates that least-request and peak-ewma compare. Default: 2.
      * @param decay Time in which peak-ewma forgets a latency. Default: 10s.
-     * @param penalty Latency that peak-ewma assumes for a failed call. Default: 5s.
      * @param initial Highest latency that peak-ewma assumes for an idle instance without measurements. Default: 30ms.
      * @param minPoints Minimum number of points on ring-hash's ring. Default: 1024.
      * @param maxPoints Maximum number of points on ring-hash's ring. Default: 2097152.
@@ -64,7 +67,6 @@ public record ServiceProperties(
             @Nullable String name,
             @Nullable Integer choices,
             @Nullable Duration decay,
-            @Nullable Duration penalty,
             @Nullable Duration initial,
             @Nullable Integer minPoints,
             @Nullable Integer maxPoints,
@@ -99,35 +101,16 @@ public record ServiceProperties(
             @Nullable Integer weight, @Nullable Map<String, String> to) {}
 
     /**
-     * When failing instances are ejected.
+     * Whether instances that do worse than their peers get fewer calls.
      *
-     * @param enabled Whether failing instances are ejected. Default: true.
-     * @param consecutiveFailures Failures in a row that eject; 0 for never. Default: 5.
-     * @param consecutiveGatewayFailures Responses 502, 503 and 504 in a row that eject; 0 for never. Default: 0.
-     * @param consecutiveConnectionFailures Failed connections in a row that eject; 0 for never. Default: 2.
-     * @param successRateDeviations Standard deviations below the mean success rate that eject; 0 for never. Default:
-     *     1.9.
-     * @param successRateMinRequests Minimum number of requests per interval to compare success rates. Default: 100.
-     * @param failureShare Share of failed requests that ejects; 0 for never. Default: 0.85.
-     * @param failureShareMinRequests Minimum number of requests per interval to compare failure shares. Default: 50.
-     * @param minInstances Minimum number of instances with enough requests for a comparison. Default: 5.
-     * @param interval Time between two comparisons. Default: 10s.
-     * @param baseEjection Duration of the first ejection; further ejections take longer. Default: 30s.
-     * @param maxEjection Longest ejection. Default: 300s.
-     * @param maxEjected Largest share of instances that are ejected. Default: 0.1.
+     * @param enabled Whether instances that fail, are slow or reject every request get fewer calls. Default: true.
+     * @param slowness Whether slow instances get fewer calls, under strategies that balance load. Default: true.
+     * @param maxEjection Longest ejection. Default: 75s.
+     * @param maxEjected Largest share of instances that are ejected. Default: 1.
      */
     public record OutlierDetection(
             @Nullable Boolean enabled,
-            @Nullable Integer consecutiveFailures,
-            @Nullable Integer consecutiveGatewayFailures,
-            @Nullable Integer consecutiveConnectionFailures,
-            @Nullable Double successRateDeviations,
-            @Nullable Integer successRateMinRequests,
-            @Nullable Double failureShare,
-            @Nullable Integer failureShareMinRequests,
-            @Nullable Integer minInstances,
-            @Nullable Duration interval,
-            @Nullable Duration baseEjection,
+            @Nullable Boolean slowness,
             @Nullable Duration maxEjection,
             @Nullable Double maxEjected) {}
 
@@ -170,6 +153,16 @@ public record ServiceProperties(
             @Nullable Integer size, @Nullable String caller) {}
 
     /**
+     * How many calls may run and wait concurrently.
+     *
+     * @param maxConcurrentCalls Maximum number of running calls. Default: only asynchronous calls that need a thread
+     *     are limited.
+     * @param maxQueuedCalls Maximum number of waiting calls. Default: no limit while the queue moves.
+     */
+    public record Bulkhead(
+            @Nullable Integer maxConcurrentCalls, @Nullable Integer maxQueuedCalls) {}
+
+    /**
      * How often calls are retried.
      *
      * @param enabled Whether calls are retried. Default: true.
@@ -178,10 +171,10 @@ public record ServiceProperties(
      * @param minPerSecond Retries allowed each second regardless of the budget. Default: 10.
      * @param onStatus Response statuses after which a repeatable request is retried. Default: 429,502,503,504.
      * @param onTimeout Whether a repeatable request is retried after a timeout. Default: true.
-     * @param perAttemptTimeout Time until the response of one attempt begins. Default: no limit.
-     * @param totalTimeout Time until a response begins, over all attempts. Default: no limit.
      * @param backoff Backoff before retries after a status.
      * @param maxRetryAfter Longest Retry-After to wait for. Default: 1s.
+     * @param perAttemptTimeout Replaced by attempt-timeout. Startup fails if it is set.
+     * @param totalTimeout Replaced by timeout. Startup fails if it is set.
      */
     public record Retry(
             @Nullable Boolean enabled,
@@ -190,10 +183,10 @@ public record ServiceProperties(
             @Nullable Integer minPerSecond,
             @Nullable List<Integer> onStatus,
             @Nullable Boolean onTimeout,
-            @Nullable Duration perAttemptTimeout,
-            @Nullable Duration totalTimeout,
             @Nullable Backoff backoff,
-            @Nullable Duration maxRetryAfter) {}
+            @Nullable Duration maxRetryAfter,
+            @Nullable Duration perAttemptTimeout,
+            @Nullable Duration totalTimeout) {}
 
     /**
      * Backoff before retries after a status.

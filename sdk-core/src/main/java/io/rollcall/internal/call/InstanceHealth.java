@@ -3,12 +3,12 @@ package io.rollcall.internal.call;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker.State;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
-import io.rollcall.http.ServiceCallException;
 import io.rollcall.internal.registry.guard.MonotonicClock;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.time.TimeSource;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -32,21 +32,22 @@ final class InstanceHealth {
     private final AtomicInteger broken = new AtomicInteger();
 
     private InstanceHealth(CallEnvironment calls, ServiceInstance instance) {
-        CircuitBreakerConfig config = calls.config().circuitBreaker();
-        this.breaker = config == null ? null : breaker(config, calls.runtime().time(), instance);
+        CircuitBreakers breakers = calls.config().circuitBreaker();
+        CircuitBreakerConfig config = breakers == null ? null : breakers.config(instance.service());
+        this.breaker = breakers == null || config == null
+                ? null
+                : breaker(breakers, config, calls.runtime().time(), instance);
     }
 
     static InstanceHealth of(Selection selection, CallEnvironment calls) {
         return selection.memory(InstanceHealth.class, () -> new InstanceHealth(calls, selection.instance()));
     }
 
-    private CircuitBreaker breaker(CircuitBreakerConfig config, TimeSource time, ServiceInstance instance) {
-        CircuitBreaker made = CircuitBreaker.of(
-                instance.id(),
-                CircuitBreakerConfig.from(config)
-                        .clock(MonotonicClock.of(time))
-                        .currentTimestampFunction(clock -> time.nanoTime(), TimeUnit.NANOSECONDS)
-                        .build());
+    private CircuitBreaker breaker(
+            CircuitBreakers breakers, CircuitBreakerConfig config, TimeSource time, ServiceInstance instance) {
+        CircuitBreaker made = breakers.create(
+                instance,
+                MonotonicClock.applyTo(CircuitBreakerConfig.from(config), time).build());
         made.getEventPublisher()
                 .onStateTransition(event -> opened = event.getStateTransition().getToState() == State.OPEN);
         return made;
@@ -69,7 +70,7 @@ final class InstanceHealth {
         if (breaker == null) {
             return;
         }
-        if (outcome == Outcome.SUCCESS) {
+        if (outcome.isSuccess()) {
             breaker.onSuccess(nanos, TimeUnit.NANOSECONDS);
         } else if (outcome == Outcome.CANCELLED || outcome == Outcome.OVERLOADED) {
             breaker.releasePermission();
@@ -82,8 +83,8 @@ final class InstanceHealth {
         }
     }
 
-    private static ServiceCallException status(Selection selection, Outcome outcome) {
-        return new ServiceCallException(selection.instance().service(), "The response was a " + outcome + ".", null);
+    private static IOException status(Selection selection, Outcome outcome) {
+        return new IOException("The response of " + selection.instance().id() + " was a " + outcome + ".");
     }
 
     void responded() {

@@ -167,13 +167,12 @@ class GivenLibraryTest {
                 });
     }
 
-    /** To create one, Boot's usual library reads all trusted certificates. */
     @Test
-    void interfacesGetNoneThatTheyDoNotUse() {
-        AtomicInteger created = new AtomicInteger();
-        ClientHttpRequestFactoryBuilder<?> library = settings -> {
-            created.incrementAndGet();
-            return new SimpleClientHttpRequestFactory();
+    void onlyGroupsWithAnotherUrlCallOverBootsLibrary() {
+        AtomicInteger requests = new AtomicInteger();
+        ClientHttpRequestFactoryBuilder<?> library = settings -> (url, method) -> {
+            requests.incrementAndGet();
+            return new SimpleClientHttpRequestFactory().createRequest(url, method);
         };
         String instance = "http://" + users.instance(2).instance().build().authority();
         app.withUserConfiguration(Group.class, Elsewhere.class)
@@ -181,10 +180,10 @@ class GivenLibraryTest {
                 .withPropertyValues("spring.http.serviceclient.elsewhere.base-url=" + instance)
                 .run(context -> {
                     assertBalanced(context.getBean(Users.class)::find);
-                    assertThat(created).hasValue(0);
+                    assertThat(requests).hasValue(0);
 
                     assertBalanced(context.getBean(Others.class)::find);
-                    assertThat(created).hasValue(1);
+                    assertThat(requests).hasPositiveValue();
                 });
     }
 
@@ -225,6 +224,36 @@ class GivenLibraryTest {
                     .build();
 
             assertThat(Map.of(client, "users").get(client)).isEqualTo("users");
+        });
+    }
+
+    @Test
+    void attemptCustomizerSignsEachAttemptOfEveryClient() {
+        AttemptCustomizer signing = (instance, method, url, headers) ->
+                headers.add("Signature", instance.id() + " " + method + " " + url.getPath());
+        app.withBean(AttemptCustomizer.class, () -> signing).run(context -> {
+            RestClient.Builder rest = context.getBean("rollcallRestClientBuilder", RestClient.Builder.class);
+            RestClient own = rest.build();
+            RestClient given =
+                    rest.requestFactory(new SimpleClientHttpRequestFactory()).build();
+            WebClient web = context.getBean("rollcallWebClientBuilder", WebClient.Builder.class)
+                    .build();
+
+            assertBalanced(
+                    () -> own.get().uri("http://user-service/a").retrieve().body(String.class));
+            assertBalanced(
+                    () -> given.get().uri("http://user-service/a").retrieve().body(String.class));
+            assertBalanced(() -> web.get()
+                    .uri("http://user-service/a")
+                    .retrieve()
+                    .bodyToMono(String.class)
+                    .block(SOON));
+
+            assertThat(users.instance(2).requests())
+                    .hasSize(3 * CALLS)
+                    .allSatisfy(
+                            request -> assertThat(request.getRequestHeaders().get("Signature"))
+                                    .containsExactly("u-2 GET /a"));
         });
     }
 
