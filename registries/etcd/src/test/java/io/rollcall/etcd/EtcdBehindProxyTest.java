@@ -6,10 +6,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
+import io.rollcall.event.RollcallListener;
+import io.rollcall.event.WatchChangedEvent;
 import io.rollcall.model.ServiceSnapshot.Source;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.testing.process.Nginx;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -22,10 +26,18 @@ class EtcdBehindProxyTest {
     @RegisterExtension
     static final EtcdServer ETCD = EtcdServer.shared();
 
-    private static Rollcall connect(Nginx proxy) {
+    private final List<WatchChangedEvent> watchEvents = new CopyOnWriteArrayList<>();
+
+    private Rollcall connect(Nginx proxy) {
         return Rollcall.builder()
                 .registry("etcd://" + proxy.authority())
                 .requestTimeout(Duration.ofSeconds(15))
+                .listener(new RollcallListener() {
+                    @Override
+                    public void onWatchChanged(WatchChangedEvent event) {
+                        watchEvents.add(event);
+                    }
+                })
                 .build();
     }
 
@@ -39,6 +51,7 @@ class EtcdBehindProxyTest {
             ETCD.put("/rollcall/services/orders/o-1", "10.0.0.1:8080");
 
             assertThat(orders.awaitInstances(1, TIMEOUT).source()).isEqualTo(Source.PULL);
+            assertThat(watchEvents).as("the watch never counts as connected").isEmpty();
         }
     }
 
