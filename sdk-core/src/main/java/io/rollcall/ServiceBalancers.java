@@ -74,19 +74,18 @@ final class ServiceBalancers implements RollcallListener {
         return balancer;
     }
 
-<<<<<<< HEAD
     /** Replaces {@code old} with a balancer that has the same policy and no instances. */
     LoadBalancer fresh(LoadBalancer old) {
         LoadBalancer balancer = factory.apply(old.service(), old.policy());
         all.replace(old.service(), balancer);
         balancer.setCallers(fleet);
         return balancer;
-=======
+    }
+
     /** Returns the active policy of {@code service}, without creating a balancer. */
     ServicePolicy policy(String service) {
         LoadBalancer balancer = all.get(service);
-        return balancer == null ? policies.of(service) : balancer.policy();
->>>>>>> main
+        return balancer == null ? policyOf(service, policies) : balancer.policy();
     }
 
     /** Applies policies; balancers with an unchanged policy are left alone. */

@@ -19,7 +19,7 @@ import org.wiremock.spring.EnableWireMock;
 import org.wiremock.spring.InjectWireMock;
 
 /** Two WireMock servers stand in for two versions of the user service. A busy build machine may need more than 2 s. */
-@SpringBootTest(properties = "rollcall.services.user-service.retry.total-timeout=60s")
+@SpringBootTest(properties = "rollcall.services.user-service.timeout=60s")
 @AutoConfigureMockRegistry
 @EnableWireMock({@ConfigureWireMock(name = "stable"), @ConfigureWireMock(name = "canary")})
 class OrderControllerTest {
