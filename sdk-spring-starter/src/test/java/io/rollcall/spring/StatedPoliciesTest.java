@@ -54,8 +54,7 @@ class StatedPoliciesTest {
                       - {weight: 10, to: {version: 2.x}}
                     stickyBy: user-id
                     orElse: [{env: staging}, any]
-                outlier-detection: {consecutive-failures: 7, success-rate-deviations: 2.5, interval: 5s, max-ejected: 0.3}
-                panic-threshold: 0.25
+                outlier-detection: {slowness: false, max-ejection: 5s, max-ejected: 0.3}
                 draining-as-last-resort: false
                 slow-start: {window: 30s, aggression: 2, min-share: 0.2}
                 load-weights: named_metrics.queue
@@ -81,10 +80,8 @@ class StatedPoliciesTest {
                 "hash-key",
                 "not-in",
                 "outlier-detection",
-                "consecutive-failures",
-                "success-rate-deviations",
+                "max-ejection",
                 "max-ejected",
-                "panic-threshold",
                 "draining-as-last-resort",
                 "slow-start",
                 "min-share",
@@ -231,9 +228,10 @@ class StatedPoliciesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             strategy: {name: random, decay: 3s} | rollcall.services.users.strategy.decay: unknown key
-            panic-threshold: 3                  | rollcall.services.users.panic-threshold: 3.0 (expected: a share
             outlier-detection: {max-ejected: 7} | rollcall.services.users.outlier-detection.max-ejected: 7.0 (expected: a share
             retry: {backoff: {max: 3s}}         | rollcall.services.users.retry.backoff: has no base (expected: base)
+            retry: {enabled: false, total-timeout: 1s} | rollcall.services.users.retry.total-timeout: no longer supported (expected: rollcall.services.users.timeout)
+            retry: {per-attempt-timeout: 1s}    | rollcall.services.users.retry.per-attempt-timeout: no longer supported (expected: rollcall.services.users.attempt-timeout)
             hedging: {enabled: true}            | rollcall.services.users.hedging: has neither after nor percentile
             routes: [{strict: true}]            | rollcall.services.users.routes[0]: has neither to nor split
             require: {version: two}             | rollcall.services.users.require.version: "two" (expected: a SemVer range
@@ -259,7 +257,8 @@ class StatedPoliciesTest {
     private static TreeSet<String> keys(Class<? extends Record> type) {
         return Arrays.stream(type.getRecordComponents())
                 .map(RecordComponent::getName)
-                .filter(name -> !name.equals("enabled"))
+                .filter(name ->
+                        !List.of("enabled", "totalTimeout", "perAttemptTimeout").contains(name))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 

@@ -22,6 +22,7 @@ import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +75,7 @@ abstract class DelegatedCalls {
         CallConfig config = CallConfig.on(Thread::new)
                 .withAttempts(attempts::add)
                 .withObserver(CallObservers.of(observers))
-                .withCircuitBreaker(breaker);
+                .withCircuitBreaker(breaker == null ? null : new CircuitBreakers(breaker, Map.of(), null));
         CallEnvironment calls = CallEnvironment.of(runtime, Runnable::run, config);
         return new DelegatedCall(balancer, new Request(idempotent, replayable, secure), calls);
     }
