@@ -93,6 +93,11 @@
       <artifactId>rollcall-spring-boot-starter-test</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- They bring grpc-netty and grpc-stub. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
