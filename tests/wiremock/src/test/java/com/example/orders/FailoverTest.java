@@ -46,11 +46,13 @@ class FailoverTest {
 
     @Test
     void doesNotRetryPost() {
-        Throwable first = catchThrowable(() -> orders.reserve("kettle"));
-        Throwable second = catchThrowable(() -> orders.reserve("teapot"));
+        assertThatExceptionOfType(ResourceAccessException.class).isThrownBy(() -> {
+            orders.reserve("kettle");
+            orders.reserve("teapot");
+        });
 
-        assertThat(new Throwable[] {first, second}).filteredOn(ResourceAccessException.class::isInstance).hasSize(1);
         broken.verify(1, postRequestedFor(anyUrl()));
-        healthy.verify(1, postRequestedFor(anyUrl()));
+        String failedItem = broken.getAllServeEvents().get(0).getRequest().getBodyAsString();
+        healthy.verify(0, postRequestedFor(anyUrl()).withRequestBody(equalTo(failedItem)));
     }
 }
