@@ -16,12 +16,14 @@ import java.util.StringJoiner;
  *
  * <p><b>Scores.</b> An instance has a {@link Score} for each {@link Symptom}: failing, being slow, and rejecting every
  * request with 401, 403 or 404. A score is a cumulative sum of log-likelihood ratios (Page's CUSUM test, 1954). A bad
- * call adds about 5 bits if the peers have no bad calls, and nothing if all their calls are bad. A call without a response counts double. A good call subtracts
- * evidence. The peers are the instances that do at least as well as the average, so most of a fleet can be suspect.
+ * call adds about 5 bits if the peers have no bad calls, and nothing if all their calls are bad. A call without a
+ * response counts double. A good call subtracts evidence. The peers are the instances that do at least as well as the
+ * average, so most of a fleet can be suspect.
  *
- * <p><b>Shares.</b> From 6.5 bits on, every 2 bits halve the share, down to 1/128. At 18.5 bits for failing, the instance is
- * ejected, so that routes and preferences give way, too. The lowest score is subtracted from all scores, so the best
- * instance always has its full share. Scores decay with time, which brings a suspect the calls that show its recovery.
+ * <p><b>Shares.</b> From 6.5 bits on, every 2 bits halve the share, down to 1/128. At 18.5 bits for failing, the
+ * instance is ejected, so that routes and preferences give way, too. The lowest score is subtracted from all scores, so
+ * the best instance always has its full share. Scores decay with time, which brings a suspect the calls that show its
+ * recovery.
  *
  * <p><b>Safeguards.</b>
  *
@@ -39,9 +41,9 @@ import java.util.StringJoiner;
  * <p><em>Concurrency:</em> any thread calls {@link #note}; the rest runs under the balancer's lock.
  */
 final class HealthScores {
-    /** Scores decay by so many bits for each call per instance, within limits per second: few calls, few trials. */
+    /** Scores decay by this many bits per call and instance, so that a caller with few calls makes few trials. */
     private static final double DECAY_PER_CALL = 0.06;
-
+    /** The fastest decay in bits per second. The slowest follows from the longest ejection. */
     private static final double MAX_DECAY = 0.25;
     /** Concurrent calls that end within this time count as one. */
     private static final double OVERLAP_NANOS = 150e6;
@@ -82,10 +84,18 @@ final class HealthScores {
 
     /** Notes the outcome of a call that is still in flight. Returns true if shares should be adjusted now. */
     boolean note(Plan plan, Selection call, Outcome outcome) {
-        CandidateStats stats = call.candidate().stats();
-        Health health = stats.health();
-        double overlap = stats.inFlight() > 1 ? OVERLAP_NANOS : 0;
+        Health health = call.candidate().stats().health();
         boolean hashes = plan.strategy().hashesKeys();
+        if (outcome == Outcome.SUCCESS && !hashes && health.isClean()) { // Nearly all calls; short enough to inline.
+            failures.sample(health.failing, false);
+            rejections.sample(health.rejecting, false);
+            return false;
+        }
+        return score(plan, call, health, outcome, hashes);
+    }
+
+    private boolean score(Plan plan, Selection call, Health health, Outcome outcome, boolean hashes) {
+        double overlap = call.candidate().stats().inFlight() > 1 ? OVERLAP_NANOS : 0;
         if (outcome.isFailure() || outcome.isSuccess()) {
             String key = hashes ? plan.keyOf(call.request()) : null;
             if (key == null || !health.isRepeatedFailure(key, outcome.isFailure(), clock.nanoTime())) {
@@ -97,24 +107,26 @@ final class HealthScores {
         if (outcome.isSuccess() && !hashes) {
             rejections.noteRun(health.rejecting, outcome == Outcome.REJECTED, overlap);
         }
-        return halvings(health, hashes) > health.halvings
-                || (wasRejecting && outcome == Outcome.SUCCESS);
+        return halvings(health, hashes) > health.halvings || (wasRejecting && outcome == Outcome.SUCCESS);
     }
 
     /** Notes how long a first attempt took until its response began. Call it before {@link #note}. */
     void noteLatency(Plan plan, CandidateStats stats, Outcome outcome, long nanos, long now) {
         Health health = stats.health();
         boolean succeeded = outcome == Outcome.SUCCESS;
-        if (succeeded) {
-            health.noteLatency(nanos, now);
-        }
         if (health.halvings == 0 && (succeeded || outcome == Outcome.OVERLOADED || outcome == Outcome.TIMEOUT)) {
             backpressure.note(nanos, outcome == Outcome.OVERLOADED);
+        } else if (succeeded) {
+            backpressure.noteSuspect(nanos);
         }
         double expected = health.expectedNanos;
         double limit = SLOW * expected + SLOW_MARGIN_NANOS;
         boolean slow = nanos > limit;
-        if (expected == 0 || !plan.avoidsSlowInstances() || !(succeeded || (slow && outcome == Outcome.CANCELLED))) {
+        if (!succeeded && !(outcome == Outcome.CANCELLED && slow && expected > 0)) {
+            return; // A cancelled call only shows that its response would have taken longer.
+        }
+        health.noteLatency(nanos, now);
+        if (expected == 0 || !plan.avoidsSlowInstances()) {
             return;
         }
         if (slow && now - health.respondedQuicklyAt < nanos - limit) {
@@ -195,8 +207,8 @@ final class HealthScores {
     }
 
     /**
-     * Lets the scores decay for {@code seconds}, sets the shares, and ejects instances or lets them return. Returns true if
-     * the plan must be compiled.
+     * Lets the scores decay for {@code seconds}, sets the shares, and ejects instances or lets them return. Returns
+     * true if the plan must be compiled.
      */
     boolean apply(PlanInputs inputs, double seconds, long now) {
         OutlierDetection detection = inputs.policy().outlierDetection();
@@ -205,28 +217,27 @@ final class HealthScores {
                 Math.min(MAX_DECAY, DECAY_PER_CALL * callsPerInstance),
                 (Score.MAX - Score.RETURNS) * 1e9 / detection.maxEjection().toNanos());
         double decay = decayPerSecond * seconds;
-        List<Health> scored = new ArrayList<>();
-        List<Health> serving = new ArrayList<>();
-        List<Health> responding = new ArrayList<>();
-        int ejected = 0;
+        List<TrackedCandidate> scored = new ArrayList<>();
+        int clean = 0;
         for (TrackedCandidate candidate : inputs.all()) {
-            Health health = candidate.stats().health();
-            Ejection ejection = candidate.stats().ejection();
-            scored.add(health);
-            ejected += ejection != null && ejection.cause() == Cause.FAILING ? 1 : 0;
-            if (candidate.takesTraffic() && (ejection == null || ejection.cause() == Cause.FAILING)) {
-                serving.add(health);
-                if (errorHalvings(health) == 0) {
-                    responding.add(health); // An instance that serves nothing is never slow.
-                }
+            if (candidate.isEjected() || !candidate.stats().health().isClean()) {
+                scored.add(candidate);
+            } else if (candidate.takesTraffic()) {
+                clean++;
             }
         }
-        failures.decay(scored, serving, detection.isOn() ? decay : Score.MAX);
-        rejections.decay(scored, serving, detection.isOn() && !hashes ? decay / 4 : Score.MAX);
-        slowness.decay(scored, responding, Plan.avoidsSlowInstances(inputs.policy()) ? decay : Score.MAX);
-        int room = Math.max(1, (int) (serving.size() * detection.maxEjected())) - ejected;
+        List<TrackedCandidate> serving =
+                TrackedCandidate.filter(scored, c -> c.takesTraffic() && (!c.isEjected() || isEjectedForFailing(c)));
+        // An instance that serves nothing is never slow, and so it is no measure for the others.
+        List<TrackedCandidate> responding =
+                TrackedCandidate.filter(serving, c -> errorHalvings(c.stats().health()) == 0);
+        failures.decay(scored, serving, clean, detection.isOn() ? decay : Score.MAX);
+        rejections.decay(scored, serving, clean, detection.isOn() && !hashes ? decay / 4 : Score.MAX);
+        slowness.decay(scored, responding, clean, Plan.avoidsSlowInstances(inputs.policy()) ? decay : Score.MAX);
+        long room = Math.max(1, (int) ((serving.size() + clean) * detection.maxEjected()))
+                - serving.stream().filter(TrackedCandidate::isEjected).count();
         boolean changed = false;
-        for (TrackedCandidate candidate : inputs.all()) {
+        for (TrackedCandidate candidate : scored) {
             CandidateStats stats = candidate.stats();
             Ejection ejection = stats.ejection();
             double bits = stats.health().failing.bits();
@@ -234,7 +245,7 @@ final class HealthScores {
                 long nanos = (long) ((bits - Score.RETURNS) / decayPerSecond * 1e9);
                 eject(candidate, Cause.FAILING, failures.describe(stats.health()), nanos, now);
                 room--;
-            } else if (ejection != null && ejection.cause() == Cause.FAILING && (bits < Score.RETURNS || room < 0)) {
+            } else if (isEjectedForFailing(candidate) && (bits < Score.RETURNS || room < 0)) {
                 returns(candidate);
                 room++;
             } else if (ejection != null && ejection.cause() == Cause.CLIENT && ejection.isDue(now)) {
@@ -243,6 +254,11 @@ final class HealthScores {
             changed |= setShare(candidate, hashes) || candidate.isEjected() != (ejection != null);
         }
         return changed;
+    }
+
+    private static boolean isEjectedForFailing(TrackedCandidate candidate) {
+        Ejection ejection = candidate.stats().ejection();
+        return ejection != null && ejection.cause() == Cause.FAILING;
     }
 
     private boolean setShare(TrackedCandidate candidate, boolean hashes) {
@@ -262,14 +278,17 @@ final class HealthScores {
         health.reason = () -> describe(health);
         if (health.degraded ? halvings == 0 : halvings >= DEGRADED_HALVINGS) {
             health.degraded = !health.degraded;
-            events.healthChanged(candidate.instance(), health.degraded, health.degraded ? describe(health) : "recovered");
+            events.healthChanged(
+                    candidate.instance(), health.degraded, health.degraded ? describe(health) : "recovered");
         }
         return changed;
     }
 
     private static int halvings(Health health, boolean hashes) {
         if (hashes) {
-            return health.failing.bits() >= (health.halvings > 0 ? Score.RETURNS : Score.EJECTED) ? Score.MAX_HALVINGS : 0;
+            return health.failing.bits() >= (health.halvings > 0 ? Score.RETURNS : Score.EJECTED)
+                    ? Score.MAX_HALVINGS
+                    : 0;
         }
         int slow = health.slow.halvings();
         if (slow > 0) { // A slightly slow instance keeps enough calls to fill its caches.
@@ -286,7 +305,8 @@ final class HealthScores {
     /** Ejects an instance because the client asked for it, unless it is the only one. Returns true if it did. */
     boolean ejectForClient(TrackedCandidate candidate, String reason, PlanInputs inputs, long now) {
         boolean hasPeer = inputs.all().stream()
-                .anyMatch(other -> other.stats() != candidate.stats() && other.takesTraffic() && !other.isUnreachable());
+                .anyMatch(
+                        other -> other.stats() != candidate.stats() && other.takesTraffic() && !other.isUnreachable());
         if (candidate.isEjected() || !inputs.has(candidate) || !hasPeer) {
             return false;
         }

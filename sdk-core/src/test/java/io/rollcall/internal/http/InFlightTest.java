@@ -142,7 +142,7 @@ class InFlightTest {
         });
         users.start();
 
-        for (int i = 0; i < 2; i++) {
+        for (int i = 0; i < 3; i++) {
             assertThatThrownBy(() -> users.text(TestedService.request().build()))
                     .isInstanceOf(IOException.class);
         }
