@@ -50,7 +50,8 @@ class LinkageOfAppsTest {
                     .hasSizeGreaterThan(3)
                     .allSatisfy(jar -> assertThat(linkage.missingIn(jar))
                             .as(jar.getFileName().toString())
-                            .isEmpty());
+                            // New in resilience4j 2.3. MonotonicClock does without it.
+                            .allMatch(missing -> missing.contains("CircuitBreakerConfig$Builder.clock")));
         }
     }
 
