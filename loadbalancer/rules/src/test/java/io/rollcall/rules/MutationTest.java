@@ -90,11 +90,7 @@ class MutationTest {
                     .allSatisfy(problem -> assertThat(problem.message()).isNotBlank());
             return true;
         }
-        // The validator's YAML parser reads a number with a leading zero, such as 00.25, as a string.
-        if (!text.contains("apiVersion")
-                && !text.contains("---")
-                && !text.contains("*")
-                && !text.matches("(?s).*: 0[0-9].*")) {
+        if (!text.contains("apiVersion") && !text.contains("---") && !text.contains("*")) {
             assertThat(Schema.errors(JsonTabs.toBlanks(text))).as(text).isEmpty();
         }
         return false;

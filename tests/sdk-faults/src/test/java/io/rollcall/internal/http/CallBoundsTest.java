@@ -233,7 +233,7 @@ class CallBoundsTest {
     @Test
     @DisplayName("F54 an interrupted wait before a retry ends the call")
     void interruptedWaitEndsTheCall() throws InterruptedException {
-        on(policy -> policy.backoff(Duration.ofHours(1), Duration.ofHours(1)));
+        on(policy -> policy.retry(retry -> retry.backoff(Duration.ofHours(1), Duration.ofHours(1))));
         HttpInstance first = users.start(503);
         users.start();
         CompletableFuture<Throwable> failure = new CompletableFuture<>();

@@ -162,7 +162,7 @@ class StaleConnectionTest {
 
         assertThatThrownBy(() -> users.text(request("POST")))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("which may have processed it");
+                .hasMessageContaining("The request may have been processed");
         assertThat(server.requests()).hasSize(2);
     }
 
