@@ -35,6 +35,7 @@ class DocumentationTest {
             import io.rollcall.call.*;
             import io.rollcall.grpc.*;
             import io.rollcall.health.*;
+            import io.rollcall.http.*;
             import io.rollcall.loadbalancer.*;
             import io.rollcall.loadbalancer.policy.*;
             import io.rollcall.loadbalancer.route.*;
