@@ -74,6 +74,9 @@ public final class DiscoveredService {
     /**
      * Chooses an instance for a request without attributes or key.
      *
+     * <p>Rollcall does not learn the outcome of the call, so a dead instance keeps its share of the calls until the
+     * registry removes it. Prefer {@link #select(RequestContext)}, and report the outcome.
+     *
      * @throws NoInstanceException if no instance is eligible
      * @throws RegistryException if nothing is known of the service yet because the registry could not be reached
      */
@@ -82,8 +85,10 @@ public final class DiscoveredService {
     }
 
     /**
-     * Chooses an instance for {@code request}. The call is not counted: where its outcome can be reported, use
-     * {@link #select(RequestContext)}.
+     * Chooses an instance for {@code request}.
+     *
+     * <p>Rollcall does not learn the outcome of the call, so a dead instance keeps its share of the calls until the
+     * registry removes it. Prefer {@link #select(RequestContext)}, and report the outcome.
      *
      * @throws NoInstanceException if no instance is eligible
      * @throws RegistryException if nothing is known of the service yet because the registry could not be reached

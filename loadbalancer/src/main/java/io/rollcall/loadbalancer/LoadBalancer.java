@@ -138,6 +138,9 @@ public final class LoadBalancer {
     /**
      * Chooses an instance for a request without attributes.
      *
+     * <p>The balancer does not learn the outcome of the call, so a dead instance keeps its share of the calls for as
+     * long as it is in the snapshot. Prefer {@link #select(RequestContext)}, and report the outcome.
+     *
      * @throws NoInstanceException if none may take it
      */
     public ServiceInstance choose() {
@@ -145,8 +148,10 @@ public final class LoadBalancer {
     }
 
     /**
-     * Chooses an instance for {@code request}. The call is not counted: if you can report its outcome, use
-     * {@link #select(RequestContext)}.
+     * Chooses an instance for {@code request}.
+     *
+     * <p>The balancer does not learn the outcome of the call, so a dead instance keeps its share of the calls for as
+     * long as it is in the snapshot. Prefer {@link #select(RequestContext)}, and report the outcome.
      *
      * @throws NoInstanceException if none may take it
      */
