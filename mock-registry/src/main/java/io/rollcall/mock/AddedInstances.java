@@ -61,7 +61,16 @@ final class AddedInstances {
                 .toList();
     }
 
-    void clear() {
-        keys.clear();
+    /** Ends the draining of the added instances of {@code service}, and removes its other held instances. */
+    void reset(InstanceStore store, String service) {
+        keys.removeIf(key -> store.find(key.service, key.id).isEmpty());
+        store.hold(
+                service,
+                in(store).stream()
+                        .filter(instance -> instance.serviceName().equals(service))
+                        .map(instance -> instance.status() == RegisteredStatus.DRAINING
+                                ? instance.withStatus(RegisteredStatus.UP)
+                                : instance)
+                        .toList());
     }
 }

@@ -360,8 +360,6 @@ public final class MockRegistry implements AutoCloseable {
         if (!running) {
             restart();
         }
-        added.clear();
-        services().forEach(service -> current.store().hold(service.name(), List.of()));
         instances().stream().filter(kept.negate()).forEach(this::remove);
         retained.instances().stream().filter(kept.negate()).forEach(lost -> {
             renew(RegistrationRequest.again(lost));
@@ -369,6 +367,7 @@ public final class MockRegistry implements AutoCloseable {
         });
         retained = RegistryData.of(List.of());
         current.store().drains().clear();
+        services().forEach(service -> added.reset(current.store(), service.name()));
         current.registerStatic();
         current.refreshCallers(service -> true, true);
         journal.clear();

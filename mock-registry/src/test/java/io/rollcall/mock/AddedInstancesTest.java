@@ -57,4 +57,17 @@ class AddedInstancesTest {
         registry.restart();
         assertThat(registry.instances()).isEmpty();
     }
+
+    @Test
+    void keepsMatchingInstancesOnReset() {
+        RegisteredInstance kept = registry.add("users", "http://localhost:1");
+        registry.add("users", "http://localhost:2");
+        registry.drain("users", kept.id(), true);
+
+        registry.reset(instance -> instance.port() == 1);
+        registry.clock().advance(Duration.ofMinutes(5));
+
+        assertThat(registry.instances("users")).containsExactly(kept);
+        assertThat(registry.deregister("users", kept.id())).isTrue();
+    }
 }
