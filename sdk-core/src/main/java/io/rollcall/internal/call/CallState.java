@@ -45,6 +45,8 @@ public final class CallState {
     private final boolean timed;
     private volatile int attempts;
     private volatile @Nullable Selection last;
+    private volatile boolean queuedTooLong;
+
     /** @param observed receives the attempts and the end, or null */
     public CallState(
             LoadBalancer balancer,
@@ -80,6 +82,16 @@ public final class CallState {
 
     public Admission admission() {
         return admission;
+    }
+
+    /** Records that the call's wait in the queue of its bulkhead ends now. */
+    public void dequeued() {
+        queuedTooLong = !bounds.hasRoomFor(TimeLimit.enough(policy.timeout()));
+    }
+
+    /** Returns whether a deadline or a queue left so little time that a timeout is not the instance's fault. */
+    public boolean hadTooLittleTime() {
+        return queuedTooLong || bounds.limit().isTooShort();
     }
 
     /** Creates the exception for this call, which fails now because of {@code why}. */

@@ -194,7 +194,7 @@ final class DelegatedAttempt implements CallAttempt, AttemptResult {
     private void end(AttemptFailure failure, Throwable cause) {
         Probe probe = probe();
         if (failure == AttemptFailure.TIMED_OUT
-                && call.bounds().limit().isTooShort()
+                && call.hadTooLittleTime()
                 && call.bounds().isMissed()) {
             report.ended(Outcome.CANCELLED, cause);
         } else if (failure == AttemptFailure.BROKEN && report.health().broke() < MAX_BROKEN) {

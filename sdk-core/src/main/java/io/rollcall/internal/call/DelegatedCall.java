@@ -51,7 +51,10 @@ public final class DelegatedCall {
      */
     public <R extends @Nullable Object> R execute(AttemptSender<R> sender) throws IOException {
         try (Bulkheads.Ticket ticket = enterBulkhead()) {
-            await(ticket.admitted());
+            if (!ticket.isAdmitted()) {
+                await(ticket.admitted());
+                dequeued();
+            }
             checkAdmitted(ticket);
             return attempts(sender);
         }
@@ -103,6 +106,10 @@ public final class DelegatedCall {
         return call.calls()
                 .bulkheads()
                 .enter(call.balancer().service(), call.policy().bulkhead());
+    }
+
+    void dequeued() {
+        call.dequeued();
     }
 
     /** Fails the call if the bulkhead rejected it, or if it timed out in the queue. */

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class PendingCall<R extends @Nullable Object> extends CompletableFuture<R> {
     private final DelegatedCall call;
     private final AttemptSender<? extends CompletionStage<R>> sender;
+    private final Bulkheads.Ticket ticket;
     /** What this waits for: a look-up, a reply, or the next attempt. */
     private volatile CompletableFuture<?> running = new CompletableFuture<>();
 
@@ -31,11 +32,11 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
     public PendingCall(DelegatedCall call, AttemptSender<? extends CompletionStage<R>> sender) {
         this.call = call;
         this.sender = sender;
+        this.ticket = call.enterBulkhead();
     }
 
     /** Makes attempts once the service's first {@code lookup} completes, or immediately if that is null. */
     public PendingCall<R> start(@Nullable CompletionStage<?> lookup) {
-        Bulkheads.Ticket ticket = call.enterBulkhead();
         call.outgoing().add(this);
         whenComplete((reply, failure) -> {
             running.cancel(true);
@@ -43,13 +44,13 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
             call.outgoing().remove(this);
         });
         if (ticket.admitted().isDone()) {
-            lookUp(ticket, lookup);
+            runOrFail(() -> lookUp(lookup));
         } else {
             // On another thread, because each call that completes immediately would admit the next one recursively.
-            await(
-                    ticket.admitted().thenRunAsync(() -> {}, call::background),
-                    call.timeLeft(),
-                    (admitted, failure) -> lookUp(ticket, lookup));
+            await(ticket.admitted().thenRunAsync(() -> {}, call::background), call.timeLeft(), (admitted, failure) -> {
+                call.dequeued();
+                lookUp(lookup);
+            });
         }
         return this;
     }
@@ -57,18 +58,38 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
     /** Fails this call because Rollcall is closed. */
     void abort() {
         aborted = true;
-        completeExceptionally(call.closed());
+        fail(call.closed());
     }
 
-    private void lookUp(Bulkheads.Ticket ticket, @Nullable CompletionStage<?> lookup) {
-        if (lookup == null || !ticket.isAdmitted()) {
-            begin(ticket, null);
-        } else {
-            await(lookup, call.timeLeft(), (snapshot, failure) -> begin(ticket, failure));
+    // The place in the bulkhead is freed first, because the caller may start its next call as soon as this completes.
+    private boolean succeed(R reply) {
+        ticket.close();
+        return complete(reply);
+    }
+
+    private boolean fail(Throwable failure) {
+        ticket.close();
+        return completeExceptionally(failure);
+    }
+
+    /** Each step may run the application's code, such as its {@code CallRequest} or its strategy. */
+    private void runOrFail(Runnable step) {
+        try {
+            step.run();
+        } catch (Throwable e) {
+            fail(e);
         }
     }
 
-    private void begin(Bulkheads.Ticket ticket, @Nullable Throwable failedLookup) {
+    private void lookUp(@Nullable CompletionStage<?> lookup) {
+        if (lookup == null || !ticket.isAdmitted()) {
+            begin(null);
+        } else {
+            await(lookup, call.timeLeft(), (snapshot, failure) -> begin(failure));
+        }
+    }
+
+    private void begin(@Nullable Throwable failedLookup) {
         if (isDone()) {
             call.cancelled();
             return;
@@ -80,7 +101,7 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
             }
             send(call.first());
         } catch (IOException e) {
-            completeExceptionally(e);
+            fail(e);
         }
     }
 
@@ -123,7 +144,7 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
         Selection next = decision.next();
         if (next == null) {
             Throwable failure = call.failure(attempt, decision.reason());
-            if (!(failure == null ? complete(reply) : completeExceptionally(failure))) {
+            if (!(failure == null ? succeed(reply) : fail(failure))) {
                 call.discard(reply);
                 attempt.close();
             }
@@ -139,7 +160,7 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
             if (isDone()) {
                 call.cancel(next);
             } else {
-                send(call.begin(next, Kind.RETRY));
+                runOrFail(() -> send(call.begin(next, Kind.RETRY)));
             }
             call.outgoing().answered();
         });
@@ -160,7 +181,7 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
                 timer.cancel(false);
             }
             stage.toCompletableFuture().cancel(true);
-            then.accept(value, failure);
+            runOrFail(() -> then.accept(value, failure));
         });
         stage.whenComplete((value, failure) -> {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;

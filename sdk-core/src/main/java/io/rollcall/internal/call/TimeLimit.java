@@ -28,8 +28,13 @@ public record TimeLimit(@Nullable Duration bound, @Nullable Duration timeout, bo
         Duration rest = timeout == null ? null : Duration.ofNanos(Math.max(0, timeout.toNanos() - elapsedNanos));
         boolean deadlineFirst = untilDeadline != null && (rest == null || untilDeadline.compareTo(rest) < 0);
         Duration bound = deadlineFirst ? untilDeadline : rest;
-        boolean tooShort = bound != null && bound.compareTo(timeout == null ? ENOUGH : timeout.dividedBy(2)) < 0;
+        boolean tooShort = bound != null && bound.compareTo(enough(timeout)) < 0;
         return new TimeLimit(bound, deadlineFirst ? null : timeout, tooShort);
+    }
+
+    /** Returns how much time an instance must have had before a timeout counts against it. */
+    static Duration enough(@Nullable Duration timeout) {
+        return timeout == null ? ENOUGH : timeout.dividedBy(2);
     }
 
     public boolean isOver() {

@@ -219,7 +219,7 @@ final class Attempt implements AttemptResult {
         failure = e;
         CallTime time = call.time();
         if (time.isMissed()) {
-            unanswered(timeout(e), !time.limit().isTooShort());
+            unanswered(timeout(e), !call.state().hadTooLittleTime());
             return;
         }
         if (time.isCancelled()) {

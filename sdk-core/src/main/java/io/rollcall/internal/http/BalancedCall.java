@@ -70,6 +70,7 @@ final class BalancedCall {
             throw new InterruptedIOException("interrupted");
         }
         if (ticket.isAdmitted()) {
+            state.dequeued();
             return ticket;
         }
         ticket.close();

@@ -108,7 +108,8 @@ public final class DispatcherExecutor extends AbstractExecutorService {
             caller.enqueued(target.name());
         }
         Runnable closed = () -> abort(task, caller, Reason.CLOSED);
-        if (call.request().tag(Blocking.class) != null) {
+        // A poll of one instance is no call of the application, and must neither wait for one nor displace one.
+        if (call.request().tag(Blocking.class) != null || call.request().tag(OnlyInstance.class) != null) {
             run(task, calls.bulkheads().unlimited(), closed);
             return;
         }
@@ -154,7 +155,8 @@ public final class DispatcherExecutor extends AbstractExecutorService {
                     task.run();
                 }
             });
-        } catch (RejectedExecutionException | OutOfMemoryError e) { // The JVM throws the error if it has no thread left.
+        } catch (RejectedExecutionException
+                | OutOfMemoryError e) { // The JVM throws the error if it has no thread left.
             withoutThread.run();
             failures.execute(ticket::close); // On this thread, closing would recurse through the whole queue.
         }

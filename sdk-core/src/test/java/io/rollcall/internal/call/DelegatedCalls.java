@@ -71,13 +71,20 @@ abstract class DelegatedCalls {
     }
 
     DelegatedCall call() {
+        return call(environment());
+    }
+
+    DelegatedCall call(CallEnvironment calls) {
+        return new DelegatedCall(balancer, new Request(idempotent, replayable, secure), calls);
+    }
+
+    CallEnvironment environment() {
         SdkRuntime runtime = new SdkRuntime(time, Randomness.seeded(7), time, Runnable::run, Runnable::run);
         CallConfig config = CallConfig.on(Thread::new)
                 .withAttempts(attempts::add)
                 .withObserver(CallObservers.of(observers))
                 .withCircuitBreaker(breaker == null ? null : new CircuitBreakers(breaker, Map.of(), null));
-        CallEnvironment calls = CallEnvironment.of(runtime, Runnable::run, config);
-        return new DelegatedCall(balancer, new Request(idempotent, replayable, secure), calls);
+        return CallEnvironment.of(runtime, Runnable::run, config);
     }
 
     void retry(UnaryOperator<RetryPolicy.Builder> settings) {

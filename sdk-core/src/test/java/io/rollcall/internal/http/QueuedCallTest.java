@@ -10,6 +10,7 @@ import io.rollcall.http.ServiceCallException;
 import io.rollcall.http.ServiceCallException.Reason;
 import io.rollcall.loadbalancer.policy.Bulkhead;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.model.Outcome;
 import io.rollcall.testing.HttpInstance;
 import io.rollcall.testing.VirtualScheduler;
 import java.io.IOException;
@@ -51,9 +52,7 @@ class QueuedCallTest {
     @ValueSource(booleans = {false, true})
     void queuedCallFailsAtItsTimeout(boolean blocking) {
         change(policy -> policy.timeout(Duration.ofSeconds(1)));
-        CompletableFuture<Throwable> queued = blocking
-                ? CompletableFuture.supplyAsync(() -> catchThrowable(newCall()::execute), TestedService.OWN_THREAD)
-                : enqueue(newCall());
+        CompletableFuture<Throwable> queued = start(blocking);
         awaitQueued();
 
         time.advance(Duration.ofSeconds(1));
@@ -76,6 +75,33 @@ class QueuedCallTest {
         await().atMost(SOON).until(() -> hanging.requests().size() == 2);
         assertThat(hanging.requests().get(1).getRequestHeaders().getFirst(Deadline.HEADER))
                 .isEqualTo("300");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void timeoutAfterLongWaitInQueueDoesNotCountAgainstInstance(boolean blocking) {
+        change(policy -> policy.timeout(Duration.ofSeconds(1)));
+        CompletableFuture<Throwable> queued = start(blocking);
+        awaitQueued();
+        time.advance(Duration.ofMillis(700));
+        holder.cancel();
+        await().atMost(SOON).until(() -> hanging.requests().size() == 2);
+
+        time.advance(Duration.ofMillis(300));
+
+        assertThat(reason(queued)).isEqualTo(Reason.TIMEOUT);
+        assertThat(users.outcomes).containsOnly(Outcome.CANCELLED);
+    }
+
+    @Test
+    void pollOfOneInstanceNeedsNoPlace() {
+        OnlyInstance polled = new OnlyInstance(hanging.instance().build());
+
+        enqueue(client.newCall(
+                TestedService.request().tag(OnlyInstance.class, polled).build()));
+
+        assertThat(users.clients.calls().bulkheads().queued("users")).isZero();
+        await().atMost(SOON).until(() -> hanging.requests().size() == 2);
     }
 
     @Test
@@ -119,6 +145,12 @@ class QueuedCallTest {
         enqueue(newCall());
 
         await().atMost(SOON).until(() -> hanging.requests().size() == 2);
+    }
+
+    private CompletableFuture<Throwable> start(boolean blocking) {
+        return blocking
+                ? CompletableFuture.supplyAsync(() -> catchThrowable(newCall()::execute), TestedService.OWN_THREAD)
+                : enqueue(newCall());
     }
 
     private void awaitQueued() {
