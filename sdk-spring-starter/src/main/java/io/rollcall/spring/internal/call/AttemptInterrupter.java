@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.http.client.ClientHttpResponse;
 
 /**
  * Enforces an attempt's timeout on a blocking HTTP library by interrupting the caller's thread, because Spring has no
@@ -46,6 +47,16 @@ public final class AttemptInterrupter {
     public static <R> R run(SpringAttempt attempt, Exchange<R> exchange) throws IOException {
         Duration timeout = attempt.timeout();
         return timeout == null ? exchange.execute() : new AttemptInterrupter().run(attempt, exchange, timeout);
+    }
+
+    /** Like {@link #run}, and includes the wait for the status, which HttpURLConnection defers after an upload. */
+    public static ClientHttpResponse send(SpringAttempt attempt, Exchange<ClientHttpResponse> exchange)
+            throws IOException {
+        return run(attempt, () -> {
+            ClientHttpResponse response = exchange.execute();
+            response.getStatusCode();
+            return response;
+        });
     }
 
     private <R> R run(SpringAttempt attempt, Exchange<R> exchange, Duration timeout) throws IOException {

@@ -12,7 +12,6 @@ final class BalancedResponse implements ClientHttpResponse {
     private final ClientHttpResponse response;
     private final SpringAttempt attempt;
     private @Nullable HttpHeaders headers;
-    private @Nullable InputStream body;
 
     BalancedResponse(ClientHttpResponse response, SpringAttempt attempt) {
         this.response = response;
@@ -45,14 +44,10 @@ final class BalancedResponse implements ClientHttpResponse {
         return changed == null ? response.getHeaders() : changed;
     }
 
+    /** Asks the response each time, because a buffered one can be read by an interceptor and then by the client. */
     @Override
     public InputStream getBody() throws IOException {
-        InputStream known = body;
-        if (known == null) {
-            known = new BalancedStream(response.getBody(), attempt);
-            body = known;
-        }
-        return known;
+        return new BalancedStream(response.getBody(), attempt);
     }
 
     @Override

@@ -74,7 +74,7 @@ public final class RequestContent {
     /** Sends {@code request} with this body through {@code library}, within the timeout of {@code attempt}. */
     public ClientHttpResponse send(ClientHttpRequestFactory library, HttpRequest request, SpringAttempt attempt)
             throws IOException {
-        return AttemptInterrupter.run(attempt, () -> send(library, request, attempt::body));
+        return AttemptInterrupter.send(attempt, () -> send(library, request, attempt::body));
     }
 
     private ClientHttpResponse send(

@@ -7,8 +7,10 @@ import static org.awaitility.Awaitility.await;
 import io.rollcall.Rollcall;
 import io.rollcall.call.CallRequest;
 import io.rollcall.loadbalancer.policy.RetryPolicy;
+import io.rollcall.testing.HttpInstance;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -18,6 +20,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.http.HttpMethod;
+import org.springframework.http.HttpRequest;
+import org.springframework.http.client.ClientHttpRequestFactory;
+import org.springframework.http.client.SimpleClientHttpRequestFactory;
 
 @Isolated
 @ExtendWith(OutputCaptureExtension.class)
@@ -65,6 +71,32 @@ class AttemptInterrupterTest {
 
         assertThat(Thread.interrupted()).isFalse();
         assertThat(log.getAll()).containsOnlyOnce("A call to interrupted exceeded its timeout");
+    }
+
+    @Test
+    void warnsIfHttpUrlConnectionWaitsTooLongAfterUpload(CapturedOutput log) throws IOException {
+        try (HttpInstance slow = HttpInstance.start("uploads", "u-1", exchange -> {
+                    await().pollDelay(Duration.ofMillis(500)).until(() -> true);
+                    HttpInstance.answer(exchange, 200, "late");
+                });
+                Rollcall caller = Rollcall.builder()
+                        .registry("static:uploads=" + slow.instance().build().authority())
+                        .service("uploads", policy -> policy.attemptTimeout(Duration.ofMillis(200)))
+                        .build()) {
+            ClientHttpRequestFactory library = new SimpleClientHttpRequestFactory();
+            HttpRequest post = library.createRequest(URI.create("http://uploads/"), HttpMethod.POST);
+
+            await().atMost(Duration.ofSeconds(60)).pollInSameThread().untilAsserted(() -> {
+                RestExchange.execute(
+                                BalancedService.of(caller.service("uploads")),
+                                post,
+                                () -> true,
+                                (request, attempt) ->
+                                        RequestContent.of(new byte[1]).send(library, request, attempt))
+                        .close();
+                assertThat(log.getAll()).contains("A call to uploads exceeded its timeout");
+            });
+        }
     }
 
     private String call(AttemptInterrupter.Exchange<String> exchange) throws IOException {

@@ -55,7 +55,7 @@ class RollcallLoadBalancerInterceptor extends LoadBalancerInterceptor {
                         own,
                         body,
                         attempt,
-                        (sent, bytes) -> AttemptInterrupter.run(attempt, () -> execution.execute(sent, bytes))));
+                        (sent, bytes) -> AttemptInterrupter.send(attempt, () -> execution.execute(sent, bytes))));
     }
 
     /** Returns the service that {@code request} is for, if Rollcall balances it. */

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.core.io.InputStreamResource;
+import org.springframework.http.client.BufferingClientHttpRequestFactory;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.http.client.ClientHttpResponse;
@@ -102,6 +103,21 @@ class BelowInterceptorsTest {
     }
 
     @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ROLLCALL_BALANCED")
+    void interceptorMayReadBufferedResponse(Way way) throws Exception {
+        List<String> logged = new CopyOnWriteArrayList<>();
+        ClientHttpRequestFactory buffering = new BufferingClientHttpRequestFactory(new SimpleClientHttpRequestFactory());
+        TestedClient client = client(way, buffering, (request, body, next) -> {
+            ClientHttpResponse response = next.execute(request, body);
+            logged.add(new String(response.getBody().readAllBytes(), UTF_8));
+            return response;
+        });
+
+        assertThat(client.send("GET", service, "/7", Map.of(), null).body()).isEqualTo("/7");
+        assertThat(logged).containsExactly("/7");
+    }
+
+    @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void errorFilterOfWebClientSeesOnlyFinalResponse(boolean loadBalanced) throws Exception {
         follow(ClientKind.FEIGN);
@@ -168,8 +184,11 @@ class BelowInterceptorsTest {
     }
 
     private TestedClient client(Way way, ClientHttpRequestInterceptor interceptor) {
+        return client(way, new SimpleClientHttpRequestFactory(), interceptor);
+    }
+
+    private TestedClient client(Way way, ClientHttpRequestFactory library, ClientHttpRequestInterceptor interceptor) {
         follow(ClientKind.FEIGN);
-        ClientHttpRequestFactory library = new SimpleClientHttpRequestFactory();
         if (way == Way.REST_TEMPLATE_AFTER_STARTUP) {
             RestTemplate template = apps.restTemplate(library);
             template.getInterceptors().add(interceptor);
