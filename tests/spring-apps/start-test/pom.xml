@@ -111,6 +111,19 @@
     </dependency>
     <dependency>
       <groupId>com.example</groupId>
+      <artifactId>boot-3.5-failover</artifactId>
+      <version>1</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.example</groupId>
       <artifactId>boot-4.0</artifactId>
       <version>1</version>
       <type>pom</type>
@@ -229,6 +242,19 @@
     <dependency>
       <groupId>com.example</groupId>
       <artifactId>boot-4.2-eureka</artifactId>
+      <version>1</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.example</groupId>
+      <artifactId>boot-4.2-failover</artifactId>
       <version>1</version>
       <type>pom</type>
       <scope>test</scope>
