@@ -35,7 +35,10 @@ class RollcallEndpointTest {
 
     @BeforeAll
     static void start() {
-        registry = MockRegistry.builder().refreshCallers(false).ttl(Duration.ofHours(1)).start();
+        registry = MockRegistry.builder()
+                .refreshCallers(false)
+                .ttl(Duration.ofHours(1))
+                .start();
         user("u-1", "1.4.0");
         user("u-2", "2.0.0");
         app = TestApplication.start(

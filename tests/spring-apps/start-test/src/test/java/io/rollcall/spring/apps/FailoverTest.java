@@ -80,7 +80,10 @@ class FailoverTest {
             assertThat(app.get("/actuator/info")).contains("rollcall");
             assertThat(app.get("/actuator/circuitbreakers")).contains("\"users\"", "\"user-service:");
             await().untilAsserted(() -> assertThat(app.output())
-                    .contains("Advised RollcallHealthIndicator", "Advised RollcallDiscoveryClient", "Advised RollcallInfoContributor"));
+                    .contains(
+                            "Advised RollcallHealthIndicator",
+                            "Advised RollcallDiscoveryClient",
+                            "Advised RollcallInfoContributor"));
         }
     }
 

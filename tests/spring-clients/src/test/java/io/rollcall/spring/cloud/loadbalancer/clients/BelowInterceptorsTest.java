@@ -106,7 +106,8 @@ class BelowInterceptorsTest {
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ROLLCALL_BALANCED")
     void interceptorMayReadBufferedResponse(Way way) throws Exception {
         List<String> logged = new CopyOnWriteArrayList<>();
-        ClientHttpRequestFactory buffering = new BufferingClientHttpRequestFactory(new SimpleClientHttpRequestFactory());
+        ClientHttpRequestFactory buffering =
+                new BufferingClientHttpRequestFactory(new SimpleClientHttpRequestFactory());
         TestedClient client = client(way, buffering, (request, body, next) -> {
             ClientHttpResponse response = next.execute(request, body);
             logged.add(new String(response.getBody().readAllBytes(), UTF_8));

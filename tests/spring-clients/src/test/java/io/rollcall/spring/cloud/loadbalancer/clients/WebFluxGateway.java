@@ -17,7 +17,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.Ordered;
 import org.springframework.web.server.ServerWebExchange;
-import org.springframework.web.util.UriComponentsBuilder;
 import reactor.core.publisher.Mono;
 
 /** A gateway over WebFlux that sends {@code /user-service/…} to that service. */
@@ -78,10 +77,7 @@ class WebFluxGateway {
         public Mono<Void> filter(ServerWebExchange exchange, GatewayFilterChain chain) {
             String service =
                     ServerWebExchangeUtils.getUriTemplateVariables(exchange).get("service");
-            exchange.getAttributes()
-                    .put(
-                            GATEWAY_REQUEST_URL_ATTR,
-                            URI.create("lb://" + service));
+            exchange.getAttributes().put(GATEWAY_REQUEST_URL_ATTR, URI.create("lb://" + service));
             return chain.filter(exchange);
         }
     }
