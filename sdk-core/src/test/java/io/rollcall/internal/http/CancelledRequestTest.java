@@ -2,6 +2,7 @@ package io.rollcall.internal.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.rollcall.http.PortInUrl;
 import io.rollcall.time.TimeSource;
@@ -12,6 +13,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -70,6 +72,8 @@ class CancelledRequestTest {
     }
 
     private final class Sockets extends SocketFactory {
+        private final Thread caller = Thread.currentThread();
+
         @Override
         public Socket createSocket() {
             return new Socket() {
@@ -94,10 +98,13 @@ class CancelledRequestTest {
                         public void write(byte[] bytes, int from, int length) throws IOException {
                             long before = received.get();
                             out.write(bytes, from, length);
-                            while (writesSlowly && !(received.get() > before && isWaiting)) {
-                                Thread.onSpinWait();
+                            // OkHttp's own threads acknowledge settings, which gets no response.
+                            if (writesSlowly && Thread.currentThread().equals(caller)) {
+                                await().atMost(Duration.ofSeconds(60))
+                                        .pollInSameThread()
+                                        .until(() -> received.get() > before && isWaiting);
+                                writesSlowly = false;
                             }
-                            writesSlowly = false;
                         }
                     };
                 }
