@@ -36,6 +36,11 @@ final class Health {
     /** Whether listeners were last notified that the instance is degraded. */
     boolean degraded;
 
+    /** The calls that were in flight when the instance last returned from an ejection. Further calls are trials. */
+    int inFlightAtReturn = Integer.MAX_VALUE;
+    /** Whether a trial was in flight at the last tick. */
+    boolean hadTrial;
+
     int samples;
     long sampledAt;
     long warmSince;

@@ -152,6 +152,7 @@ final class HealthScores {
             Health health = candidate.stats().health();
             ended += candidate.stats().ended();
             serving += candidate.takesTraffic() ? 1 : 0;
+            awaitTrial(candidate.stats());
             if (health.halvings > 0 && candidate.takesTraffic()) {
                 double part = 1 - Math.scalb(1.0, -health.halvings);
                 boolean serves = health.rejecting.halvings() == 0
@@ -165,6 +166,21 @@ final class HealthScores {
         callsPerInstance += (calls - callsPerInstance * seconds) / Math.max(5, seconds);
         backpressure.tick(lost > MANY * serving, servable > lost / 2, expectLatencies(all, now) / 1e9, seconds);
         return apply(inputs, seconds, now);
+    }
+
+    /**
+     * Ejects an instance again if it has not responded since its ejection, and a call has been pending for a whole
+     * tick. Routes, preferences and hash keys ignore its small share, and would fill it with calls until the first one
+     * times out. A good response ends the ejection.
+     */
+    private static void awaitTrial(CandidateStats stats) {
+        Health health = stats.health();
+        boolean hasTrial = stats.inFlight() > health.inFlightAtReturn;
+        if (hasTrial && health.hadTrial) {
+            health.failing.restoreRun();
+            health.inFlightAtReturn = Integer.MAX_VALUE;
+        }
+        health.hadTrial = hasTrial;
     }
 
     /** Sets the latency that is expected of each instance. Returns the median of the healthy ones, or 0. */
@@ -322,6 +338,7 @@ final class HealthScores {
 
     private void returns(TrackedCandidate candidate) {
         candidate.stats().returned();
+        candidate.stats().health().inFlightAtReturn = candidate.stats().inFlight();
         events.returned(candidate.instance());
     }
 

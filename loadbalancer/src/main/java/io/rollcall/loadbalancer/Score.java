@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer;
 
+import java.time.Duration;
 import java.util.Locale;
 
 /**
@@ -20,6 +21,7 @@ final class Score {
     static final int MAX_HALVINGS = 7;
 
     private static final double BITS_PER_HALVING = 2;
+    private static final long HISTORY_VALID_NANOS = Duration.ofMinutes(2).toNanos();
 
     private volatile double bits;
     /** One bit for each of the last 32 calls, set if it was bad. The lowest bit is the latest call. */
@@ -51,6 +53,15 @@ final class Score {
     /** Undoes the decay since the last good call. */
     synchronized void restoreRun() {
         bits = Math.max(bits, Math.min(MAX, run));
+    }
+
+    /** Forgets old bad calls of an instance that gets no calls, because they would excuse those of the others. */
+    void forgetIfIdle(long now) {
+        if (history != 0 && bits == 0) {
+            synchronized (this) {
+                history = now - addedAt < HISTORY_VALID_NANOS ? history : 0;
+            }
+        }
     }
 
     /** Subtracts {@code less}, and limits the rest to {@code max}. */

@@ -1,6 +1,7 @@
 package io.rollcall.loadbalancer;
 
 import io.rollcall.time.TimeSource;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -19,6 +20,8 @@ final class Symptom {
     private static final int[] WINDOWS = {12, 64, 256};
 
     private static final int RECENT_CALLS = 8;
+    /** After so many consecutive bad calls, none of them to a peer, the rate is forgotten if a peer is clean. */
+    private static final int MAX_UNSAMPLED = 16;
 
     private final Function<Health, Score> scoreOf;
     private final String verb;
@@ -26,6 +29,9 @@ final class Symptom {
     private final double[] rates = new double[WINDOWS.length];
     /** An instance is a peer if no more of its recent calls were bad than this average. */
     private volatile double averageBad;
+
+    private volatile boolean hasCleanPeer;
+    private int unsampled;
 
     /** @param verb what bad calls did, for explanations: {@code failed} */
     Symptom(Function<Health, Score> scoreOf, String verb, TimeSource clock) {
@@ -67,10 +73,21 @@ final class Symptom {
         }
     }
 
-    /** Counts a call toward the peers' rate, if its instance is one of them. */
+    /**
+     * Counts a call toward the peers' rate, if its instance is one of them. If a preference keeps all calls away from
+     * the peers, the rate comes from the first bad calls of the suspects, and must not excuse them forever.
+     */
     void sample(Score score, boolean bad) {
         boolean matters = bad || rates[WINDOWS.length - 1] > RARE / 10;
-        if (matters && score.badOfLast(RECENT_CALLS) <= averageBad && score.halvings() == 0) {
+        if (!matters) {
+            return;
+        }
+        boolean isPeer = score.badOfLast(RECENT_CALLS) <= averageBad && score.halvings() == 0;
+        unsampled = bad && !isPeer && hasCleanPeer ? unsampled + 1 : 0;
+        if (unsampled >= MAX_UNSAMPLED) {
+            Arrays.fill(rates, 0);
+            unsampled = 0;
+        } else if (isPeer) {
             for (int i = 0; i < WINDOWS.length; i++) {
                 rates[i] += ((bad ? 1 : 0) - rates[i]) / WINDOWS[i];
             }
@@ -103,10 +120,13 @@ final class Symptom {
             bad += score.badOfLast(RECENT_CALLS);
         }
         averageBad = (double) bad / Math.max(1, peers.size() + clean);
+        hasCleanPeer = clean > 0;
         double rate = peerRate();
         double perBadCall = rate > RARE ? -log2(rate) : Score.MAX;
+        long now = clock.nanoTime();
         for (TrackedCandidate candidate : all) {
             Score score = scoreOf.apply(candidate.stats().health());
+            score.forgetIfIdle(now);
             score.lower(Math.max(best, bits), score.badOfLast(Integer.SIZE) * perBadCall);
         }
     }

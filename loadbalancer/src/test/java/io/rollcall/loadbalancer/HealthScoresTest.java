@@ -7,8 +7,10 @@ import io.rollcall.Fleet;
 import io.rollcall.loadbalancer.event.InstanceHealthEvent;
 import io.rollcall.loadbalancer.event.LoadBalancerListener;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.RequestContext;
+import io.rollcall.model.ServiceInstance;
 import io.rollcall.random.Randomness;
 import io.rollcall.time.VirtualTime;
 import java.time.Duration;
@@ -16,18 +18,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Slow instances, instances that reject requests, and hash keys. The instance {@code i0} is the odd one. */
+/**
+ * Slow instances, instances that reject requests, hash keys and preferred zones. The instance {@code i0} is the odd
+ * one.
+ */
 class HealthScoresTest {
     private final VirtualTime time = new VirtualTime();
     private final Randomness random = Randomness.seeded(3);
     private final List<InstanceHealthEvent> events = new ArrayList<>();
     private ToIntFunction<String> millis = id -> 20;
     private Function<String, Outcome> outcome = id -> Outcome.SUCCESS;
+    private int failed;
 
     @ParameterizedTest
     @ValueSource(strings = {"least-request", "peak-ewma"})
@@ -203,6 +210,70 @@ class HealthScoresTest {
         assertThat(call(balancer, 3_000)).isBetween(0.07, 0.12);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {2, 20, 50})
+    void leavesPreferredZoneIfAllItsInstancesFail(int perZone) {
+        LoadBalancer balancer = preferringFirstOfThreeZones(perZone);
+        outcome = id -> Integer.parseInt(id.substring(1)) < perZone ? Outcome.SERVER_ERROR : Outcome.SUCCESS;
+
+        call(balancer, 1_000);
+
+        assertThat(failedShare(balancer, 2_000)).isLessThan(0.1);
+    }
+
+    @Test
+    void leavesFailingZoneAlthoughTheLastCallsToOtherZonesFailed() {
+        LoadBalancer balancer = preferringFirstOfThreeZones(20);
+        outcome = id -> Outcome.SERVER_ERROR;
+        call(balancer, 3_000);
+        outcome = id -> Outcome.SUCCESS;
+        callFor(balancer, Duration.ofMinutes(5));
+        outcome = id -> Integer.parseInt(id.substring(1)) < 20 ? Outcome.SERVER_ERROR : Outcome.SUCCESS;
+
+        call(balancer, 1_000);
+
+        assertThat(failedShare(balancer, 2_000)).isLessThan(0.1);
+    }
+
+    @Test
+    void sendsFewCallsToPreferredInstanceThatStillHangsAfterItsEjection() {
+        LoadBalancer balancer = preferringFirstOfThreeZones(1);
+        outcome = id -> id.equals("i0") ? Outcome.TIMEOUT : Outcome.SUCCESS;
+        call(balancer, 10);
+        List<Selection> hanging = new ArrayList<>();
+
+        while (hanging.isEmpty() || balancer.choose().id().equals("i0")) {
+            Selection selection = balancer.select(RequestContext.empty());
+            if (selection.instance().id().equals("i0")) {
+                hanging.add(selection);
+            } else {
+                selection.succeeded();
+            }
+            time.advance(Duration.ofMillis(250));
+            balancer.tick();
+            assertThat(hanging).hasSizeLessThan(4);
+        }
+
+        hanging.get(0).succeeded();
+        balancer.tick();
+        assertThat(balancer.choose().id()).isEqualTo("i0");
+    }
+
+    private LoadBalancer preferringFirstOfThreeZones(int perZone) {
+        LoadBalancer balancer = balancer(3 * perZone, ServicePolicy.builder().prefer(Subset.zone("z0")));
+        List<ServiceInstance> fleet = Fleet.of(3 * perZone);
+        balancer.update(IntStream.range(0, fleet.size())
+                .mapToObj(i -> fleet.get(i).toBuilder().zone("z" + i / perZone).build())
+                .toList());
+        return balancer;
+    }
+
+    private double failedShare(LoadBalancer balancer, int calls) {
+        failed = 0;
+        call(balancer, calls);
+        return (double) failed / calls;
+    }
+
     private LoadBalancer balancer(int instances, ServicePolicy.Builder policy) {
         LoadBalancer balancer = LoadBalancer.builder(Fleet.SERVICE)
                 .policy(policy.build())
@@ -234,7 +305,9 @@ class HealthScoresTest {
             Selection selection = balancer.select(RequestContext.keyed(key));
             String id = selection.instance().id();
             time.advance(Duration.ofMillis(millis.applyAsInt(id)));
-            selection.complete(outcome.apply(id));
+            Outcome result = outcome.apply(id);
+            selection.complete(result);
+            failed += result.isFailure() ? 1 : 0;
             odd += id.equals("i0") ? 1 : 0;
             if (i % 10 == 0) {
                 balancer.tick();
