@@ -68,6 +68,13 @@ class ConsulFaultsTest {
         assertKind(kind, () -> backend.fetch("orders", null)).hasMessageContaining(body);
     }
 
+    @Test
+    void blamesAProxyForEnvoysRejection() {
+        AGENT.every(aResponse().withStatus(403).withBody("RBAC: access denied"));
+
+        assertKind(Kind.UNAVAILABLE, () -> backend.fetch("orders", null)).hasMessageContaining("proxy");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "500, CheckID \"x\" does not have associated TTL",

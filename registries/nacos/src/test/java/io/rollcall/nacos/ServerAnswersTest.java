@@ -193,6 +193,14 @@ class ServerAnswersTest {
     }
 
     @Test
+    void doesNotBlameAProxyIfNacos2RejectsThePassword() {
+        server.answer(LOGIN, aResponse().withStatus(403).withBody("user not found!"));
+        try (NacosRegistry ann = server.connect(CONTEXT.withCredentials(Credentials.basic("ann", "s3cret")))) {
+            assertKind(Kind.UNAUTHORIZED, () -> ann.fetch("orders", null));
+        }
+    }
+
+    @Test
     void aRefusalHasTheServersReason() {
         server.list("");
         server.answer(

@@ -1,16 +1,20 @@
 package io.rollcall.registry.internal.proxy;
 
 import java.io.IOException;
+import java.util.Set;
 import okhttp3.Interceptor;
 import okhttp3.Response;
 
 /**
- * Turns a 403 that a proxy sent into an exception, so that no backend mistakes it for rejected credentials. Registries
- * explain a 403 in JSON or not at all, except for Consul, whose text mentions an ACL or a permission. Threadsafe.
+ * Turns a 403 that a proxy sent into an exception, so that no backend mistakes it for rejected credentials. A proxy
+ * responds with an HTML page or a fixed phrase. Any other text may be the registry's: Consul explains a 403 in plain
+ * text, and so does Nacos 2 after a wrong password. Threadsafe.
  */
 public final class ProxyRejections implements Interceptor {
     private static final int FORBIDDEN = 403;
     private static final int PEEKED_BYTES = 256;
+    /** The responses of Traefik and of Envoy. */
+    private static final Set<String> PHRASES = Set.of("Forbidden", "RBAC: access denied");
 
     /** A proxy in front of the registry has rejected the request. */
     public static final class Rejected extends IOException {
@@ -28,7 +32,7 @@ public final class ProxyRejections implements Interceptor {
             return response;
         }
         try {
-            if (!isFromRegistry(response.peekBody(PEEKED_BYTES).string().strip())) {
+            if (isFromProxy(response.peekBody(PEEKED_BYTES).string().strip())) {
                 throw new Rejected();
             }
             return response;
@@ -38,7 +42,7 @@ public final class ProxyRejections implements Interceptor {
         }
     }
 
-    private static boolean isFromRegistry(String body) {
-        return body.isEmpty() || body.startsWith("{") || body.contains("ACL") || body.contains("Permission denied");
+    private static boolean isFromProxy(String body) {
+        return body.startsWith("<") || PHRASES.contains(body);
     }
 }
