@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class CandidateStats extends CallCounts {
     private static final long REPORT_VALID_NANOS = 1_000_000_000L;
 
-    private final Health health = new Health();
+    private final InstanceScores health = new InstanceScores();
     private final RefusedCalls refusals = new RefusedCalls();
     private final ReportedLoad load = new ReportedLoad();
     private final EarnedShare earned = new EarnedShare();
@@ -138,7 +138,7 @@ final class CandidateStats extends CallCounts {
         return load;
     }
 
-    Health health() {
+    InstanceScores health() {
         return health;
     }
 

@@ -84,7 +84,7 @@ final class HealthScores {
 
     /** Notes the outcome of a call that is still in flight. Returns true if shares should be adjusted now. */
     boolean note(Plan plan, Selection call, Outcome outcome) {
-        Health health = call.candidate().stats().health();
+        InstanceScores health = call.candidate().stats().health();
         boolean hashes = plan.strategy().hashesKeys();
         if (outcome == Outcome.SUCCESS && !hashes && health.isClean()) { // Nearly all calls; short enough to inline.
             failures.sample(health.failing, false);
@@ -94,7 +94,7 @@ final class HealthScores {
         return score(plan, call, health, outcome, hashes);
     }
 
-    private boolean score(Plan plan, Selection call, Health health, Outcome outcome, boolean hashes) {
+    private boolean score(Plan plan, Selection call, InstanceScores health, Outcome outcome, boolean hashes) {
         double overlap = call.candidate().stats().inFlight() > 1 ? OVERLAP_NANOS : 0;
         if (outcome.isFailure() || outcome.isSuccess()) {
             String key = hashes ? plan.keyOf(call.request()) : null;
@@ -112,7 +112,7 @@ final class HealthScores {
 
     /** Notes how long a first attempt took until its response began. Call it before {@link #note}. */
     void noteLatency(Plan plan, CandidateStats stats, Outcome outcome, long nanos, long now) {
-        Health health = stats.health();
+        InstanceScores health = stats.health();
         boolean succeeded = outcome == Outcome.SUCCESS;
         if (health.halvings == 0 && (succeeded || outcome == Outcome.OVERLOADED || outcome == Outcome.TIMEOUT)) {
             backpressure.note(nanos, outcome == Outcome.OVERLOADED);
@@ -149,7 +149,7 @@ final class HealthScores {
         int serving = 0;
         double servable = 0;
         for (TrackedCandidate candidate : all) {
-            Health health = candidate.stats().health();
+            InstanceScores health = candidate.stats().health();
             ended += candidate.stats().ended();
             serving += candidate.takesTraffic() ? 1 : 0;
             awaitTrial(candidate.stats());
@@ -174,7 +174,7 @@ final class HealthScores {
      * times out. A good response ends the ejection.
      */
     private static void awaitTrial(CandidateStats stats) {
-        Health health = stats.health();
+        InstanceScores health = stats.health();
         boolean hasTrial = stats.inFlight() > health.inFlightAtReturn;
         if (hasTrial && health.hadTrial) {
             health.failing.restoreRun();
@@ -188,7 +188,7 @@ final class HealthScores {
         double[] sample = new double[2 * MAX_SAMPLE];
         int size = 0;
         for (int i = 0; i < all.size(); i += Math.max(1, all.size() / MAX_SAMPLE)) {
-            Health health = all.get(i).stats().health();
+            InstanceScores health = all.get(i).stats().health();
             if (health.samples > 0 && health.halvings == 0 && now - health.sampledAt < LATENCY_VALID_NANOS) {
                 sample[size++] = health.typicalNanos();
             }
@@ -200,7 +200,7 @@ final class HealthScores {
         double median = sample[(size - 1) / 2];
         double fast = sample[(size - 1) / 4];
         for (TrackedCandidate candidate : all) {
-            Health health = candidate.stats().health();
+            InstanceScores health = candidate.stats().health();
             double expected = health.expectedNanos;
             if (expected > fast) {
                 health.expectedNanos = Math.max(fast, Math.min(expected, health.typicalNanos()));
@@ -215,7 +215,7 @@ final class HealthScores {
 
     /** A new instance is warm once it has kept up with the others for a while. */
     private static boolean isWarm(TrackedCandidate candidate, double median, long now) {
-        Health health = candidate.stats().health();
+        InstanceScores health = candidate.stats().health();
         if (health.typicalNanos() > 1.5 * median) {
             health.warmSince = now;
         }
@@ -278,7 +278,7 @@ final class HealthScores {
     }
 
     private boolean setShare(TrackedCandidate candidate, boolean hashes) {
-        Health health = candidate.stats().health();
+        InstanceScores health = candidate.stats().health();
         int halvings = halvings(health, hashes);
         if (halvings == 0 && health.halvings == 0) {
             return false;
@@ -300,7 +300,7 @@ final class HealthScores {
         return changed;
     }
 
-    private static int halvings(Health health, boolean hashes) {
+    private static int halvings(InstanceScores health, boolean hashes) {
         if (hashes) {
             return health.failing.bits() >= (health.halvings > 0 ? Score.RETURNS : Score.EJECTED)
                     ? Score.MAX_HALVINGS
@@ -314,7 +314,7 @@ final class HealthScores {
         return Math.max(errorHalvings(health), slow);
     }
 
-    private static int errorHalvings(Health health) {
+    private static int errorHalvings(InstanceScores health) {
         return Math.max(health.failing.halvings(), health.rejecting.halvings());
     }
 
@@ -343,7 +343,7 @@ final class HealthScores {
     }
 
     /** Returns why the instance is suspect; empty if it is not. */
-    private String describe(Health health) {
+    private String describe(InstanceScores health) {
         StringJoiner reasons = new StringJoiner("; ");
         for (Symptom symptom : List.of(failures, slowness, rejections)) {
             if (symptom.applies(health)) {

@@ -23,7 +23,7 @@ final class Symptom {
     /** After so many consecutive bad calls, none of them to a peer, the rate is forgotten if a peer is clean. */
     private static final int MAX_UNSAMPLED = 16;
 
-    private final Function<Health, Score> scoreOf;
+    private final Function<InstanceScores, Score> scoreOf;
     private final String verb;
     private final TimeSource clock;
     private final double[] rates = new double[WINDOWS.length];
@@ -34,7 +34,7 @@ final class Symptom {
     private int unsampled;
 
     /** @param verb what bad calls did, for explanations: {@code failed} */
-    Symptom(Function<Health, Score> scoreOf, String verb, TimeSource clock) {
+    Symptom(Function<InstanceScores, Score> scoreOf, String verb, TimeSource clock) {
         this.scoreOf = scoreOf;
         this.verb = verb;
         this.clock = clock;
@@ -131,12 +131,12 @@ final class Symptom {
         }
     }
 
-    boolean applies(Health health) {
+    boolean applies(InstanceScores health) {
         return scoreOf.apply(health).halvings() > 0;
     }
 
     /** Returns a clause such as {@code 18 of its last 20 calls failed, against 0% at the other instances}. */
-    String describe(Health health) {
+    String describe(InstanceScores health) {
         double rate = peerRate() > RARE ? peerRate() : 0;
         return String.format(
                 Locale.ROOT, "%s %s, against %.0f%% at the other instances", scoreOf.apply(health), verb, 100 * rate);

@@ -37,7 +37,7 @@ record Zones(Map<String, List<TrackedCandidate>> candidates, Map<String, Double>
 
     /** Slowness moves no calls between zones: a distant zone is always slower. */
     private static double capacity(TrackedCandidate candidate) {
-        Health health = candidate.stats().health();
+        InstanceScores health = candidate.stats().health();
         return candidate.weight() * health.reliability / health.share;
     }
 

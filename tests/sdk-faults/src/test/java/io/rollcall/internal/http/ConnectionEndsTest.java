@@ -152,10 +152,13 @@ class ConnectionEndsTest {
             assertThat(result + ", read " + read).isEqualTo("200, read 1");
         } else if (cell.end() == End.REQUEST_TIMEOUT) {
             assertThat(result + ", read " + read).isEqualTo("408, read 1");
+        } else if (refused && cell.client() == Client.JDK && result.equals("200")) {
+            assertThat(read).isOne(); // javaHttpClient() records a small body of unknown length, and can replay it.
         } else {
             assertThat(read).isEqualTo(cell.end() == End.RESET_AFTER_READING ? 1 : 0);
             // A body that cannot be sent again may meet the closed connection before the refusal is read.
-            assertThat(result).containsAnyOf("may have processed", refused ? "REFUSED_STREAM" : "may have processed");
+            String uncertain = "may have been processed";
+            assertThat(result).containsAnyOf(uncertain, refused ? "REFUSED_STREAM" : uncertain);
         }
     }
 

@@ -4,6 +4,7 @@ import io.rollcall.Rollcall;
 import io.rollcall.event.CallAttemptEvent;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.event.ServiceChangedEvent;
+import io.rollcall.http.ServiceCallException;
 import io.rollcall.loadbalancer.strategy.Strategy;
 import io.rollcall.mock.net.TcpProxy;
 import io.rollcall.model.ServiceInstance;
@@ -158,8 +159,10 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
                 failed(service, known, "an order was answered with " + response.code());
             }
         } catch (IOException | RuntimeException e) {
-            String message = String.valueOf(e.getMessage());
-            if (message.contains("may have processed") && fleet.wasCut(number, message)) {
+            boolean inDoubt = ServiceCallException.find(e).filter(ServiceCallException::mayHaveBeenProcessed).stream()
+                    .flatMap(failure -> failure.attempts().stream())
+                    .anyMatch(attempt -> fleet.wasCut(number, attempt.instance().authority()));
+            if (inDoubt) {
                 counts.ordersInDoubt.increment();
             } else {
                 failed(service, known, "an order: " + e);

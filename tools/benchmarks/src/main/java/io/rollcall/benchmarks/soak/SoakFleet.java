@@ -85,18 +85,17 @@ final class SoakFleet implements AutoCloseable {
     }
 
     /**
-     * Whether the connection of {@code order} may have ended under it, at the host that {@code message} names: it was
+     * Whether the connection of {@code order} may have ended under it, at the host with {@code authority}: it was
      * cut, or closed as idle just then. In the latter case the host has read nothing of the order.
      */
-    boolean wasCut(String order, String message) {
-        return isRecent(cutNanos, message, SoakConfig.CUT)
-                || (isRecent(idleClosedNanos, message, SoakConfig.CROSSING) && !orders.isProcessed(order));
+    boolean wasCut(String order, String authority) {
+        return isRecent(cutNanos, authority, SoakConfig.CUT)
+                || (isRecent(idleClosedNanos, authority, SoakConfig.CROSSING) && !orders.isProcessed(order));
     }
 
-    private boolean isRecent(Map<String, Long> byAuthority, String message, Duration bound) {
-        long now = time.nanoTime();
-        return byAuthority.entrySet().stream()
-                .anyMatch(entry -> message.contains(entry.getKey() + ",") && now - entry.getValue() < bound.toNanos());
+    private boolean isRecent(Map<String, Long> byAuthority, String authority, Duration bound) {
+        Long nanos = byAuthority.get(authority);
+        return nanos != null && time.nanoTime() - nanos < bound.toNanos();
     }
 
     Collection<Host> living() {

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
  * <p><em>Concurrency:</em> any thread notes calls, without a lock on latencies and keys: a race only loses one sample.
  * The volatile fields are written under the balancer's lock.
  */
-final class Health {
+final class InstanceScores {
     /** The number of responses over which the latency is averaged. */
     private static final int LATENCY_SAMPLES = 16;
 
