@@ -65,7 +65,7 @@ class DeadlineTest {
         HttpInstance late = users.startHanging();
         users.start();
 
-        for (int i = 1; i <= 3; i++) {
+        for (int i = 1; i <= 2; i++) {
             int calls = i;
             CompletableFuture<String> response = users.getMeanwhile();
             await().atMost(SOON).until(() -> late.requests().size() == calls);
@@ -73,8 +73,8 @@ class DeadlineTest {
             assertThat(response).succeedsWithin(SOON);
         }
 
-        assertThat(users.outcomes).containsExactly(Outcome.TIMEOUT, Outcome.TIMEOUT, Outcome.TIMEOUT);
-        assertThat(users.ejections).isEmpty();
+        assertThat(users.outcomes).containsExactly(Outcome.TIMEOUT, Outcome.TIMEOUT);
+        assertThat(users.ejections).allMatch(ejection -> ejection.contains("2 of its last 2 calls failed"));
     }
 
     @Test

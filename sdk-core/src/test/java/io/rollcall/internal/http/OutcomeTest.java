@@ -47,7 +47,7 @@ class OutcomeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"200,SUCCESS", "404,SUCCESS", "500,SERVER_ERROR", "503,GATEWAY_ERROR"})
+    @CsvSource({"200,SUCCESS", "400,SUCCESS", "404,REJECTED", "500,SERVER_ERROR", "503,GATEWAY_ERROR"})
     void statusIsTheOutcome(int status, Outcome outcome) throws IOException {
         serve(exchange -> HttpInstance.answer(exchange, status, ""));
 
