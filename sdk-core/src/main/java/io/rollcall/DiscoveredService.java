@@ -242,16 +242,6 @@ public final class DiscoveredService {
         return current().subscribe(subscriber);
     }
 
-    /** Returns how many calls hold a place in the service's {@link io.rollcall.loadbalancer.policy.Bulkhead}. */
-    public int runningCalls() {
-        return calls.bulkheads().running(name);
-    }
-
-    /** Returns how many calls wait in the queue of the service's {@link io.rollcall.loadbalancer.policy.Bulkhead}. */
-    public int queuedCalls() {
-        return calls.bulkheads().queued(name);
-    }
-
     /** The policy in force. */
     public ServicePolicy policy() {
         return current().balancer().policy();

@@ -1,10 +1,12 @@
 package io.rollcall;
 
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
+import io.rollcall.event.BulkheadCreatedEvent;
 import io.rollcall.event.RegistryReadEvent;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.event.ServiceForgottenEvent;
 import io.rollcall.internal.SdkRuntime;
+import io.rollcall.internal.call.Bulkheads;
 import io.rollcall.internal.call.CallDrain;
 import io.rollcall.internal.call.CallObservers;
 import io.rollcall.internal.call.CircuitBreakers;
@@ -126,7 +128,7 @@ public final class Rollcall implements AutoCloseable {
                 registries.sources(),
                 runtime,
                 DiscoveryConfig.of(from.discoveryTtl, from.lookupTimeout, from.retainLostInstances),
-                balancers::of,
+                this::newBalancer,
                 listeners.after(new ForgottenServices(), balancers, breakers));
         this.declared = from.declaredServices();
         this.clients = new BalancedClients(
@@ -461,6 +463,15 @@ public final class Rollcall implements AutoCloseable {
         public LoadBalancer await(String service, Supplier<CompletableFuture<?>> end) {
             return service(service).balancer(end);
         }
+    }
+
+    private LoadBalancer newBalancer(String service) {
+        LoadBalancer balancer = balancers.of(service);
+        Bulkheads bulkheads = clients.calls().bulkheads();
+        listeners.notify(
+                RollcallListener::onBulkheadCreated,
+                new BulkheadCreatedEvent(service, () -> bulkheads.running(service), () -> bulkheads.queued(service)));
+        return balancer;
     }
 
     /** Removes the state of forgotten services, so that the next look-up starts anew. */

@@ -96,6 +96,13 @@ public interface RollcallListener extends LoadBalancerListener {
     default void onServiceFollowed(ServiceFollowedEvent event) {}
 
     /**
+     * Receives the bulkhead of a service, after {@link #onServiceFollowed}. May be called again for the same service.
+     *
+     * @param event the service and the usage of its bulkhead
+     */
+    default void onBulkheadCreated(BulkheadCreatedEvent event) {}
+
+    /**
      * A service without instances was not used for a while, and is no longer followed.
      *
      * @param event the service

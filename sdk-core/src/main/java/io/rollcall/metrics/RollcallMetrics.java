@@ -3,6 +3,7 @@ package io.rollcall.metrics;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
+import io.rollcall.event.BulkheadCreatedEvent;
 import io.rollcall.event.CallAttemptEvent;
 import io.rollcall.event.EntriesRefusedEvent;
 import io.rollcall.event.HealthChangedEvent;
@@ -324,6 +325,11 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
                     own -> own.watchConnected ? 1 : 0);
         }
         services.computeIfAbsent(event.service(), this::called);
+    }
+
+    @Override
+    public void onBulkheadCreated(BulkheadCreatedEvent event) {
+        count(event.service(), event, ServiceMeters::bulkheadCreated);
     }
 
     private ServiceMeters called(String service) {

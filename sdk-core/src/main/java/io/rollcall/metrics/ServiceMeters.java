@@ -2,6 +2,7 @@ package io.rollcall.metrics;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Meter;
+import io.rollcall.event.BulkheadCreatedEvent;
 import io.rollcall.event.ServiceChangedEvent;
 import io.rollcall.loadbalancer.event.InstanceHealthEvent;
 import io.rollcall.loadbalancer.event.PanicEvent;
@@ -15,6 +16,7 @@ import io.rollcall.registry.RegistryException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,6 +143,23 @@ final class ServiceMeters {
         return known == null
                 ? Double.NaN
                 : known.age().toNanos() / (double) Duration.ofSeconds(1).toNanos();
+    }
+
+    void bulkheadCreated(BulkheadCreatedEvent event) {
+        if (named) {
+            addBulkheadGauge("running", event.runningCalls());
+            addBulkheadGauge("queued", event.queuedCalls());
+        }
+    }
+
+    private void addBulkheadGauge(String state, IntSupplier calls) {
+        meters.gauge(
+                "rollcall.client.bulkhead.calls",
+                "Calls that hold a place in the service's bulkhead, or wait for one",
+                calls,
+                IntSupplier::getAsInt,
+                "state",
+                state);
     }
 
     void refreshed(ServiceSnapshot newer) {

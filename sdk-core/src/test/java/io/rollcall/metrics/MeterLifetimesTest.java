@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.rollcall.event.BulkheadCreatedEvent;
 import io.rollcall.event.CallAttemptEvent;
 import io.rollcall.event.EntriesRefusedEvent;
 import io.rollcall.event.HeartbeatOverdueEvent;
@@ -192,6 +193,7 @@ class MeterLifetimesTest {
     private void useAll(String service) {
         ServiceInstance one = attempt(service).instance();
         follow(service);
+        metrics.onBulkheadCreated(new BulkheadCreatedEvent(service, () -> 1, () -> 0));
         metrics.onPlanCompiled(new PlanCompiledEvent(service, "random", 1, 1, null));
         metrics.onServiceRefreshed(new ServiceRefreshedEvent(snapshot(service, ONE)));
         metrics.onServiceChanged(ServiceChangedEvent.between(snapshot(service), snapshot(service)));
