@@ -12,13 +12,13 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.SocketFactory;
-import okhttp3.ConnectionPool;
 import okhttp3.Dispatcher;
 import okhttp3.HttpUrl;
 import okhttp3.OkHttpClient;
@@ -31,9 +31,6 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Concurrency:</em> threadsafe. The own client is made once, under this object's monitor.
  */
 public final class BalancedClients implements AutoCloseable {
-    /** Enough for a fleet: OkHttp's default of five idle connections would only suffice for five instances. */
-    private static final int IDLE_CONNECTIONS = 256;
-
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
     /** A dispatcher with at least these limits was configured on purpose, and is kept. */
@@ -50,15 +47,13 @@ public final class BalancedClients implements AutoCloseable {
     private final ExecutorService callThreads;
     private final ThreadPoolExecutor failures;
     private final EarlyConnections early;
-    private final ConnectionPool connections;
+    private final ServicePools pools;
     private @Nullable OkHttpClient own;
     private boolean closed;
 
     /** Clients whose calls to a service use its balancer. */
     public BalancedClients(BalancerLookup balancers, ServiceNames names, SdkRuntime runtime, CallConfig config) {
         this.early = new EarlyConnections(runtime);
-        this.connections =
-                new ConnectionPool(IDLE_CONNECTIONS, config.keepAlive().toNanos(), TimeUnit.NANOSECONDS);
         this.balancers = balancers;
         this.threads = pool(config.threads(), IDLE_THREAD);
         this.callThreads =
@@ -74,7 +69,8 @@ public final class BalancedClients implements AutoCloseable {
         failures.allowCoreThreadTimeOut(true);
         this.hosts = new ServiceHosts(names, config.portInUrl(), runtime.time(), threads);
         this.calls = CallEnvironment.of(runtime, threads, config);
-        this.interceptor = new BalancingInterceptor(hosts, balancers, calls, early);
+        this.pools = new ServicePools(config.keepAlive(), ServicePools.MAX_IDLE, this::inBackground);
+        this.interceptor = new BalancingInterceptor(hosts, balancers, calls, early, pools);
     }
 
     private static ExecutorService pool(ThreadFactory threads, Duration idle) {
@@ -118,7 +114,7 @@ public final class BalancedClients implements AutoCloseable {
     }
 
     /**
-     * A client like {@code base} that balances, and whose limits fit a fleet. All share one connection pool.
+     * A client like {@code base} that balances, and whose limits fit a fleet. All share their connection pools.
      *
      * @throws IllegalArgumentException if {@code base} has a socket factory of its own
      */
@@ -145,7 +141,7 @@ public final class BalancedClients implements AutoCloseable {
                         calls.runtime().time()))
                 .addInterceptor(interceptor)
                 .dispatcher(forFleets(base.dispatcher()))
-                .connectionPool(connections)
+                .connectionPool(pools.shared())
                 .socketFactory(new InstanceSockets(calls.runtime().time(), shared))
                 .proxySelector(ServiceProxies.of(hosts, base.proxySelector()));
     }
@@ -159,6 +155,19 @@ public final class BalancedClients implements AutoCloseable {
     public void forget(String service) {
         calls.probes().forget(service);
         early.forget(service);
+        pools.evict(service);
+    }
+
+    ServicePools pools() {
+        return pools;
+    }
+
+    private void inBackground(Runnable task) {
+        try {
+            threads.execute(task);
+        } catch (RejectedExecutionException | OutOfMemoryError e) {
+            task.run(); // This is closed, or the JVM cannot create a thread.
+        }
     }
 
     /** Replaces OkHttp's default limits, under which a whole service would count as one host. */
@@ -192,6 +201,6 @@ public final class BalancedClients implements AutoCloseable {
         if (own != null) {
             own.dispatcher().cancelAll();
         }
-        connections.evictAll();
+        pools.evictAll();
     }
 }

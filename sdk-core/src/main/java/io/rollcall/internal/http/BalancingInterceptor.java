@@ -27,7 +27,8 @@ import okhttp3.Request;
 import okhttp3.Response;
 
 /** Balances calls to services; all others proceed unchanged. Threadsafe. */
-record BalancingInterceptor(ServiceHosts hosts, BalancerLookup balancers, CallEnvironment calls, EarlyConnections early)
+record BalancingInterceptor(
+        ServiceHosts hosts, BalancerLookup balancers, CallEnvironment calls, EarlyConnections early, ServicePools pools)
         implements Interceptor {
     /** OkHttp's own limit. */
     private static final int MAX_FOLLOW_UPS = 20;
@@ -54,7 +55,8 @@ record BalancingInterceptor(ServiceHosts hosts, BalancerLookup balancers, CallEn
         if (only != null) {
             AllowedNetworks networks = calls.config().networks();
             InstanceSockets sockets = (InstanceSockets) chain.getSocketFactory();
-            return InstanceRoute.to(only.instance(), chain.request().url().host(), networks, sockets, chain)
+            Chain pooled = pools.forService(chain, only.instance().service());
+            return InstanceRoute.to(only.instance(), chain.request().url().host(), networks, sockets, pooled)
                     .proceed(chain.request());
         }
         calls.outgoing().begun();
@@ -152,8 +154,9 @@ record BalancingInterceptor(ServiceHosts hosts, BalancerLookup balancers, CallEn
         CallTime time = new CallTime(chain.call(), service, policy, calls.runtime());
         String other;
         try {
-            return balanced(
-                    request, awaitBalancer(service, time, chain.call()), time, SocketTimeouts.forPolicy(chain, policy));
+            LoadBalancer balancer = awaitBalancer(service, time, chain.call());
+            Chain pooled = pools.forService(chain, balancer.service());
+            return balanced(request, balancer, time, SocketTimeouts.forPolicy(pooled, policy));
         } catch (ServiceCallException e) {
             boolean unknown = e.getCause() instanceof NoInstanceException
                     && balancers.find(service).snapshot().instances().isEmpty();

@@ -154,7 +154,8 @@ public final class DispatcherExecutor extends AbstractExecutorService {
                     task.run();
                 }
             });
-        } catch (RejectedExecutionException | OutOfMemoryError e) { // The JVM throws the error if it has no thread left.
+        } catch (RejectedExecutionException
+                | OutOfMemoryError e) { // The JVM throws the error if it has no thread left.
             withoutThread.run();
             failures.execute(ticket::close); // On this thread, closing would recurse through the whole queue.
         }

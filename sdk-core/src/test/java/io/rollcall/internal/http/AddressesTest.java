@@ -48,7 +48,7 @@ class AddressesTest {
         OkHttpClient client = client(fastFallback);
 
         assertThat(status(client, TestedService.request().build())).isEqualTo(200);
-        client.connectionPool().evictAll();
+        users.pool().evictAll();
         assertThat(status(client, TestedService.post("order"))).isEqualTo(200);
 
         assertThat(users.outcomes).containsExactly(Outcome.SUCCESS, Outcome.SUCCESS);

@@ -93,7 +93,7 @@ class EarlyConnectionsTest {
             users.balancer.update(List.of(first, second));
             call(client);
             time.advance(LATER);
-            await().atMost(SOON).until(() -> client.connectionPool().idleConnectionCount() == 2);
+            await().atMost(SOON).until(() -> users.pool().idleConnectionCount() == 2);
 
             users.balancer.update(List.of(second));
             call(client);

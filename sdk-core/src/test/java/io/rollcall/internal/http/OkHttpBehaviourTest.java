@@ -191,7 +191,7 @@ class OkHttpBehaviourTest {
         assertThat(text(users.clients.like(base), "http://users/")).isEqualTo("u-1");
         assertThat(text(users.clients.like(base), "http://users/")).isEqualTo("u-1");
 
-        assertThat(users.clients.like(base).connectionPool().connectionCount()).isEqualTo(1);
+        assertThat(users.pool().connectionCount()).isEqualTo(1);
     }
 
     @Test

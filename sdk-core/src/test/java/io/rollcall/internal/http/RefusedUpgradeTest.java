@@ -59,7 +59,7 @@ class RefusedUpgradeTest {
 
         open().close(1000, "done");
 
-        ConnectionPool pool = users.client().connectionPool();
+        ConnectionPool pool = users.pool();
         await().atMost(SOON).until(() -> users.inFlight() == 0);
         await().atMost(SOON).until(() -> pool.idleConnectionCount() == 1 && pool.connectionCount() == 1);
     }

@@ -88,7 +88,7 @@ class SecureInstanceTest {
         assertThat(call(client, "http://user-service/")).isEqualTo("u-1 over https");
 
         offer(instance.instance().metadata("tls.name", "127.0.0.1"));
-        client.connectionPool().evictAll();
+        clients.pools().evictAll();
 
         assertThatThrownBy(() -> call(client, "http://user-service/")).isInstanceOf(ServiceCallException.class);
     }
@@ -175,7 +175,7 @@ class SecureInstanceTest {
 
         assertThat(call(pinned(client, certificate.own().certificate()), "http://user-service/"))
                 .isEqualTo("u-1 over https");
-        client.connectionPool().evictAll();
+        clients.pools().evictAll();
         assertThatThrownBy(() -> call(pinned(client, other), "http://user-service/"))
                 .hasCauseInstanceOf(SSLPeerUnverifiedException.class)
                 .hasStackTraceContaining("Certificate pinning failure");

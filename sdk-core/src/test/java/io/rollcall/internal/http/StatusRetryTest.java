@@ -87,7 +87,7 @@ class StatusRetryTest {
 
         users.text(TestedService.request().build());
 
-        ConnectionPool pool = users.client().connectionPool();
+        ConnectionPool pool = users.pool();
         assertThat(pool.idleConnectionCount()).isEqualTo(pool.connectionCount()).isEqualTo(2);
     }
 

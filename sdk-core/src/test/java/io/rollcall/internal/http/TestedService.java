@@ -28,6 +28,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 import mockwebserver3.MockWebServer;
+import okhttp3.ConnectionPool;
 import okhttp3.MediaType;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
@@ -143,6 +144,11 @@ final class TestedService implements AutoCloseable {
     /** The own client, but patient: no read timeout does what a test wants to see done by another. */
     OkHttpClient client() {
         return clients.own().newBuilder().readTimeout(Duration.ofMinutes(2)).build();
+    }
+
+    /** Returns the pool with the connections to the service. */
+    ConnectionPool pool() {
+        return clients.pools().of(balancer.service());
     }
 
     static Request.Builder request() {

@@ -117,7 +117,7 @@ class ConnectionEndsTest {
             OkHttpClient client = client(users, cell.wire());
             assertThat(send(client, Client.OWN, Sent.GET)).isEqualTo("200");
             if (first.ending() == 2) {
-                client.connectionPool().evictAll();
+                users.pool().evictAll();
                 assertThat(send(client, Client.OWN, Sent.GET)).isEqualTo("200");
             }
             if (cell.end() == End.CLOSED) {

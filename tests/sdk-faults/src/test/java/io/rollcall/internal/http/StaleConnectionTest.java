@@ -249,9 +249,8 @@ class StaleConnectionTest {
             brief.text(request("GET"));
 
             await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(
-                                    brief.clients.own().connectionPool().connectionCount())
-                            .isZero());
+                    .untilAsserted(
+                            () -> assertThat(brief.pool().connectionCount()).isZero());
         }
     }
 
