@@ -53,7 +53,9 @@ public final class LoadBalancer {
     private final boolean silent;
     private final Untried untried;
     private final RetryBudget retryBudget;
-    private final RecentLatencies latencies = new RecentLatencies();
+    /** Created on first use, because only hedging needs its 2 KB. */
+    private final AtomicReference<@Nullable RecentLatencies> latencies = new AtomicReference<>();
+
     private final CurrentPlan plan;
     private final Feedback feedback;
     /** Whether an instance was chosen of late; written only once a second, since each pick reads it. */
@@ -127,7 +129,10 @@ public final class LoadBalancer {
 
     /** How long calls to this service took, for hedging. The client that makes the calls records them here. */
     public RecentLatencies latencies() {
-        return latencies;
+        if (latencies.get() == null) {
+            latencies.compareAndSet(null, new RecentLatencies());
+        }
+        return Objects.requireNonNull(latencies.get());
     }
 
     /** The snapshot in force. */
@@ -227,6 +232,16 @@ public final class LoadBalancer {
      */
     public void tick() {
         feedback.tick();
+    }
+
+    /**
+     * Returns whether no call is in flight and no instance is ejected, degraded or new. The owner of an idle balancer
+     * may suspend {@link #tick()} until the next update, if it calls {@code tick()} once before the next pick.
+     */
+    public boolean isIdle() {
+        return plan.isAtRest()
+                && plan.get().inputs().all().stream()
+                        .noneMatch(c -> c.isNew() || c.stats().inFlight() > 0);
     }
 
     Optional<Selection> selectNext(Selection last) {

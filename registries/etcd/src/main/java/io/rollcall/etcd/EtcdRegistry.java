@@ -13,6 +13,7 @@ import io.rollcall.registry.internal.watch.StreamWatches;
 import io.rollcall.registry.internal.watch.WatchEvents;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -76,6 +77,29 @@ final class EtcdRegistry implements RegistryBackend {
                 && known.revision() <= read.revision()
                 && EtcdViews.validator(read.entries()).equals(known.validator());
         return isKnown ? Optional.empty() : Optional.of(views.view(service, read.entries(), read.revision(), known));
+    }
+
+    @Override
+    public boolean supportsBatchCheck() {
+        return true;
+    }
+
+    @Override
+    public Set<String> unchanged(List<ServiceView> known) {
+        Set<String> unchanged = new HashSet<>();
+        for (int from = 0; from < known.size(); from += Ranges.MAX_QUERIES) {
+            List<ServiceView> views = known.subList(from, Math.min(known.size(), from + Ranges.MAX_QUERIES));
+            List<Ranges.Query> queries = views.stream()
+                    .map(view -> new Ranges.Query(view.service(), view.revision()))
+                    .toList();
+            List<Ranges.Entries> changes = ranges.read("checking services", queries);
+            for (int i = 0; i < views.size(); i++) {
+                if (EtcdViews.isCurrent(views.get(i), changes.get(i))) {
+                    unchanged.add(views.get(i).service());
+                }
+            }
+        }
+        return unchanged;
     }
 
     @Override

@@ -55,6 +55,15 @@ final class EtcdViews {
         return entries.size() + "@" + newest;
     }
 
+    /** Returns whether no entry was written or removed, according to the {@code changes} after the view's revision. */
+    static boolean isCurrent(ServiceView view, Ranges.Entries changes) {
+        String validator = view.validator();
+        return changes.revision() >= view.revision()
+                && changes.entries().isEmpty()
+                && validator != null
+                && validator.startsWith(changes.count() + "@");
+    }
+
     /** The names of the services that have {@code entries}, sorted. */
     List<String> services(Iterable<JsonNode> entries) {
         Set<String> names = new HashSet<>();

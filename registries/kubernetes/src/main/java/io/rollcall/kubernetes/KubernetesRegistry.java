@@ -14,10 +14,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,15 +57,42 @@ final class KubernetesRegistry implements RegistryBackend {
     @Override
     public Optional<ServiceView> fetch(String service, @Nullable ServiceView known) {
         long revision = revisions.next();
-        List<NamespaceServices> selections = NamespaceServices.of(Set.of(service));
-        SliceReader reader = reader(selections.get(0));
-        List<EndpointSlice> slices = selections.stream()
-                .flatMap(selection -> server.list("fetching " + service, selection).items().stream())
-                .filter(slice -> reader.serviceOf(slice).equals(service))
-                .map(reader::read)
-                .toList();
+        List<EndpointSlice> slices = slices("fetching " + service, Set.of(service));
         ServiceView view = EndpointSlice.view(service, slices, revision);
         return view.isNewsAfter(known) ? Optional.of(view) : Optional.empty();
+    }
+
+    @Override
+    public boolean supportsBatchCheck() {
+        return true;
+    }
+
+    @Override
+    public Set<String> unchanged(List<ServiceView> known) {
+        Set<String> services = known.stream().map(ServiceView::service).collect(Collectors.toSet());
+        Map<String, List<EndpointSlice>> slices =
+                slices("checking services", services).stream().collect(Collectors.groupingBy(EndpointSlice::service));
+        Set<String> unchanged = new HashSet<>();
+        for (ServiceView view : known) {
+            List<EndpointSlice> found = slices.getOrDefault(view.service(), List.of());
+            if (!EndpointSlice.view(view.service(), found, view.revision()).isNewsAfter(view)) {
+                unchanged.add(view.service());
+            }
+        }
+        return unchanged;
+    }
+
+    /** Lists the slices of {@code services}, with two requests for each namespace. */
+    private List<EndpointSlice> slices(String operation, Set<String> services) {
+        List<EndpointSlice> slices = new ArrayList<>();
+        for (NamespaceServices selection : NamespaceServices.of(services)) {
+            SliceReader reader = reader(selection);
+            server.list(operation, selection).items().stream()
+                    .filter(slice -> selection.services().contains(reader.serviceOf(slice)))
+                    .map(reader::read)
+                    .forEach(slices::add);
+        }
+        return slices;
     }
 
     private SliceReader reader(NamespaceServices selection) {

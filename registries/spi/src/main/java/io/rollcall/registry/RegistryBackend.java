@@ -115,6 +115,22 @@ public interface RegistryBackend extends AutoCloseable {
      */
     Optional<ServiceView> fetch(String service, @Nullable ServiceView known);
 
+    /** Returns whether this backend implements {@link #unchanged}. Default: false. */
+    default boolean supportsBatchCheck() {
+        return false;
+    }
+
+    /**
+     * Returns the names of the services whose view in {@code known} is still current. It asks the registry, without
+     * relying on a watch, and needs far fewer requests than fetching each service. The SDK fetches the services that
+     * are left out. Only called if {@link #supportsBatchCheck()} returns true.
+     *
+     * @param known the last view of each service that the caller received from this registry; each has instances
+     */
+    default Set<String> unchanged(List<ServiceView> known) {
+        throw new UnsupportedOperationException("unchanged, without supportsBatchCheck()");
+    }
+
     /** Returns the names of all services, sorted. */
     List<String> services();
 

@@ -12,14 +12,16 @@ import org.jspecify.annotations.Nullable;
  * @param data empty if it has none, or is not there to be read
  * @param version rises with each change of it; negative if it is missing or hidden
  * @param owner the session that it ends with
+ * @param zxid the transaction that wrote it last; negative if it is missing or hidden
  */
-record Node(String id, byte[] data, int version, long owner) {
+record Node(String id, byte[] data, int version, long owner, long zxid) {
     private static final byte[] NO_DATA = new byte[0];
     private static final int MISSING = -1;
     private static final int HIDDEN = -2;
 
     static Node of(String id, byte @Nullable [] data, Stat stat) {
-        return new Node(id, data == null ? NO_DATA : data, stat.getVersion(), stat.getEphemeralOwner());
+        return new Node(
+                id, data == null ? NO_DATA : data, stat.getVersion(), stat.getEphemeralOwner(), stat.getMzxid());
     }
 
     /** The result of reading it. It may be missing, or hidden by its own ACL. */
@@ -30,12 +32,12 @@ record Node(String id, byte[] data, int version, long owner) {
     }
 
     static Node missing(String id) {
-        return new Node(id, NO_DATA, MISSING, 0);
+        return new Node(id, NO_DATA, MISSING, 0, MISSING);
     }
 
     /** One that this user may not read. */
     static Node hidden(String id) {
-        return new Node(id, NO_DATA, HIDDEN, 0);
+        return new Node(id, NO_DATA, HIDDEN, 0, HIDDEN);
     }
 
     boolean isMissing() {

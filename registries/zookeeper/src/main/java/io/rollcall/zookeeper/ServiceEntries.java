@@ -30,9 +30,10 @@ final class ServiceEntries {
      * One entry.
      *
      * @param bytes how many its node has
+     * @param zxid the transaction that wrote its node last
      * @param instance throws the reason if the entry is invalid
      */
-    record Entry(int bytes, Supplier<ServiceInstance> instance) {}
+    record Entry(int bytes, long zxid, Supplier<ServiceInstance> instance) {}
 
     /** @param known the last view of the service, or null */
     ServiceEntries(
@@ -77,10 +78,11 @@ final class ServiceEntries {
     /** Applies nodes that were made, changed or removed. Returns the new view. */
     ServiceView apply(long revision, List<Node> nodes) {
         for (Node node : nodes) {
+            Entry known = entries.get(node.id());
             if (node.isMissing()) {
                 entries.remove(node.id());
-            } else {
-                entries.put(node.id(), new Entry(node.data().length, instance(node)));
+            } else if (known == null || known.zxid() != node.zxid()) {
+                entries.put(node.id(), new Entry(node.data().length, node.zxid(), instance(node)));
             }
         }
         ServiceView next = view(revision);

@@ -13,6 +13,7 @@ import io.rollcall.registry.RegistryException.Kind;
 import io.rollcall.registry.ServiceView;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
@@ -42,6 +43,7 @@ public final class CachedService {
     private final DiscoveryConfig config;
     private final ChangeNotifier notifier;
     private final FirstLookup first;
+    private final ServiceActivity activity;
     private volatile boolean known;
     /** Whether the application has asked for this service since the entry was created or reset. */
     private volatile boolean used;
@@ -74,6 +76,7 @@ public final class CachedService {
         this.first = new FirstLookup(balancer.service());
         this.createdNanos = now();
         this.emptySinceNanos = createdNanos;
+        this.activity = new ServiceActivity(createdNanos);
         this.views = List.copyOf(views);
         this.together = new RegistryViews(views, runtime.time());
     }
@@ -175,6 +178,7 @@ public final class CachedService {
             if (closed) {
                 return;
             }
+            activity.resume();
             view.accept(usable, Source.PULL, now());
             if (reset) {
                 view.current.lost = new LostInstances(config);
@@ -196,7 +200,14 @@ public final class CachedService {
         if (!used) {
             used = true;
         }
+        noteActivity();
         return this;
+    }
+
+    private void noteActivity() {
+        if (activity.used()) {
+            balancer.tick(); // Otherwise the idle time would count against the outcomes of the next calls.
+        }
     }
 
     /** A registry's watch learned that its last view is still current. */
@@ -204,9 +215,29 @@ public final class CachedService {
         update(views.get(registry), Source.PUSH, RegistryView::confirm);
     }
 
+    /** Returns whether a {@link BatchCheck} could save a fetch that is due before {@code horizonNanos}. */
+    boolean needsCheck(int registry, long horizonNanos) {
+        synchronized (lock) {
+            RegistryView view = views.get(registry);
+            return view.schedule.nextNanos() - horizonNanos < 0 && view.checkable() != null;
+        }
+    }
+
+    Optional<ServiceView> checkableView(int registry) {
+        synchronized (lock) {
+            return Optional.ofNullable(closed ? null : views.get(registry).checkable());
+        }
+    }
+
+    /** A {@link BatchCheck} found that the registry still has {@code unchanged}. */
+    void checked(int registry, ServiceView unchanged) {
+        update(views.get(registry), Source.PULL, view -> view.confirm(unchanged));
+    }
+
     /** @param change returns whether it changes what the view serves */
     private void update(RegistryView view, Source source, Predicate<RegistryView> change) {
         synchronized (lock) {
+            activity.resume();
             if (!closed && change.test(view)) {
                 replaceSnapshot(view.actual(source), Duration.ZERO);
                 together.changed(view, balancer.snapshot());
@@ -223,12 +254,14 @@ public final class CachedService {
     /** As {@link RegistryView#watchFailed}. */
     void watchFailed(int registry, RegistryException cause, boolean ofAny) {
         synchronized (lock) {
+            activity.resume();
             views.get(registry).watchFailed(cause, ofAny);
         }
     }
 
     void watchEnded(int registry) {
         synchronized (lock) {
+            activity.resume();
             views.get(registry).schedule.refreshSoon();
         }
     }
@@ -281,6 +314,7 @@ public final class CachedService {
     private void failed(RegistryView view, RegistryException e) {
         boolean first;
         synchronized (lock) {
+            activity.resume();
             first = view.failed(e);
         }
         if (first) {
@@ -356,6 +390,7 @@ public final class CachedService {
      */
     void refused(ServiceInstance instance) {
         synchronized (lock) {
+            activity.resume();
             views.forEach(view -> anyRefused |= !closed && view.refused(instance));
             if (anyRefused && balancer.snapshot().instances().size() <= SMALL) {
                 publishAsBefore();
@@ -368,11 +403,12 @@ public final class CachedService {
     }
 
     /**
-     * Does periodic work: the end of retained instances, the fallback to disk, a fetch.
+     * Does periodic work: the end of retained instances, the fallback to disk, a fetch, the balancer's tick.
      *
      * @param isWatched whether the registry with this number pushes changes of this service now
      */
     void tick(long nowNanos, IntPredicate isWatched) {
+        boolean unused = activity.tick(nowNanos);
         if (!known
                 && nowNanos - createdNanos
                         >= Math.min(DISK_NANOS, config.lookupTimeout().toNanos() / 2)) {
@@ -385,6 +421,33 @@ public final class CachedService {
         for (int i = 0; i < views.size(); i++) {
             tick(views.get(i), nowNanos, isWatched.test(i));
         }
+        balancer.tick();
+        if (unused) {
+            suspendIfSteady(nowNanos);
+        }
+    }
+
+    /** A service without instances is not suspended, because the sweep has to evict it. */
+    private void suspendIfSteady(long nowNanos) {
+        synchronized (lock) {
+            if (anyRefused
+                    || together.isOutdated()
+                    || balancer.snapshot().instances().isEmpty()) {
+                return;
+            }
+            long delay = Long.MAX_VALUE;
+            for (RegistryView view : views) {
+                delay = Math.min(delay, view.isSteady() ? view.schedule.nextNanos() - nowNanos : 0);
+            }
+            if (known && delay > 0 && balancer.isIdle()) {
+                activity.suspendUntil(nowNanos + delay);
+            }
+        }
+    }
+
+    /** Returns whether {@link #tick} has nothing to do. Takes no lock. */
+    boolean isSuspended(long nowNanos) {
+        return activity.isSuspended(nowNanos);
     }
 
     private void tick(RegistryView view, long nowNanos, boolean watched) {

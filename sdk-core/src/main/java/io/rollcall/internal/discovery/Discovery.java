@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The discovery cache: an {@link CachedService entry} for each requested service, one watch over all of them at each
- * registry, and a sweep that pulls the services that the watch has not renewed in time.
+ * registry, and a sweep that pulls the services that the watch has not renewed in time. The sweep skips
+ * {@linkplain ServiceActivity idle services} until something is due.
  *
  * <p>Wrong names do not pile up: a service without instances is forgotten after a while; beyond {@value #MAX_EMPTY} of
  * them, those that have been empty the longest are forgotten at once.
@@ -50,6 +51,7 @@ public final class Discovery implements AutoCloseable {
     private final AtomicInteger joined = new AtomicInteger();
     private final List<BoundedExecutor> pulls = new ArrayList<>();
     private final List<WatchFeed> feeds = new ArrayList<>();
+    private final List<BatchCheck> checks = new ArrayList<>();
     private final ScheduledFuture<?> sweeping;
     private volatile boolean closed;
     /** How many feeds are not connected. Guarded by this object's monitor. */
@@ -74,7 +76,10 @@ public final class Discovery implements AutoCloseable {
         this.balancers = balancers;
         this.listeners = listeners;
         for (DiscoverySource source : sources) {
-            pulls.add(new BoundedExecutor(source.io(), MAX_PULLS));
+            BoundedExecutor executor = new BoundedExecutor(source.io(), MAX_PULLS);
+            pulls.add(executor);
+            long start = runtime.time().nanoTime();
+            checks.add(new BatchCheck(checks.size(), source.registry(), executor, entries, config.ttl(), start));
             feeds.add(new WatchFeed(
                     feeds.size(),
                     source.registry(),
@@ -191,14 +196,20 @@ public final class Discovery implements AutoCloseable {
             guarded(() -> feed.check(now));
             watched.add(feed.watched());
         }
-        entries.forEach((name, entry) -> guarded(() -> {
-            if (entry.isForgettable(now)) {
-                forget(name);
-            } else {
-                entry.tick(now, registry -> watched.get(registry).contains(name));
-                entry.balancer().tick();
+        checks.forEach(check -> guarded(() -> check.tick(now)));
+        entries.forEach((name, entry) -> {
+            if (!entry.isSuspended(now)) {
+                guarded(() -> tick(name, entry, now, watched));
             }
-        }));
+        });
+    }
+
+    private void tick(String service, CachedService entry, long nowNanos, List<Set<String>> watched) {
+        if (entry.isForgettable(nowNanos)) {
+            forget(service);
+        } else {
+            entry.tick(nowNanos, registry -> watched.get(registry).contains(service));
+        }
     }
 
     /** Ends the watch and all fetches. First look-ups that are pending fail. */

@@ -197,6 +197,11 @@ final class LostInstances {
         return (expired.values().removeIf(isOver) && preserved) || any;
     }
 
+    /** Returns whether {@link #expire} has anything to wait for. */
+    boolean hasDeadlines() {
+        return !retained.isEmpty() || !expired.isEmpty() || !unexplained.isEmpty();
+    }
+
     /**
      * {@code instance} refused a connection: it is dropped if the registry has not heard from it. It still counts as an
      * expired lease, so that the other instances keep their protection.

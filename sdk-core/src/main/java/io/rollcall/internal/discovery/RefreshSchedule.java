@@ -47,6 +47,15 @@ final class RefreshSchedule {
         return !fetching && (nowNanos - nextNanos >= 0 || (fetchesInstead && nowNanos - insteadNanos >= 0));
     }
 
+    /** Returns whether the service is watched, and no fetch is needed before {@link #nextNanos()}. */
+    boolean isRegular() {
+        return watched && !fetching && !fetchesInstead;
+    }
+
+    long nextNanos() {
+        return nextNanos;
+    }
+
     void watched(boolean now) {
         watched = now;
     }

@@ -225,6 +225,18 @@ final class RegistryView {
         return any;
     }
 
+    /** Returns whether nothing is due before the next regular fetch. */
+    boolean isSteady() {
+        return schedule.isRegular() && !current.lost.hasDeadlines() && !isOutOfReach(now());
+    }
+
+    /** Returns the view for a {@link BatchCheck}, or null if the service has to be fetched on its own. */
+    @Nullable
+    ServiceView checkable() {
+        ServiceView view = current.fromRegistry();
+        return view != null && !view.instances().isEmpty() && isSteady() ? view : null;
+    }
+
     boolean isDue(long nowNanos, boolean watched) {
         schedule.watched(watched);
         return schedule.isDue(nowNanos);

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A registry whose responses a test sets, and which records when it receives requests. For one thread. */
@@ -54,6 +55,12 @@ final class WatchedRegistry implements RegistryBackend {
     /** Thrown by every request. */
     @Nullable
     RuntimeException failure;
+
+    boolean checksInBatches;
+    int batchChecks;
+
+    @Nullable
+    RuntimeException batchFailure;
 
     boolean pushes = true;
     /** What it says before a service is followed. */
@@ -165,6 +172,23 @@ final class WatchedRegistry implements RegistryBackend {
             listener.ended(null);
         }
         return watch;
+    }
+
+    @Override
+    public boolean supportsBatchCheck() {
+        return checksInBatches;
+    }
+
+    @Override
+    public Set<String> unchanged(List<ServiceView> known) {
+        batchChecks++;
+        if (batchFailure != null) {
+            throw batchFailure;
+        }
+        return known.stream()
+                .filter(view -> view.equals(views.get(view.service())))
+                .map(ServiceView::service)
+                .collect(Collectors.toSet());
     }
 
     @Override

@@ -302,6 +302,18 @@ public abstract class RegistryBackendContract {
     }
 
     @Test
+    void batchCheckConfirmsOnlyUnchangedServices() {
+        assumeTrue(backend().supportsBatchCheck() && listsServices());
+        added();
+        List<ServiceView> known = List.of(fetched());
+        assertThat(backend().unchanged(known)).containsExactly("orders");
+
+        remove(orders());
+
+        await().atMost(PATIENCE).until(() -> backend().unchanged(known).isEmpty());
+    }
+
+    @Test
     void listsItsServices() {
         assumeTrue(listsServices(), () -> backend() + " has no list of services");
         added();

@@ -123,6 +123,16 @@ public final class GuardedRegistry implements RegistryBackend {
     }
 
     @Override
+    public boolean supportsBatchCheck() {
+        return endpoints.get(0).backend().supportsBatchCheck();
+    }
+
+    @Override
+    public Set<String> unchanged(List<ServiceView> known) {
+        return observed(Operation.FETCH, null, () -> read("", backend -> backend.unchanged(known)));
+    }
+
+    @Override
     public List<String> services() {
         return observed(Operation.SERVICES, null, () -> read("", RegistryBackend::services));
     }

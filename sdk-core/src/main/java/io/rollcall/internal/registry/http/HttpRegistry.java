@@ -179,6 +179,17 @@ final class HttpRegistry implements RegistryBackend {
             @Nullable ServiceView view, @Nullable String incarnation) {}
 
     @Override
+    public boolean supportsBatchCheck() {
+        return true;
+    }
+
+    @Override
+    public Set<String> unchanged(List<ServiceView> known) {
+        Request request = new Request.Builder().url(endpoint.services()).build();
+        return transport().call("checking services", request, response -> format.unchanged(response.json(), known));
+    }
+
+    @Override
     public List<String> services() {
         Request request = new Request.Builder().url(endpoint.services()).build();
         return transport().call("listing services", request, response -> format.serviceNames(response.json()));

@@ -9,10 +9,13 @@ import io.rollcall.registry.internal.json.UnreadableException;
 import io.rollcall.registry.support.RefusedEntries;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.ObjIntConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -80,6 +83,22 @@ public final class WireFormat {
         array(json, "services")
                 .forEach(service -> names.add(service.path("name").stringValue("")));
         return refusedEntries.legalNames(names);
+    }
+
+    /** Returns the services that the list of all services shows with the incarnation and revision of their view. */
+    Set<String> unchanged(JsonNode json, List<ServiceView> known) throws UnreadableException {
+        String incarnation = json.path("incarnation").stringValue("");
+        Map<String, Long> revisions = new HashMap<>();
+        for (JsonNode service : array(json, "services")) {
+            revisions.put(
+                    service.path("name").stringValue(""),
+                    service.path("revision").longValue(-1));
+        }
+        return known.stream()
+                .filter(view -> incarnation.equals(view.incarnation())
+                        && revisions.getOrDefault(view.service(), -1L) == view.revision())
+                .map(ServiceView::service)
+                .collect(Collectors.toSet());
     }
 
     /** The service of a list that may be damaged; empty if it is unknown. */

@@ -59,6 +59,8 @@ final class RegistryStubs {
         listedIn(server, path, REMOVED, list(instance.service(), 3), "\"3\"");
         server.stubFor(get("/services").willReturn(json(200, """
                 {"revision":1,"incarnation":"one","services":[{"name":"%s","instances":1,"revision":1}]}""".formatted(instance.service()))));
+        server.stubFor(step(get("/services"), REMOVED, REMOVED).atPriority(2).willReturn(json(200, """
+                {"revision":3,"incarnation":"one","services":[]}""")));
         server.stubFor(get(urlPathEqualTo("/services/events"))
                 .willReturn(events(body(instance.service(), 0), body(instance.service(), 1, instance))));
     }

@@ -1,0 +1,85 @@
+package io.rollcall.internal.discovery;
+
+import io.rollcall.registry.RegistryBackend;
+import io.rollcall.registry.ServiceView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks all watched services of one registry together, shortly before the first of them would be fetched. A service
+ * that the registry confirms is not fetched for another TTL. Every other service keeps its schedule, so a check that
+ * fails or hangs delays nothing.
+ *
+ * <p><em>Concurrency:</em> only the sweep calls {@link #tick}. At most one check runs, on the executor.
+ */
+final class BatchCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(BatchCheck.class);
+    /** With fewer services, single requests may cost less than a response that covers the whole registry. */
+    static final int MIN_SERVICES = 10;
+
+    private final int registry;
+    private final RegistryBackend backend;
+    private final Executor executor;
+    private final Map<String, CachedService> services;
+    private final long periodNanos;
+    /** Longer than the period, which leaves time for the request. */
+    private final long lookaheadNanos;
+
+    private final AtomicBoolean running = new AtomicBoolean();
+    private long nextNanos;
+
+    BatchCheck(
+            int registry,
+            RegistryBackend backend,
+            Executor executor,
+            Map<String, CachedService> services,
+            Duration ttl,
+            long nowNanos) {
+        this.registry = registry;
+        this.backend = backend;
+        this.executor = executor;
+        this.services = services;
+        this.periodNanos = ttl.toNanos() / 6;
+        this.lookaheadNanos = ttl.toNanos() / 4;
+        this.nextNanos = nowNanos + periodNanos;
+    }
+
+    void tick(long nowNanos) {
+        if (nowNanos - nextNanos < 0 || services.size() < MIN_SERVICES || !backend.supportsBatchCheck()) {
+            return;
+        }
+        nextNanos = nowNanos + periodNanos;
+        long horizon = nowNanos + lookaheadNanos;
+        if (!running.get() && services.values().stream().anyMatch(s -> s.needsCheck(registry, horizon))) {
+            executor.execute(this::check);
+        }
+    }
+
+    private void check() {
+        if (!running.compareAndSet(false, true)) {
+            return;
+        }
+        try {
+            List<ServiceView> known = new ArrayList<>();
+            services.values().forEach(service -> service.checkableView(registry).ifPresent(known::add));
+            Set<String> unchanged = known.isEmpty() ? Set.of() : backend.unchanged(known);
+            for (ServiceView view : known) {
+                CachedService service = services.get(view.service());
+                if (service != null && unchanged.contains(view.service())) {
+                    service.checked(registry, view);
+                }
+            }
+        } catch (RuntimeException e) {
+            LOG.debug("Checking all services together failed; they are fetched one by one.", e);
+        } finally {
+            running.set(false);
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package io.rollcall.internal.discovery;
+
+import static io.rollcall.internal.discovery.DiscoveryFixture.ids;
+import static io.rollcall.internal.discovery.DiscoveryFixture.up;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.loadbalancer.Selection;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.loadbalancer.strategy.Candidate;
+import io.rollcall.loadbalancer.strategy.Candidates;
+import io.rollcall.loadbalancer.strategy.Picker;
+import io.rollcall.loadbalancer.strategy.Strategies;
+import io.rollcall.loadbalancer.strategy.Strategy;
+import io.rollcall.model.RequestContext;
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.registry.RegistryException;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The fixture's TTL is 30 s. */
+class IdleServicesTest {
+    private final DiscoveryFixture fixture = new DiscoveryFixture();
+    private final WatchedRegistry registry = fixture.registry;
+    private int ticks;
+
+    @AfterEach
+    void close() {
+        fixture.close();
+    }
+
+    @Test
+    void ticksIdleServiceOnlyWhenItIsFetched() {
+        idleUsers();
+
+        fixture.advance(Duration.ofMinutes(5));
+
+        assertThat(registry.fetches).hasSizeBetween(10, 13);
+        assertThat(ticks).isLessThanOrEqualTo(3 * registry.fetches.size());
+    }
+
+    @Test
+    void catchesUpAndResumesTicksWhenServiceIsUsed() {
+        CachedService users = idleUsers();
+
+        users.use();
+        assertThat(ticks).isEqualTo(1);
+        fixture.advance(Duration.ofSeconds(5));
+
+        assertThat(ticks).isEqualTo(21);
+    }
+
+    @Test
+    void keepsTickingWhileCallIsInFlight() {
+        try (Selection call = idleUsers().use().balancer().select(RequestContext.empty())) {
+            fixture.advance(Duration.ofMinutes(1));
+            call.succeeded();
+        }
+
+        assertThat(ticks).isGreaterThanOrEqualTo(240);
+    }
+
+    @Test
+    void pollsIdleServiceSoonAfterWatchIsLost() {
+        CachedService users = idleUsers();
+        registry.pushes = false;
+        registry.holds("a", 2, up("u-1"), up("u-2"));
+
+        registry.endWatches();
+        fixture.advance(Duration.ofMillis(5_500));
+
+        assertThat(ids(users)).containsExactly("u-1", "u-2");
+    }
+
+    @Test
+    void checksManyServicesTogether() {
+        manyServices();
+
+        fixture.advance(Duration.ofMinutes(5));
+
+        assertThat(registry.fetches).isEmpty();
+        assertThat(registry.batchChecks).isBetween(10, 16);
+    }
+
+    @Test
+    void fetchesServiceWhoseChangeWasNotPushed() {
+        List<CachedService> services = manyServices();
+        registry.holds("s0", "a", 2, instance("s0", 81));
+
+        fixture.advance(Duration.ofSeconds(30));
+
+        assertThat(ids(services.get(0))).containsExactly("i-81");
+        assertThat(registry.fetches).map(WatchedRegistry.FetchRequest::service).containsExactly("s0");
+    }
+
+    @Test
+    void fetchesEachServiceIfBatchCheckFails() {
+        List<CachedService> services = manyServices();
+        registry.batchFailure = new RegistryException(RegistryException.Kind.UNAUTHORIZED, "Listing is not allowed.");
+
+        fixture.advance(Duration.ofSeconds(30));
+
+        assertThat(registry.fetches).hasSameSizeAs(services);
+    }
+
+    @Test
+    void skipsBatchCheckWhileWatchConfirmsServices() {
+        manyServices();
+        registry.confirms = true;
+
+        fixture.advance(Duration.ofMinutes(5));
+
+        assertThat(registry.batchChecks).isZero();
+    }
+
+    private CachedService idleUsers() {
+        fixture.policies.put(
+                "users", ServicePolicy.builder().strategy(new TickCounter()).build());
+        registry.holds("a", 1, up("u-1"));
+        CachedService users = fixture.followed("users");
+        fixture.advance(Duration.ofSeconds(11));
+        ticks = 0;
+        registry.fetches.clear();
+        return users;
+    }
+
+    private List<CachedService> manyServices() {
+        registry.checksInBatches = true;
+        List<CachedService> services = IntStream.range(0, BatchCheck.MIN_SERVICES)
+                .mapToObj(i -> registry.holds("s" + i, "a", 1, instance("s" + i, 80)))
+                .map(view -> fixture.discovery.follow(view.service()))
+                .toList();
+        fixture.advance(Duration.ofSeconds(1));
+        registry.fetches.clear();
+        return services;
+    }
+
+    private static ServiceInstance instance(String service, int port) {
+        return ServiceInstance.named(service)
+                .id("i-" + port)
+                .host("10.0.0.1")
+                .port(port)
+                .build();
+    }
+
+    private final class TickCounter implements Strategy {
+        @Override
+        public String name() {
+            return "tick-counter";
+        }
+
+        @Override
+        public Picker compile(Candidates candidates) {
+            return Strategies.roundRobin().compile(candidates);
+        }
+
+        @Override
+        public void tick(Candidate candidate, long nowNanos) {
+            ticks++;
+        }
+    }
+}
