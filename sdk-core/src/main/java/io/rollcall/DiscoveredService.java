@@ -47,7 +47,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only the first look-up of a service may block, for at most {@link RollcallBuilder#lookupTimeout(Duration)} and no
  * longer than the call, or the request being served, may take; event loops wait for {@link #ready()} instead. After
- * that nothing here waits for the registry: the known snapshot is served, and refreshed in the background.
+ * that the known snapshot is served, and refreshed in the background. There is one exception. If Consul cannot watch
+ * all services, the first use of a service that was idle for 30 s waits up to 1 s for a refresh, and so does
+ * {@code ready()}.
  *
  * <p>Threadsafe.
  *
@@ -170,7 +172,7 @@ public final class DiscoveredService {
             CallRequest request, AttemptSender<? extends CompletionStage<R>> sender) {
         CachedService followed = current().use();
         return new PendingCall<>(new DelegatedCall(followed.balancer(), request, calls), sender)
-                .start(followed.isKnown() ? null : followed.ready());
+                .start(followed.isReady() ? null : followed.ready());
     }
 
     /** Explains the choice for a request without attributes or key, as {@link #explain(RequestContext)} does. */
@@ -186,6 +188,15 @@ public final class DiscoveredService {
     /** The snapshot in force: the instances, its age, and its source. */
     public ServiceSnapshot snapshot() {
         return balancer().snapshot();
+    }
+
+    /**
+     * Returns the cached snapshot, or empty if the first lookup has not succeeded yet. Never blocks, and does not count
+     * as a use of the service, so it suits monitoring.
+     */
+    public Optional<ServiceSnapshot> cachedSnapshot() {
+        CachedService followed = current();
+        return followed.isKnown() ? Optional.of(followed.balancer().snapshot()) : Optional.empty();
     }
 
     /** All known instances, whatever their status. Unmodifiable. */
@@ -212,7 +223,7 @@ public final class DiscoveredService {
     }
 
     /**
-     * Completes with the first snapshot of this service, at once if there is one. Never blocks. Fails with a
+     * Completes with a snapshot of this service as soon as it can be used without waiting. Never blocks. Fails with a
      * {@link RegistryException} if the look-up in progress fails; the next call then starts another.
      */
     public CompletionStage<ServiceSnapshot> ready() {
@@ -262,7 +273,7 @@ public final class DiscoveredService {
     /** @param end makes what ends the wait, if there is one */
     LoadBalancer balancer(Supplier<CompletableFuture<?>> end) {
         CachedService followed = entry;
-        if (!followed.isKnown()) {
+        if (!followed.isReady()) {
             followed = current();
             followed.awaitKnown(end.get());
         }

@@ -94,7 +94,9 @@ public final class LoadBalancer {
 
     /** Applies a snapshot. The positions of strategies and the statistics of remaining instances are kept. */
     public void update(ServiceSnapshot snapshot) {
-        feedback.tickIfForgotten(clock.nanoTime()); // New instances start by the rate of calls.
+        if (!snapshot.instances().equals(snapshot().instances())) {
+            feedback.tickIfForgotten(clock.nanoTime()); // New instances start by the rate of calls.
+        }
         plan.update(snapshot);
     }
 

@@ -10,7 +10,9 @@ import io.rollcall.registry.support.RegistryFailures;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -36,10 +38,12 @@ final class Agent extends EndpointClient {
     private static final MediaType JSON = MediaType.get("application/json");
 
     private static final RegistryFailures.Advice ADVICE = new RegistryFailures.Advice(
-            "Check that the Consul agent runs and can be reached from here.",
+            "Check that the Consul agent runs and can be reached from here. If it closes connections,"
+                    + " check its limits.http_max_conns_per_client.",
             "Check the registry's URL: it is not the HTTP API of a Consul agent.",
             "Check the ACL token and its policy (service write, and service and node read).");
 
+    final QueryLimit queryLimit;
     private final AclToken token;
     private final ExecutorService queryThreads;
     private final OkHttpClient callClient;
@@ -54,10 +58,11 @@ final class Agent extends EndpointClient {
     Agent(ConsulUrl url, BackendContext context, WatchConfig watches) {
         super(url.toString(), ADVICE, context, url.path().build());
         this.token = new AclToken(context.credentials());
+        this.queryLimit = new QueryLimit(url.toString(), watches.queries(), context.clock());
         int queries = watches.maxQueries();
         // The dispatcher bounds their number; a bound here would refuse a call while a thread is about to end.
         this.queryThreads =
-                new ThreadPoolExecutor(0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
+                new ThreadPoolExecutor(0, Integer.MAX_VALUE, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
                     Thread thread = new Thread(task, "rollcall-watch " + url);
                     thread.setDaemon(true);
                     return thread;
@@ -119,6 +124,26 @@ final class Agent extends EndpointClient {
         return newCall(queryClient, operation, request);
     }
 
+    /** Runs {@code task} on a query thread after a delay. */
+    void later(long nanos, Runnable task) {
+        CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, this::onQueryThread)
+                .execute(task);
+    }
+
+    private void onQueryThread(Runnable task) {
+        try {
+            queryThreads.execute(task);
+        } catch (RejectedExecutionException | OutOfMemoryError e) {
+            task.run(); // This client is closed, or the JVM cannot create a thread. The task reports that.
+        }
+    }
+
+    /** Frees connections, because the agent has rejected one. Idle connections count against its limit, too. */
+    void connectionRejected() {
+        queryLimit.rejected();
+        client.connectionPool().evictAll();
+    }
+
     /**
      * An unsuccessful response. Consul reports errors as text, and is not strict about the status: an unknown check, a
      * refused token and a missing leader may all be a 500.
@@ -127,6 +152,10 @@ final class Agent extends EndpointClient {
      */
     RegistryException refused(String operation, AgentResponse response, Kind missing) {
         String text = Untrusted.line(new String(response.body(), StandardCharsets.UTF_8));
+        if (response.isConnectionLimit()) {
+            connectionRejected();
+            return failures.failed(Kind.UNAVAILABLE, operation, response.status() + ", " + text, QueryLimit.ADVICE);
+        }
         return failures.failed(
                 kindOf(response.status(), text, missing),
                 operation,

@@ -3,6 +3,7 @@ package io.rollcall.consul;
 import io.rollcall.registry.internal.json.UnreadableException;
 import io.rollcall.registry.internal.json.Untrusted;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,11 @@ record AgentResponse(int status, long index, boolean filtered, byte[] body) {
 
     boolean isSuccess() {
         return status == 200;
+    }
+
+    /** Returns whether the agent rejected the connection because of {@code http_max_conns_per_client}. */
+    boolean isConnectionLimit() {
+        return status == 429 && new String(body, StandardCharsets.UTF_8).contains("too many concurrent connections");
     }
 
     /**

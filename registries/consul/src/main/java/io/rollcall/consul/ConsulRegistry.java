@@ -111,6 +111,11 @@ final class ConsulRegistry implements RegistryBackend {
         return new BlockingQueries(agent, catalog, watchConfig, context.clock(), listener).open(services);
     }
 
+    /** Returns how many blocking queries a watch may have now. */
+    int queryLimit() {
+        return agent.queryLimit.get();
+    }
+
     @Override
     public void close() {
         agent.close();

@@ -16,7 +16,7 @@ final class Refusals {
     /** The service that was refused last; empty since another one was answered. */
     private String last = "";
 
-    /** Call it before the first query. */
+    /** Notes how many services are queried. Call it before the first query. */
     synchronized void among(int services) {
         onlyService = services == 1;
     }

@@ -5,6 +5,9 @@ import io.rollcall.registry.RegistryException.Kind;
 import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.internal.json.UnreadableException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.ConnectException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import okhttp3.Call;
@@ -22,23 +25,27 @@ import org.slf4j.LoggerFactory;
  */
 final class ServiceQuery implements Callback {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceQuery.class);
+    /** A rejected query fails within this time. A query that has blocked for longer had a connection. */
+    private static final Duration REJECTION_TIME = Duration.ofSeconds(2);
 
     private final BlockingQueries watch;
     private final String service;
     private final String operation;
-    private final long pollNanos;
+    private final boolean polled;
     private final Pace pace = new Pace();
     private @Nullable ServiceView lastView;
     private Catalog.@Nullable Query query;
     private boolean needsConsistent;
     private long sentAt;
+    private volatile boolean stopped;
+    private volatile boolean established;
 
-    /** @param pollNanos the period of polling, or negative for blocking queries */
-    ServiceQuery(BlockingQueries watch, String service, long pollNanos) {
+    /** @param polled whether the service is polled instead of having a blocking query */
+    ServiceQuery(BlockingQueries watch, String service, boolean polled) {
         this.watch = watch;
         this.service = service;
         this.operation = "watching " + service;
-        this.pollNanos = pollNanos;
+        this.polled = polled;
     }
 
     /** Sends the next query. Never throws: after a pause nothing would notice. */
@@ -65,30 +72,78 @@ final class ServiceQuery implements Callback {
                 : watch.catalog.queryAfter(service, known.revision());
     }
 
-    private boolean isPolled() {
-        return pollNanos >= 0;
+    boolean isPolled() {
+        return polled;
+    }
+
+    /** Sends no further query, and ignores the failure of the current one. */
+    void stop() {
+        stopped = true;
+    }
+
+    boolean isStopped() {
+        return stopped;
+    }
+
+    /** Returns whether this is a blocking query that the agent has responded to. */
+    boolean isEstablished() {
+        return established;
     }
 
     @Override
     public void onFailure(Call call, IOException e) {
-        watch.ended(call);
-        watch.failed(e);
+        watch.ended(this);
+        boolean mayBeRejection = watch.time.nanoTime() - sentAt < REJECTION_TIME.toNanos()
+                && !call.isCanceled()
+                && !(e instanceof ConnectException || e instanceof InterruptedIOException);
+        established = false;
+        if (mayBeRejection) {
+            watch.agent.later(REJECTION_TIME.toNanos(), () -> checkRejection(e));
+        } else if (!stopped) {
+            watch.failed(e);
+        }
+    }
+
+    /**
+     * Consul 1.8 rejects a connection by closing it, and so does a proxy whose agent is down. Only the other queries
+     * show the difference, once they have had time to get a response or to fail.
+     */
+    private void checkRejection(IOException e) {
+        if (stopped) {
+            return;
+        }
+        if (watch.isAgentUp()) {
+            watch.agent.connectionRejected();
+            rejected(e);
+        } else {
+            watch.failed(e);
+        }
     }
 
     /** Further failures only concern this service, unless the agent refuses others too. */
     @Override
     public void onResponse(Call call, Response response) {
-        watch.ended(call);
+        watch.ended(this);
         try (response) {
             AgentResponse received = AgentResponse.of(response);
             if (received.isSuccess()) {
+                established = !polled;
                 repeatAfter(handle(received));
+            } else if (received.isConnectionLimit()) {
+                rejected(watch.agent.refused(operation, received, Kind.INVALID));
             } else {
                 refused(watch.agent.refused(operation, received, Kind.INVALID));
             }
         } catch (IOException | RuntimeException | Error e) {
             slowDown(e);
         }
+    }
+
+    /** The agent is up, so the other queries continue. Fetching this service instead would be rejected, too. */
+    private void rejected(Exception e) {
+        LOG.debug("{} is retried later.", operation, e);
+        watch.checkLimit();
+        repeatAfter(pace.afterFailure());
     }
 
     private void refused(RegistryException e) {
@@ -138,6 +193,9 @@ final class ServiceQuery implements Callback {
 
     /** The others are still watched. The next query is for the whole list. */
     private void slowDown(Throwable e) {
+        if (stopped) {
+            return;
+        }
         lastView = null;
         RegistryException cause = e instanceof RegistryException known
                 ? known
@@ -151,7 +209,7 @@ final class ServiceQuery implements Callback {
 
     private void repeatAfter(long pauseNanos) {
         long untilPoll =
-                isPolled() && !needsConsistent ? (long) (pollNanos * (0.8 + 0.4 * watch.randomness.unit())) : 0;
+                isPolled() && !needsConsistent ? (long) (watch.pollNanos() * (0.8 + 0.4 * watch.randomness.unit())) : 0;
         long pause = Math.max(pauseNanos, untilPoll);
         if (pause > 0) {
             watch.later(pause, this);

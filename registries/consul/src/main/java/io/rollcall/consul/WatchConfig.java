@@ -6,7 +6,8 @@ import java.time.Duration;
  * How services are watched.
  *
  * @param queries the most services of one watch with a blocking query; each takes a thread here, and at the agent one
- *     of the 200 connections that it allows a client's address by default. Further services are polled
+ *     of the 200 connections that it allows a client's address by default. Further services are polled while they are
+ *     in use
  * @param longPoll how long a query blocks at the agent; the agent adds up to a sixteenth
  * @param pollPeriod the period of polling each of the other services; longer if there are very many
  */

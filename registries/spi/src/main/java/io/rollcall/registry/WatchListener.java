@@ -43,6 +43,21 @@ public interface WatchListener {
     default void moved() {}
 
     /**
+     * Returns whether the application has a listener for {@code service}, or has used it in the last 30 s. A backend
+     * that cannot watch all services should prefer these. Default: true.
+     */
+    default boolean isInUse(String service) {
+        return true;
+    }
+
+    /**
+     * Reports that the watch has stopped reporting on a service that is not {@linkplain #isInUse in use}. The SDK then
+     * fetches the service once per {@code discoveryTtl}, and before its next use. The backend must resume within a few
+     * seconds when the service is in use again. Repeat the call while the service stays paused. The default ignores it.
+     */
+    default void paused(String service) {}
+
+    /**
      * The watch has ended and will not restart by itself. Called once, and not after {@link Watch#close()}.
      *
      * @param cause the failure, or null if the registry ended the watch normally

@@ -44,6 +44,7 @@ public final class CachedService {
     private final ChangeNotifier notifier;
     private final FirstLookup first;
     private final ServiceActivity activity;
+    private final PausedViews paused = new PausedViews();
     private volatile boolean known;
     /** Whether the application has asked for this service since the entry was created or reset. */
     private volatile boolean used;
@@ -90,19 +91,26 @@ public final class CachedService {
         return known;
     }
 
+    /** Returns whether the snapshot can be used without waiting: it is known, and its watch is not paused. */
+    public boolean isReady() {
+        return known && paused.isEmpty();
+    }
+
     /** Waits as {@link #awaitKnown(CompletableFuture)} does, without an end of its own. */
     void awaitKnown() {
         awaitKnown(new CompletableFuture<>());
     }
 
     /**
-     * Waits for the first snapshot. Does not block once a look-up has failed.
+     * Waits for the first snapshot, or for the refresh of a paused one. Does not block once a look-up has failed.
      *
      * @param end ends the wait of this caller
      * @throws RegistryException if there is none within the look-up timeout, or before {@code end}
      */
     public void awaitKnown(CompletableFuture<?> end) {
+        noteActivity();
         if (known) {
+            paused.awaitRefresh(this::refresh, end);
             return;
         }
         try {
@@ -121,8 +129,12 @@ public final class CachedService {
      * Completes with the first snapshot. After a failed look-up this starts another one, and the stage reports that.
      */
     public CompletionStage<ServiceSnapshot> ready() {
-        if (known) {
+        noteActivity();
+        if (isReady()) {
             return CompletableFuture.completedStage(balancer.snapshot());
+        }
+        if (known) {
+            return runtime.stage(paused.refresh(this::refresh).thenApply(done -> balancer.snapshot()));
         }
         CompletionStage<ServiceSnapshot> stage = runtime.stage(first.next());
         refresh();
@@ -210,6 +222,18 @@ public final class CachedService {
         }
     }
 
+    /** Returns whether the service has a subscriber, or was used recently. */
+    boolean isInUse() {
+        return notifier.hasSubscribers() || activity.wasUsedRecently(now());
+    }
+
+    /** A registry's watch has stopped reporting on this service until it is in use again. */
+    void paused(int registry) {
+        if (known && !isInUse()) {
+            paused.add(views.get(registry));
+        }
+    }
+
     /** A registry's watch learned that its last view is still current. */
     void confirmed(int registry) {
         update(views.get(registry), Source.PUSH, RegistryView::confirm);
@@ -237,14 +261,21 @@ public final class CachedService {
     /** @param change returns whether it changes what the view serves */
     private void update(RegistryView view, Source source, Predicate<RegistryView> change) {
         synchronized (lock) {
-            activity.resume();
+            List<ServiceInstance> before = balancer.snapshot().instances();
             if (!closed && change.test(view)) {
                 replaceSnapshot(view.actual(source), Duration.ZERO);
                 together.changed(view, balancer.snapshot());
             }
+            // Some watches confirm every service each second. That only postpones the next fetch.
+            if (views.size() > 1
+                    || !view.isSteady()
+                    || !before.equals(balancer.snapshot().instances())) {
+                activity.resume();
+            }
         }
         // A push is published at once, because waking another thread would cost more than the rest.
         if (source == Source.PUSH) {
+            paused.remove(view);
             notifier.deliver();
         } else {
             notifier.deliverLater();
@@ -264,6 +295,7 @@ public final class CachedService {
             activity.resume();
             views.get(registry).schedule.refreshSoon();
         }
+        paused.remove(views.get(registry));
     }
 
     /** Fetches from each registry, unless a fetch from it is in progress. */
@@ -308,6 +340,7 @@ public final class CachedService {
             synchronized (lock) {
                 view.schedule.finished();
             }
+            paused.fetched(view);
         }
     }
 
@@ -499,6 +532,7 @@ public final class CachedService {
         synchronized (lock) {
             closed = true;
         }
+        views.forEach(paused::remove);
         if (!known) {
             first.end(new RegistryException(Kind.UNAVAILABLE, reason));
         }

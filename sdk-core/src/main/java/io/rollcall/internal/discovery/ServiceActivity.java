@@ -11,6 +11,7 @@ import java.time.Duration;
  */
 final class ServiceActivity {
     private static final long SUSPEND_AFTER_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long IN_USE_NANOS = Duration.ofSeconds(30).toNanos();
 
     private volatile boolean usedSinceTick;
     private volatile long usedNanos;
@@ -41,6 +42,10 @@ final class ServiceActivity {
             usedSinceTick = false;
         }
         return nowNanos - usedNanos >= SUSPEND_AFTER_NANOS;
+    }
+
+    boolean wasUsedRecently(long nowNanos) {
+        return usedSinceTick || nowNanos - usedNanos < IN_USE_NANOS;
     }
 
     void suspendUntil(long nanos) {

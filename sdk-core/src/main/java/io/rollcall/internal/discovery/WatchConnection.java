@@ -131,6 +131,19 @@ final class WatchConnection implements WatchListener {
     }
 
     @Override
+    public boolean isInUse(String service) {
+        return feed.isInUse(service);
+    }
+
+    /** Ignored until the watch is connected, because no call should wait for a registry that is down. */
+    @Override
+    public void paused(String service) {
+        if (connected && !closed) {
+            feed.paused(service);
+        }
+    }
+
+    @Override
     public void moved() {
         outdated = true;
         feed.servicesChanged(); // A new connection replaces this one, as if a service had joined.

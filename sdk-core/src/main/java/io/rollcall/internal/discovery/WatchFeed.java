@@ -234,6 +234,18 @@ final class WatchFeed implements AutoCloseable {
         }
     }
 
+    boolean isInUse(String service) {
+        CachedService known = services.get(service);
+        return known != null && known.isInUse();
+    }
+
+    void paused(String service) {
+        CachedService known = services.get(service);
+        if (known != null) {
+            known.paused(registry);
+        }
+    }
+
     /** A watch received invalid data about {@code service}, which is empty if the service is unknown. */
     void serviceFailed(String service, RegistryException cause) {
         listeners.notify(

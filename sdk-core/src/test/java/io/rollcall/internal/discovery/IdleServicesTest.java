@@ -42,6 +42,16 @@ class IdleServicesTest {
     }
 
     @Test
+    void staysSuspendedWhenWatchConfirmsService() {
+        idleUsers();
+        registry.confirms = true;
+
+        fixture.advance(Duration.ofMinutes(5));
+
+        assertThat(ticks).isLessThan(20);
+    }
+
+    @Test
     void catchesUpAndResumesTicksWhenServiceIsUsed() {
         CachedService users = idleUsers();
 

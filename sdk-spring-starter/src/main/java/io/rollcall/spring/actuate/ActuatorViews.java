@@ -11,7 +11,6 @@ import io.rollcall.registry.RegistryException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The SDK's objects as maps, which all JSON libraries write in the same way. */
@@ -32,9 +31,8 @@ final class ActuatorViews {
     static Map<String, Object> service(DiscoveredService service) {
         Map<String, Object> view = new LinkedHashMap<>();
         view.put("name", service.name());
-        CompletableFuture<ServiceSnapshot> ready = service.ready().toCompletableFuture();
-        if (ready.isDone() && !ready.isCompletedExceptionally()) {
-            ServiceSnapshot snapshot = service.snapshot();
+        ServiceSnapshot snapshot = service.cachedSnapshot().orElse(null);
+        if (snapshot != null) {
             view.put("revision", snapshot.revision());
             view.put("source", snapshot.source().name());
             view.put("age", snapshot.age().toString());

@@ -46,6 +46,16 @@ final class WatchedEndpoint implements WatchListener {
     }
 
     @Override
+    public boolean isInUse(String service) {
+        return listener.isInUse(service);
+    }
+
+    @Override
+    public void paused(String service) {
+        listener.paused(service);
+    }
+
+    @Override
     public void moved() {
         listener.moved();
     }

@@ -43,6 +43,18 @@ public final class WatchEvents {
         }
     }
 
+    /** Returns whether the application uses {@code service}. */
+    public synchronized boolean isInUse(String service) {
+        return !over && listener.isInUse(service);
+    }
+
+    /** Reports that changes of {@code service} are not watched while it is not in use. */
+    public synchronized void paused(String service) {
+        if (!over) {
+            listener.paused(service);
+        }
+    }
+
     /** Reports a sign of life. */
     public synchronized void alive() {
         if (!over) {

@@ -1,0 +1,65 @@
+package io.rollcall.consul;
+
+import io.rollcall.time.TimeSource;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * How many blocking queries a watch may have. All processes on a host share the connections that the agent allows their
+ * address. So the limit is halved when the agent rejects a connection, and rises by one every 30 s (additive increase,
+ * multiplicative decrease).
+ *
+ * <p>Threadsafe: guarded by this object's monitor.
+ */
+final class QueryLimit {
+    static final String ADVICE = "Raise limits.http_max_conns_per_client in the agent's configuration, or lower the"
+            + " option queries of the processes on this host.";
+
+    private static final Logger LOG = LoggerFactory.getLogger(QueryLimit.class);
+    private static final long INCREASE_NANOS = Duration.ofSeconds(30).toNanos();
+    /** Rejections within this time have one cause, and count once. */
+    private static final long BURST_NANOS = Duration.ofSeconds(2).toNanos();
+
+    private final String endpoint;
+    private final int max;
+    private final TimeSource time;
+    private int lowered;
+    private long loweredNanos;
+    private int running;
+
+    QueryLimit(String endpoint, int max, TimeSource time) {
+        this.endpoint = endpoint;
+        this.max = max;
+        this.time = time;
+        this.lowered = max;
+        this.loweredNanos = time.nanoTime() - BURST_NANOS;
+    }
+
+    synchronized int get() {
+        return (int) Math.min(max, lowered + (time.nanoTime() - loweredNanos) / INCREASE_NANOS);
+    }
+
+    /** Notes how many blocking queries run now. Halving a limit that is not reached would free no connection. */
+    synchronized void running(int queries) {
+        running = queries;
+    }
+
+    /** Halves the limit, because the agent has rejected a connection. */
+    synchronized void rejected() {
+        if (time.nanoTime() - loweredNanos < BURST_NANOS) {
+            return;
+        }
+        int before = get();
+        lowered = Math.max(1, (running == 0 ? before : Math.min(before, running)) / 2);
+        loweredNanos = time.nanoTime();
+        if (lowered < before) {
+            LOG.warn(
+                    "{}: Consul rejected a connection, because this host has too many. Rollcall lowers its blocking"
+                            + " queries to {} for now, and polls the other services. Next: {}",
+                    endpoint,
+                    lowered,
+                    ADVICE);
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package io.rollcall.consul;
+
+import static com.github.tomakehurst.wiremock.client.WireMock.aResponse;
+import static com.github.tomakehurst.wiremock.client.WireMock.absent;
+import static com.github.tomakehurst.wiremock.client.WireMock.any;
+import static com.github.tomakehurst.wiremock.client.WireMock.anyUrl;
+import static com.github.tomakehurst.wiremock.client.WireMock.getRequestedFor;
+import static com.github.tomakehurst.wiremock.client.WireMock.matching;
+import static com.github.tomakehurst.wiremock.client.WireMock.urlPathEqualTo;
+import static io.rollcall.consul.PlayedAgent.list;
+import static io.rollcall.consul.PlayedAgent.listOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.github.tomakehurst.wiremock.client.ResponseDefinitionBuilder;
+import com.github.tomakehurst.wiremock.http.Fault;
+import com.github.tomakehurst.wiremock.matching.RequestPatternBuilder;
+import io.rollcall.registry.test.RecordingListener;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A backend with two blocking queries. */
+class ManyServicesTest {
+    @RegisterExtension
+    static final PlayedAgent AGENT = PlayedAgent.start();
+
+    private static final Set<String> SERVICES = Set.of("a", "b", "c", "d");
+
+    private final ConsulRegistry backend =
+            Backend.of(AGENT.uri(""), new WatchConfig(2, Duration.ofMinutes(5), Duration.ofMillis(100)));
+    private final Set<String> inUse = ConcurrentHashMap.newKeySet();
+    private final Set<String> paused = ConcurrentHashMap.newKeySet();
+    private final RecordingListener listener = new RecordingListener() {
+        @Override
+        public boolean isInUse(String service) {
+            return inUse.contains(service);
+        }
+
+        @Override
+        public void paused(String service) {
+            paused.add(service);
+        }
+    };
+
+    @BeforeEach
+    void blockQueriesWithIndex() {
+        AGENT.every(list(7, "[]").withFixedDelay(600_000));
+        AGENT.server().stubFor(any(anyUrl()).withQueryParam("index", absent()).willReturn(list(7, "[]")));
+    }
+
+    @AfterEach
+    void close() {
+        backend.close();
+    }
+
+    @Test
+    void watchesIdleServicesIfAllFit() {
+        backend.watch(Set.of("a", "b"), listener);
+
+        eventually(() -> blocked().size() == 2);
+        assertThat(paused).isEmpty();
+    }
+
+    @Test
+    void movesBlockingQueriesToServicesInUse() {
+        inUse.addAll(Set.of("a", "b"));
+        backend.watch(SERVICES, listener);
+        eventually(() -> blocked().equals(Set.of("a", "b")));
+        assertThat(paused).containsOnly("c", "d");
+        assertThat(AGENT.server().findAll(requestsFor("c"))).isEmpty();
+
+        inUse.remove("a");
+        inUse.add("c");
+
+        eventually(() -> blocked().contains("c"));
+        assertThat(paused).contains("a").doesNotContain("b");
+        assertThat(listener.ends()).isZero();
+    }
+
+    @Test
+    void keepsOneQueryIfAllServicesAreIdle() {
+        backend.watch(SERVICES, listener);
+
+        eventually(() -> blocked().size() == 1);
+        assertThat(paused).hasSize(3);
+    }
+
+    @Test
+    void endsWatchWithoutLoweringLimitIfAllConnectionsAreClosed() {
+        AGENT.every(aResponse().withFault(Fault.EMPTY_RESPONSE));
+
+        backend.watch(Set.of("a", "b"), listener);
+
+        eventually(() -> listener.ends() == 1);
+        assertThat(paused).isEmpty();
+    }
+
+    @Test
+    void lowersLimitAndKeepsWatchIfAgentClosesFurtherConnections() {
+        inUse.add("a");
+        backend.watch(SERVICES, listener);
+        eventually(() -> blocked().contains("a"));
+        AGENT.server().stubFor(listOf("b").willReturn(aResponse().withFault(Fault.EMPTY_RESPONSE)));
+
+        inUse.add("b");
+
+        eventually(() -> backend.queryLimit() == 1);
+        assertThat(listener.ends()).isZero();
+    }
+
+    @Test
+    void lowersLimitAndKeepsWatchIfAgentRespondsWith429() {
+        inUse.add("a");
+        AGENT.server().stubFor(listOf("b").willReturn(tooManyConnections()));
+
+        backend.watch(Set.of("a", "b"), listener);
+
+        eventually(() -> paused.contains("b") && blocked().contains("a"));
+        assertThat(listener.ends()).isZero();
+    }
+
+    @Test
+    void namesAgentSettingIfFetchIsRejected() {
+        AGENT.every(tooManyConnections());
+
+        assertThatThrownBy(() -> backend.fetch("a", null)).hasMessageContaining("http_max_conns_per_client");
+    }
+
+    private static ResponseDefinitionBuilder tooManyConnections() {
+        return aResponse()
+                .withStatus(429)
+                .withBody("Your IP is issuing too many concurrent connections, please rate limit your calls\n");
+    }
+
+    /** Returns the services that have had a blocking query. */
+    private static Set<String> blocked() {
+        return SERVICES.stream()
+                .filter(service -> !AGENT.server()
+                        .findAll(requestsFor(service).withQueryParam("index", matching("7")))
+                        .isEmpty())
+                .collect(Collectors.toSet());
+    }
+
+    private static RequestPatternBuilder requestsFor(String service) {
+        return getRequestedFor(urlPathEqualTo("/v1/health/service/" + service));
+    }
+
+    private static void eventually(Callable<Boolean> condition) {
+        await().atMost(Duration.ofMinutes(1)).until(condition);
+    }
+}

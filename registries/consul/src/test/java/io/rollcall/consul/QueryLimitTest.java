@@ -1,0 +1,47 @@
+package io.rollcall.consul;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.testing.VirtualScheduler;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class QueryLimitTest {
+    private final VirtualScheduler time = new VirtualScheduler();
+    private final QueryLimit limit = new QueryLimit("consul://agent", 50, time);
+
+    @Test
+    void halvesOncePerBurstOfRejections() {
+        limit.rejected();
+        limit.rejected();
+        assertThat(limit.get()).isEqualTo(25);
+
+        time.advance(Duration.ofSeconds(2));
+        limit.rejected();
+
+        assertThat(limit.get()).isEqualTo(12);
+    }
+
+    @Test
+    void halvesRunningQueriesButKeepsOne() {
+        limit.running(10);
+        limit.rejected();
+        assertThat(limit.get()).isEqualTo(5);
+
+        time.advance(Duration.ofSeconds(2));
+        limit.running(1);
+        limit.rejected();
+
+        assertThat(limit.get()).isEqualTo(1);
+    }
+
+    @Test
+    void risesSlowlyUpToConfiguredLimit() {
+        limit.rejected();
+
+        time.advance(Duration.ofMinutes(1));
+        assertThat(limit.get()).isEqualTo(27);
+        time.advance(Duration.ofHours(1));
+        assertThat(limit.get()).isEqualTo(50);
+    }
+}

@@ -1,0 +1,97 @@
+package io.rollcall.internal.discovery;
+
+import static io.rollcall.internal.discovery.DiscoveryFixture.ids;
+import static io.rollcall.internal.discovery.DiscoveryFixture.up;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.model.ServiceSnapshot;
+import io.rollcall.registry.WatchListener;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class PausedWatchTest {
+    private final DiscoveryFixture fixture = new DiscoveryFixture();
+    private final WatchedRegistry registry = fixture.registry;
+    private final CachedService users;
+    private final WatchListener watch;
+
+    PausedWatchTest() {
+        registry.holds("a", 1, up("old"));
+        users = fixture.followed("users");
+        watch = registry.open.get(0).listener;
+        fixture.advance(Duration.ofSeconds(35));
+    }
+
+    @AfterEach
+    void close() {
+        fixture.close();
+    }
+
+    @Test
+    void serviceIsInUseFor30SecondsAfterUse() {
+        users.use();
+
+        fixture.advance(Duration.ofSeconds(29));
+        assertThat(watch.isInUse("users")).isTrue();
+        fixture.advance(Duration.ofSeconds(2));
+        assertThat(watch.isInUse("users")).isFalse();
+    }
+
+    @Test
+    void serviceWithSubscriberIsNeverPaused() {
+        users.subscribe(event -> {});
+
+        watch.paused("users");
+
+        assertThat(watch.isInUse("users")).isTrue();
+        assertThat(users.isReady()).isTrue();
+    }
+
+    @Test
+    void nextUseWaitsForRefresh() {
+        watch.paused("users");
+        fixture.advance(Duration.ofMinutes(1));
+        registry.holds("a", 2, up("new"));
+        assertThat(users.isReady()).as("after periodic fetches").isFalse();
+        fixture.io = Runnable::run;
+
+        CompletableFuture<ServiceSnapshot> ready = users.ready().toCompletableFuture();
+        fixture.advance(Duration.ofMillis(1));
+
+        assertThat(ready).isDone();
+        assertThat(ready.join().instances()).map(ServiceInstance::id).containsExactly("new");
+        assertThat(users.isReady()).isTrue();
+    }
+
+    @Test
+    void usesCachedInstancesIfRefreshHangs() {
+        watch.paused("users");
+        fixture.io = task -> {};
+
+        users.awaitKnown();
+
+        assertThat(ids(users)).containsExactly("old");
+        assertThat(users.isReady()).isTrue();
+    }
+
+    @Test
+    void doesNotWaitWhileRegistryIsDown() {
+        watch.paused("users");
+
+        registry.isDown();
+
+        assertThat(users.isReady()).isTrue();
+    }
+
+    @Test
+    void doesNotWaitAfterWatchHasResumed() {
+        watch.paused("users");
+
+        registry.pushes("a", 2, up("new"));
+
+        assertThat(users.isReady()).isTrue();
+    }
+}
