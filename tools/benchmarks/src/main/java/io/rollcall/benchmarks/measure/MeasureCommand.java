@@ -2,6 +2,7 @@ package io.rollcall.benchmarks.measure;
 
 import io.rollcall.benchmarks.experiment.Experiment;
 import io.rollcall.benchmarks.experiment.ExperimentsCommand;
+import io.rollcall.benchmarks.experiment.PeerExperiment;
 import io.rollcall.benchmarks.overload.OverloadCommand;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -16,7 +17,7 @@ import picocli.CommandLine.Option;
         description = {
             "Measures the cost of the SDK and of the registry; exits with 1 if a target is missed.",
             "Experiments: clients, calls, propagation, heap, heartbeats, fleet, first-use, start, start-cloud,",
-            "restart, grpc."
+            "restart, grpc, gateway."
         },
         subcommands = OverloadCommand.class,
         mixinStandardHelpOptions = true)
@@ -34,8 +35,7 @@ public final class MeasureCommand extends ExperimentsCommand {
         ALL.put("start", new Start(false, null));
         ALL.put("start-cloud", new Start(true, null));
         ALL.put("restart", new Restart());
-        // With the libraries that the Maven profile peers adds.
-        ServiceLoader.load(Experiment.class).findFirst().ifPresent(grpc -> ALL.put("grpc", grpc));
+        ServiceLoader.load(PeerExperiment.class).forEach(experiment -> ALL.put(experiment.name(), experiment));
     }
 
     /** Creates the command with its defaults. */
@@ -47,11 +47,14 @@ public final class MeasureCommand extends ExperimentsCommand {
             names = "--beside",
             paramLabel = "FOLDER",
             description = {
-                "Another checkout, whose build takes turns with this one in start and first-use.",
-                "Build it there first: ./rollcall measure --help"
+                "Another checkout, whose build takes turns with this one in start, first-use and gateway.",
+                "Build it there first: ./rollcall measure --help",
+                "For gateway: ROLLCALL_REGISTRY=zookeeper://localhost ./rollcall --help"
             })
     void beside(Path folder) {
         ALL.put("first-use", new FirstUse(folder.toAbsolutePath()));
         ALL.put("start", new Start(false, folder.toAbsolutePath()));
+        ServiceLoader.load(PeerExperiment.class)
+                .forEach(experiment -> ALL.put(experiment.name(), experiment.beside(folder.toAbsolutePath())));
     }
 }

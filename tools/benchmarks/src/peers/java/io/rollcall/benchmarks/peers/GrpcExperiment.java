@@ -10,8 +10,8 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.rollcall.Rollcall;
-import io.rollcall.benchmarks.experiment.Experiment;
 import io.rollcall.benchmarks.experiment.MeasuredValue;
+import io.rollcall.benchmarks.experiment.PeerExperiment;
 import io.rollcall.benchmarks.machine.Delay;
 import io.rollcall.benchmarks.machine.Samples;
 import io.rollcall.benchmarks.machine.ServerProcess;
@@ -43,7 +43,7 @@ import java.util.stream.IntStream;
  * killed, drained and added; and the cost of a pick. The registry is one in this process, or that of the variable
  * {@code ROLLCALL_REGISTRY}.
  */
-public final class GrpcExperiment implements Experiment, RollcallListener {
+public final class GrpcExperiment implements PeerExperiment, RollcallListener {
     private static final List<String> POLICIES =
             List.of("round_robin", "least_request_experimental", RollcallGrpc.POLICY);
 
@@ -64,6 +64,11 @@ public final class GrpcExperiment implements Experiment, RollcallListener {
 
     /** Created by its command. */
     public GrpcExperiment() {}
+
+    @Override
+    public String name() {
+        return "grpc";
+    }
 
     @Override
     public List<MeasuredValue> run(Consumer<String> progress) throws Exception {

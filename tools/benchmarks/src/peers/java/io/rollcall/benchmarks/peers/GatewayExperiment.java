@@ -1,0 +1,175 @@
+package io.rollcall.benchmarks.peers;
+
+import static io.rollcall.benchmarks.experiment.MeasuredValue.atMost;
+import static io.rollcall.benchmarks.experiment.MeasuredValue.reported;
+
+import io.rollcall.benchmarks.experiment.Experiment;
+import io.rollcall.benchmarks.experiment.MeasuredValue;
+import io.rollcall.benchmarks.experiment.PeerExperiment;
+import io.rollcall.benchmarks.machine.ServerProcess;
+import io.rollcall.benchmarks.peers.GatewayCaller.Scenario;
+import io.rollcall.mock.MockRegistry;
+import io.rollcall.mock.instance.RegistrationRequest;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures a caller of many services, next to the JDK's client, Curator and, optionally, another build of Rollcall.
+ * Each caller is a process of its own, so that its threads, heap and CPU time can be read.
+ */
+public final class GatewayExperiment implements PeerExperiment {
+    private static final String BESIDE = "other build";
+
+    private final @Nullable Path otherLibraries;
+
+    /** Creates the experiment without another build. */
+    public GatewayExperiment() {
+        this(null);
+    }
+
+    private GatewayExperiment(@Nullable Path otherLibraries) {
+        this.otherLibraries = otherLibraries;
+    }
+
+    @Override
+    public String name() {
+        return "gateway";
+    }
+
+    @Override
+    public Experiment beside(Path checkout) {
+        return new GatewayExperiment(checkout.resolve("tools/cli/target/lib"));
+    }
+
+    @Override
+    public List<MeasuredValue> run(Consumer<String> progress) throws Exception {
+        if (otherLibraries != null && !Files.isDirectory(otherLibraries)) {
+            throw new IOException(otherLibraries + " does not exist. Next: build that checkout, see --help.");
+        }
+        List<MeasuredValue> values = new ArrayList<>();
+        progress.accept("gateway: slow calls");
+        slowCalls(values);
+        progress.accept("gateway: warm calls");
+        warmCalls(values);
+        progress.accept("gateway: idle services in ZooKeeper");
+        idleInZookeeper(values);
+        progress.accept("gateway: idle services in Rollcall's registry");
+        idleInOwnRegistry(values);
+        return values;
+    }
+
+    private void slowCalls(List<MeasuredValue> values) throws Exception {
+        try (GatewayInstances instances = new GatewayInstances(GatewayCaller.INSTANCES)) {
+            Results results = compare(Scenario.SLOW, Scenario.SLOW_JDK, instances.ports());
+            results.add(values, 0, "10,000 slow calls, in flight", "", "JDK", null);
+            // Before JDK 24, Rollcall uses platform threads.
+            Double target = Runtime.version().feature() >= 24 ? Double.valueOf(0.1) : null;
+            results.add(values, 1, "10,000 slow calls, threads", "", "JDK", target);
+        }
+    }
+
+    private void warmCalls(List<MeasuredValue> values) throws Exception {
+        try (GatewayInstances instances = new GatewayInstances(100 * GatewayCaller.INSTANCES)) {
+            Results results = compare(Scenario.WARM, Scenario.WARM_JDK, instances.ports());
+            results.add(values, 0, "2,500 warm calls, new connections", "", "JDK", 0.01);
+            results.add(values, 1, "CPU time per warm call", "µs", "JDK", 0.4);
+        }
+    }
+
+    private void idleInZookeeper(List<MeasuredValue> values) throws Exception {
+        try (GatewayZookeeper zookeeper = new GatewayZookeeper(GatewayCaller.IDLE_SERVICES)) {
+            Results results = compare(Scenario.IDLE, Scenario.IDLE_CURATOR, zookeeper.address());
+            results.add(values, 0, "1,000 idle services, CPU time a minute", "ms", "Curator", 0.1);
+            results.add(values, 1, "heap per service", "KB", "Curator", 0.75);
+        }
+    }
+
+    private void idleInOwnRegistry(List<MeasuredValue> values) throws Exception {
+        String figure = "200 idle services, requests in 65 s";
+        values.add(atMost(20, figure, requestsOfIdleCaller(null), ""));
+        if (otherLibraries != null) {
+            values.add(reported("  " + BESIDE, requestsOfIdleCaller(otherLibraries), ""));
+        }
+    }
+
+    private static int requestsOfIdleCaller(@Nullable Path libraries) throws Exception {
+        try (MockRegistry registry = MockRegistry.builder()
+                .ttl(Duration.ofHours(1))
+                .journalSize(10_000)
+                .start()) {
+            for (int i = 0; i < GatewayCaller.CHECKED_SERVICES * GatewayCaller.INSTANCES; i++) {
+                registry.register(RegistrationRequest.of("s" + i / GatewayCaller.INSTANCES, "127.0.0.1", 10_000 + i)
+                        .build());
+            }
+            Process caller = start(libraries, Scenario.CHECKS, registry.uri().toString());
+            try {
+                readValues(caller);
+                int before = registry.requests().size();
+                readValues(caller);
+                return registry.requests().size() - before;
+            } finally {
+                caller.destroyForcibly().waitFor();
+            }
+        }
+    }
+
+    private Results compare(Scenario rollcall, Scenario peer, String argument) throws Exception {
+        return new Results(
+                measure(null, rollcall, argument),
+                measure(null, peer, argument),
+                otherLibraries == null ? List.of() : measure(otherLibraries, rollcall, argument));
+    }
+
+    private static List<Double> measure(@Nullable Path libraries, Scenario scenario, String argument) throws Exception {
+        Process caller = start(libraries, scenario, argument);
+        try {
+            return readValues(caller);
+        } finally {
+            caller.destroyForcibly().waitFor();
+        }
+    }
+
+    /** @param libraries the jars of another build, which take precedence over those of this build */
+    private static Process start(@Nullable Path libraries, Scenario scenario, String argument) throws IOException {
+        List<String> command = new ArrayList<>(ServerProcess.java(GatewayCaller.class, scenario, argument));
+        if (libraries != null) {
+            int classPath = command.indexOf("-cp") + 1;
+            command.set(classPath, libraries + File.separator + "*" + File.pathSeparator + command.get(classPath));
+        }
+        command.addAll(1, List.of("-XX:+UseSerialGC", "-Dorg.slf4j.simpleLogger.defaultLogLevel=error"));
+        return new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+    }
+
+    private static List<Double> readValues(Process caller) throws IOException {
+        String line = caller.inputReader().readLine();
+        if (line == null) {
+            throw new IOException("The caller exited without a result; it has printed why.");
+        }
+        return Arrays.stream(line.split(" ")).map(Double::valueOf).toList();
+    }
+
+    /** @param otherBuild empty if there is none */
+    private record Results(List<Double> rollcall, List<Double> peer, List<Double> otherBuild) {
+
+        /** @param maxRatio the target, as a ratio to the other build; null if there is none */
+        void add(List<MeasuredValue> values, int index, String figure, String unit, String peerName, @Nullable Double maxRatio) {
+            MeasuredValue value = reported(figure, rollcall.get(index), unit);
+            if (!otherBuild.isEmpty() && otherBuild.get(index) > 0) {
+                value = value.over(otherBuild.get(index));
+                value = maxRatio == null ? value : value.atMost(maxRatio);
+            }
+            values.add(value);
+            values.add(reported("  " + peerName, peer.get(index), unit));
+        }
+    }
+}
