@@ -85,8 +85,8 @@ final class SoakFleet implements AutoCloseable {
     }
 
     /**
-     * Whether the connection of {@code order} may have ended under it, at the host with {@code authority}: it was
-     * cut, or closed as idle just then. In the latter case the host has read nothing of the order.
+     * Whether the connection of {@code order} may have ended under it, at the host with {@code authority}: it was cut,
+     * or closed as idle just then. In the latter case the host has read nothing of the order.
      */
     boolean wasCut(String order, String authority) {
         return isRecent(cutNanos, authority, SoakConfig.CUT)
