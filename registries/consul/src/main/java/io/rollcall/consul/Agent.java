@@ -138,12 +138,6 @@ final class Agent extends EndpointClient {
         }
     }
 
-    /** Frees connections, because the agent has rejected one. Idle connections count against its limit, too. */
-    void connectionRejected() {
-        queryLimit.rejected();
-        client.connectionPool().evictAll();
-    }
-
     /**
      * An unsuccessful response. Consul reports errors as text, and is not strict about the status: an unknown check, a
      * refused token and a missing leader may all be a 500.
@@ -153,7 +147,7 @@ final class Agent extends EndpointClient {
     RegistryException refused(String operation, AgentResponse response, Kind missing) {
         String text = Untrusted.line(new String(response.body(), StandardCharsets.UTF_8));
         if (response.isConnectionLimit()) {
-            connectionRejected();
+            queryLimit.rejected();
             return failures.failed(Kind.UNAVAILABLE, operation, response.status() + ", " + text, QueryLimit.ADVICE);
         }
         return failures.failed(

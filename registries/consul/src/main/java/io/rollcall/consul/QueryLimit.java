@@ -18,8 +18,8 @@ final class QueryLimit {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueryLimit.class);
     private static final long INCREASE_NANOS = Duration.ofSeconds(30).toNanos();
-    /** Rejections within this time have one cause, and count once. */
-    private static final long BURST_NANOS = Duration.ofSeconds(2).toNanos();
+    /** Rejections within this time count once, because the agent may still count the queries that were cancelled. */
+    private static final long BURST_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final String endpoint;
     private final int max;

@@ -113,7 +113,7 @@ final class ServiceQuery implements Callback {
             return;
         }
         if (watch.isAgentUp()) {
-            watch.agent.connectionRejected();
+            watch.agent.queryLimit.rejected();
             rejected(e);
         } else {
             watch.failed(e);

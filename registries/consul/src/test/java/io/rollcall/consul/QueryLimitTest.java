@@ -16,7 +16,7 @@ class QueryLimitTest {
         limit.rejected();
         assertThat(limit.get()).isEqualTo(25);
 
-        time.advance(Duration.ofSeconds(2));
+        time.advance(Duration.ofSeconds(10));
         limit.rejected();
 
         assertThat(limit.get()).isEqualTo(12);
@@ -28,7 +28,7 @@ class QueryLimitTest {
         limit.rejected();
         assertThat(limit.get()).isEqualTo(5);
 
-        time.advance(Duration.ofSeconds(2));
+        time.advance(Duration.ofSeconds(10));
         limit.running(1);
         limit.rejected();
 
