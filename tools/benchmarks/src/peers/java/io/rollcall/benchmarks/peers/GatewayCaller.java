@@ -53,22 +53,31 @@ final class GatewayCaller {
 
     public static void main(String[] args) throws Exception {
         String target = args[1];
-        List<String> addresses = Arrays.stream(target.split(",")).map(port -> "127.0.0.1:" + port).toList();
+        List<String> addresses = Arrays.stream(target.split(","))
+                .map(port -> "127.0.0.1:" + port)
+                .toList();
         switch (Scenario.valueOf(args[0])) {
             case SLOW -> slowCalls(connect(listOf(addresses)).javaHttpClient(), call -> "s0", addresses);
             case SLOW_JDK -> slowCalls(jdkClient(), call -> addresses.get(call % INSTANCES), addresses);
             case WARM -> {
                 OkHttpClient client = connect(listOf(addresses)).httpClient();
-                warmCalls(addresses, instance -> client.newCall(new Request.Builder()
-                        .url("http://s" + instance / INSTANCES + "/").build()).execute().close());
+                warmCalls(
+                        addresses,
+                        instance -> client.newCall(new Request.Builder()
+                                        .url("http://s" + instance / INSTANCES + "/")
+                                        .build())
+                                .execute()
+                                .close());
             }
             case WARM_JDK -> {
                 HttpClient client = jdkClient();
-                warmCalls(addresses, instance -> client.send(get(addresses.get(instance), "/"), BodyHandlers.discarding()));
+                warmCalls(
+                        addresses,
+                        instance -> client.send(get(addresses.get(instance), "/"), BodyHandlers.discarding()));
             }
             case IDLE -> {
                 Rollcall rollcall = connect("zookeeper://" + target);
-                idle(service -> rollcall.service("s" + service).awaitInstances(INSTANCES, TIMEOUT));
+                idle(service -> rollcall.service("s" + service), service -> awaitInstances(rollcall, service));
             }
             case IDLE_CURATOR -> idleCurator(target);
             case CHECKS -> checks(connect(target));
@@ -76,7 +85,10 @@ final class GatewayCaller {
     }
 
     private static Rollcall connect(String registry) {
-        return Rollcall.builder().registry(registry).requestTimeout(Duration.ofSeconds(10)).build();
+        return Rollcall.builder()
+                .registry(registry)
+                .requestTimeout(Duration.ofSeconds(10))
+                .build();
     }
 
     private static HttpClient jdkClient() {
@@ -92,7 +104,8 @@ final class GatewayCaller {
     }
 
     /** Prints the calls in flight and the threads, once no more calls arrive. */
-    private static void slowCalls(HttpClient client, IntFunction<String> host, List<String> addresses) throws Exception {
+    private static void slowCalls(HttpClient client, IntFunction<String> host, List<String> addresses)
+            throws Exception {
         int before = count(addresses, "/held");
         for (int call = 1; call <= SLOW_CALLS; call++) {
             var unused = client.sendAsync(get(host.apply(call), "/hold"), BodyHandlers.discarding());
@@ -125,17 +138,24 @@ final class GatewayCaller {
         ServiceDiscovery<Void> discovery = GatewayZookeeper.discovery(GatewayZookeeper.connect(address));
         ExecutorService events = Executors.newSingleThreadExecutor();
         List<ServiceCache<Void>> caches = new ArrayList<>();
-        idle(service -> {
-            caches.add(discovery.serviceCacheBuilder().name("s" + service).executorService(events).build());
-            caches.get(service).start();
-        });
+        idle(
+                service -> {
+                    caches.add(discovery
+                            .serviceCacheBuilder()
+                            .name("s" + service)
+                            .executorService(events)
+                            .build());
+                },
+                service -> caches.get(service).start());
     }
 
     /** Prints the milliseconds of CPU time per minute, and the kilobytes of heap per service. */
-    private static void idle(Step watch) throws Exception {
+    private static void idle(Step watch, Step await) throws Exception {
         watch.run(0); // Loads the classes.
+        await.run(0);
         long empty = Heap.used();
         repeat(IDLE_SERVICES - 1, service -> watch.run(service + 1));
+        repeat(IDLE_SERVICES - 1, service -> await.run(service + 1));
         Delay.of(Duration.ofSeconds(70)); // The first periodic check has run by then.
         long start = cpuNanos();
         Delay.of(Duration.ofMinutes(2));
@@ -146,11 +166,16 @@ final class GatewayCaller {
 
     /** Prints a line at the start and at the end of the time in which the parent counts requests. */
     private static void checks(Rollcall rollcall) throws Exception {
-        repeat(CHECKED_SERVICES, service -> rollcall.service("s" + service).awaitInstances(INSTANCES, TIMEOUT));
+        repeat(CHECKED_SERVICES, service -> rollcall.service("s" + service));
+        repeat(CHECKED_SERVICES, service -> awaitInstances(rollcall, service));
         Delay.of(Duration.ofSeconds(5));
         print(0, 0);
         Delay.of(Duration.ofSeconds(65));
         print(0, 0);
+    }
+
+    private static void awaitInstances(Rollcall rollcall, int service) {
+        rollcall.service("s" + service).awaitInstances(INSTANCES, TIMEOUT);
     }
 
     private static void repeat(int times, Step step) throws Exception {

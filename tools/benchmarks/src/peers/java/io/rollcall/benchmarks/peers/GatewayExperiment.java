@@ -86,7 +86,7 @@ public final class GatewayExperiment implements PeerExperiment {
 
     private void idleInZookeeper(List<MeasuredValue> values) throws Exception {
         try (GatewayZookeeper zookeeper = new GatewayZookeeper(GatewayCaller.IDLE_SERVICES)) {
-            Results results = compare(Scenario.IDLE, Scenario.IDLE_CURATOR, zookeeper.address());
+            Results results = compareConcurrently(Scenario.IDLE, Scenario.IDLE_CURATOR, zookeeper.address());
             results.add(values, 0, "1,000 idle services, CPU time a minute", "ms", "Curator", 0.1);
             results.add(values, 1, "heap per service", "KB", "Curator", 0.75);
         }
@@ -128,6 +128,24 @@ public final class GatewayExperiment implements PeerExperiment {
                 otherLibraries == null ? List.of() : measure(otherLibraries, rollcall, argument));
     }
 
+    /** Saves time if the callers mostly wait. */
+    private Results compareConcurrently(Scenario rollcall, Scenario peer, String argument) throws Exception {
+        List<Process> callers = new ArrayList<>();
+        try {
+            callers.add(start(null, rollcall, argument));
+            callers.add(start(null, peer, argument));
+            if (otherLibraries != null) {
+                callers.add(start(otherLibraries, rollcall, argument));
+            }
+            return new Results(
+                    readValues(callers.get(0)),
+                    readValues(callers.get(1)),
+                    otherLibraries == null ? List.of() : readValues(callers.get(2)));
+        } finally {
+            callers.forEach(caller -> caller.destroyForcibly().onExit().join());
+        }
+    }
+
     private static List<Double> measure(@Nullable Path libraries, Scenario scenario, String argument) throws Exception {
         Process caller = start(libraries, scenario, argument);
         try {
@@ -162,7 +180,13 @@ public final class GatewayExperiment implements PeerExperiment {
     private record Results(List<Double> rollcall, List<Double> peer, List<Double> otherBuild) {
 
         /** @param maxRatio the target, as a ratio to the other build; null if there is none */
-        void add(List<MeasuredValue> values, int index, String figure, String unit, String peerName, @Nullable Double maxRatio) {
+        void add(
+                List<MeasuredValue> values,
+                int index,
+                String figure,
+                String unit,
+                String peerName,
+                @Nullable Double maxRatio) {
             MeasuredValue value = reported(figure, rollcall.get(index), unit);
             if (!otherBuild.isEmpty() && otherBuild.get(index) > 0) {
                 value = value.over(otherBuild.get(index));
