@@ -8,7 +8,7 @@ import java.util.function.Supplier;
  * <p><em>Concurrency:</em> any thread notes calls, without a lock on latencies and keys: a race only loses one sample.
  * The volatile fields are written under the balancer's lock.
  */
-final class Health {
+final class InstanceScores {
     /** The number of responses over which the latency is averaged. */
     private static final int LATENCY_SAMPLES = 16;
 
@@ -35,6 +35,11 @@ final class Health {
     volatile Supplier<String> reason = () -> "";
     /** Whether listeners were last notified that the instance is degraded. */
     boolean degraded;
+
+    /** The calls that were in flight when the instance last returned from an ejection. Further calls are trials. */
+    int inFlightAtReturn = Integer.MAX_VALUE;
+    /** Whether a trial was in flight at the last tick. */
+    boolean hadTrial;
 
     int samples;
     long sampledAt;
