@@ -16,7 +16,11 @@ public final class Clients implements Supplier<Map<String, UnaryOperator<String>
     private final ConfigurableApplicationContext context;
 
     public Clients(String url) {
-        context = SpringApplication.run(Application.class, "--rollcall.registry=" + url);
+        // Six clients share one balancer, and the faults that the test injects for each would add up to an ejection.
+        context = SpringApplication.run(
+                Application.class,
+                "--rollcall.registry=" + url,
+                "--rollcall.services.llama.outlier-detection.enabled=false");
     }
 
     @SpringBootApplication

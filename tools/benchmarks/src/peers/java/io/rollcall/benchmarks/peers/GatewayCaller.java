@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.Reference;
 import java.net.URI;
+import java.net.URLConnection;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -189,7 +190,10 @@ final class GatewayCaller {
     }
 
     private static int count(List<String> addresses, String path) throws IOException {
-        try (InputStream body = get(addresses.get(0), path).uri().toURL().openStream()) {
+        URLConnection connection = get(addresses.get(0), path).uri().toURL().openConnection();
+        connection.setConnectTimeout((int) TIMEOUT.toMillis());
+        connection.setReadTimeout((int) TIMEOUT.toMillis());
+        try (InputStream body = connection.getInputStream()) {
             return Integer.parseInt(new String(body.readAllBytes(), StandardCharsets.UTF_8));
         }
     }

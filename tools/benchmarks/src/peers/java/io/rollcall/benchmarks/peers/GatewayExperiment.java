@@ -67,12 +67,20 @@ public final class GatewayExperiment implements PeerExperiment {
     }
 
     private void slowCalls(List<MeasuredValue> values) throws Exception {
+        Results results = new Results(
+                measureSlowCalls(null, Scenario.SLOW),
+                measureSlowCalls(null, Scenario.SLOW_JDK),
+                otherLibraries == null ? List.of() : measureSlowCalls(otherLibraries, Scenario.SLOW));
+        results.add(values, 0, "10,000 slow calls, in flight", "", "JDK", null);
+        // Before JDK 24, Rollcall uses platform threads.
+        Double target = Runtime.version().feature() >= 24 ? Double.valueOf(0.1) : null;
+        results.add(values, 1, "10,000 slow calls, threads", "", "JDK", target);
+    }
+
+    /** Each caller gets new instances, because instances keep the sockets of held calls open until they stop. */
+    private static List<Double> measureSlowCalls(@Nullable Path libraries, Scenario scenario) throws Exception {
         try (GatewayInstances instances = new GatewayInstances(GatewayCaller.INSTANCES)) {
-            Results results = compare(Scenario.SLOW, Scenario.SLOW_JDK, instances.ports());
-            results.add(values, 0, "10,000 slow calls, in flight", "", "JDK", null);
-            // Before JDK 24, Rollcall uses platform threads.
-            Double target = Runtime.version().feature() >= 24 ? Double.valueOf(0.1) : null;
-            results.add(values, 1, "10,000 slow calls, threads", "", "JDK", target);
+            return measure(libraries, scenario, instances.ports());
         }
     }
 

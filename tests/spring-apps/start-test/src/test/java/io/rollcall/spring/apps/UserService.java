@@ -2,7 +2,6 @@ package io.rollcall.spring.apps;
 
 import com.sun.net.httpserver.HttpServer;
 import io.rollcall.mock.MockRegistry;
-import io.rollcall.mock.instance.RegistrationRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -29,10 +28,9 @@ final class UserService implements AutoCloseable {
                 exchange.close();
             });
             server.start();
-            registry.register(RegistrationRequest.of(
-                            "user-service", "127.0.0.1", server.getAddress().getPort())
-                    .build());
-            return new UserService(server);
+            UserService users = new UserService(server);
+            registry.add("user-service", users.uri().toString()); // A lease could expire while an application starts.
+            return users;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
