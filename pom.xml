@@ -40,7 +40,7 @@
     <module>registries/spi-test</module>
     <module>sdk-core</module>
     <module>loadbalancer/wasm</module>
-    <module>registries/relay</module>
+    <module>tools/relay</module>
     <module>registries/gossip</module>
   </modules>
 
@@ -444,8 +444,8 @@
         <module>sdk-spring-starter</module>
         <module>sdk-spring-starter/boot3</module>
         <module>sdk-spring-starter/test</module>
-        <module>sdk-core/grpc</module>
-        <module>sdk-core/models</module>
+        <module>integrations/grpc</module>
+        <module>integrations/ai</module>
         <module>tools/benchmarks</module>
         <module>examples</module>
       </modules>

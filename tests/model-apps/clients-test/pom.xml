@@ -16,7 +16,7 @@
     <!-- The servers. -->
     <dependency>
       <groupId>io.rollcall</groupId>
-      <artifactId>rollcall-models</artifactId>
+      <artifactId>rollcall-ai</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

@@ -16,7 +16,7 @@
   <dependencies>
     <dependency>
       <groupId>io.rollcall</groupId>
-      <artifactId>rollcall-models</artifactId>
+      <artifactId>rollcall-ai</artifactId>
       <version>0.1.0-SNAPSHOT</version>
     </dependency>
     <dependency>

@@ -38,7 +38,7 @@
     </dependency>
     <dependency>
       <groupId>io.rollcall</groupId>
-      <artifactId>rollcall-models</artifactId>
+      <artifactId>rollcall-ai</artifactId>
       <version>0.1.0-SNAPSHOT</version>
     </dependency>
   </dependencies>

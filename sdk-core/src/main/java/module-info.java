@@ -25,9 +25,9 @@ module io.rollcall.core {
     exports io.rollcall.internal.call to
             io.rollcall.spring;
     exports io.rollcall.internal.http to
-            io.rollcall.models;
+            io.rollcall.ai;
     exports io.rollcall.internal.http.jdk to
-            io.rollcall.models,
+            io.rollcall.ai,
             io.rollcall.spring;
     exports io.rollcall.internal.lease to
             io.rollcall.relay;

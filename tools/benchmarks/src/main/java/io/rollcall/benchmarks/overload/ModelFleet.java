@@ -9,7 +9,7 @@ import io.rollcall.benchmarks.experiment.Experiment;
 import io.rollcall.benchmarks.experiment.MeasuredValue;
 import io.rollcall.benchmarks.machine.Samples;
 import io.rollcall.benchmarks.machine.Workers;
-import io.rollcall.models.Models;
+import io.rollcall.ai.Models;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

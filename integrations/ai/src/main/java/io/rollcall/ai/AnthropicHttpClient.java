@@ -1,0 +1,179 @@
+package io.rollcall.ai;
+
+import com.anthropic.core.RequestOptions;
+import com.anthropic.core.http.Headers;
+import com.anthropic.core.http.HttpClient;
+import com.anthropic.core.http.HttpMethod;
+import com.anthropic.core.http.HttpRequest;
+import com.anthropic.core.http.HttpRequestBody;
+import com.anthropic.core.http.HttpResponse;
+import com.anthropic.core.http.Interceptor;
+import com.anthropic.errors.AnthropicIoException;
+import io.rollcall.Rollcall;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import okhttp3.Call;
+import okhttp3.Callback;
+import okhttp3.MediaType;
+import okhttp3.OkHttpClient;
+import okhttp3.Request;
+import okhttp3.RequestBody;
+import okhttp3.Response;
+import okio.BufferedSink;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The transport of anthropic-java over a balanced client:
+ *
+ * <pre>{@code
+ * AnthropicClient ai = AnthropicOkHttpClient.builder()
+ *         .addInterceptor(AnthropicHttpClient.over(rollcall))
+ *         .baseUrl("http://claude")
+ *         .apiKey("none")
+ *         .build();
+ * }</pre>
+ *
+ * <p>Servers get the requests in Anthropic's own format, so there is no Bedrock or Vertex behind it. Threadsafe.
+ *
+ * @since 0.1
+ */
+public final class AnthropicHttpClient implements HttpClient {
+    private static final Set<HttpMethod> BODILESS = EnumSet.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.DELETE);
+
+    private final OkHttpClient client;
+    private final HttpClient replaced;
+
+    private AnthropicHttpClient(OkHttpClient client, HttpClient replaced) {
+        this.client = client;
+        this.replaced = replaced;
+    }
+
+    /**
+     * Replaces the SDK's transport by {@link Models#httpClient}. Interceptors that are added later see no request.
+     *
+     * @throws IllegalStateException if {@code rollcall} is closed
+     */
+    public static Interceptor over(Rollcall rollcall) {
+        OkHttpClient client = Models.httpClient(rollcall);
+        return replaced -> new AnthropicHttpClient(client, replaced);
+    }
+
+    @Override
+    public HttpResponse execute(HttpRequest request, RequestOptions options) {
+        try {
+            return new Answer(call(request, options).execute());
+        } catch (IOException e) {
+            throw new AnthropicIoException("Request failed", e);
+        } finally {
+            request.body().ifPresent(HttpRequestBody::close);
+        }
+    }
+
+    @Override
+    public CompletableFuture<HttpResponse> executeAsync(HttpRequest request, RequestOptions options) {
+        CompletableFuture<HttpResponse> answer = new CompletableFuture<>();
+        Call call = call(request, options);
+        call.enqueue(new Callback() {
+            @Override
+            public void onResponse(Call call, Response response) {
+                if (!answer.complete(new Answer(response))) {
+                    response.close();
+                }
+            }
+
+            @Override
+            public void onFailure(Call call, IOException e) {
+                answer.completeExceptionally(new AnthropicIoException("Request failed", e));
+            }
+        });
+        answer.whenComplete((response, e) -> {
+            if (e instanceof CancellationException) {
+                call.cancel();
+            }
+            request.body().ifPresent(HttpRequestBody::close);
+        });
+        return answer;
+    }
+
+    /** Closes the transport that this one replaced. The balanced client ends with its {@link Rollcall}. */
+    @Override
+    public void close() {
+        replaced.close();
+    }
+
+    private Call call(HttpRequest request, RequestOptions options) {
+        OkHttpClient.Builder timed = client.newBuilder();
+        options.timeout()
+                .ifPresent(timeout -> timed.readTimeout(timeout.read())
+                        .writeTimeout(timeout.write())
+                        .callTimeout(timeout.request()));
+        HttpRequestBody body = request.body().orElse(null);
+        Request.Builder sent = new Request.Builder()
+                .url(request.url())
+                .method(
+                        request.method().name(),
+                        body != null ? new Body(body) : BODILESS.contains(request.method()) ? null : RequestBody.EMPTY);
+        request.headers()
+                .names()
+                .forEach(name -> request.headers().values(name).forEach(value -> sent.addHeader(name, value)));
+        return timed.build().newCall(sent.build());
+    }
+
+    private static final class Body extends RequestBody {
+        private final HttpRequestBody body;
+
+        Body(HttpRequestBody body) {
+            this.body = body;
+        }
+
+        @Override
+        public @Nullable MediaType contentType() {
+            String type = body.contentType();
+            return type == null ? null : MediaType.parse(type);
+        }
+
+        @Override
+        public long contentLength() {
+            return body.contentLength();
+        }
+
+        @Override
+        public boolean isOneShot() {
+            return !body.repeatable();
+        }
+
+        @Override
+        public void writeTo(BufferedSink sink) {
+            body.writeTo(sink.outputStream());
+        }
+    }
+
+    private record Answer(Response response) implements HttpResponse {
+
+        @Override
+        public int statusCode() {
+            return response.code();
+        }
+
+        @Override
+        public Headers headers() {
+            Headers.Builder headers = Headers.builder();
+            response.headers().forEach(header -> headers.put(header.getFirst(), header.getSecond()));
+            return headers.build();
+        }
+
+        @Override
+        public InputStream body() {
+            return response.body().byteStream();
+        }
+
+        @Override
+        public void close() {
+            response.close();
+        }
+    }
+}

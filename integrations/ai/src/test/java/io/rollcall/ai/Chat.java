@@ -1,0 +1,42 @@
+package io.rollcall.ai;
+
+import com.openai.client.OpenAIClient;
+import com.openai.client.okhttp.OpenAIOkHttpClient;
+import com.openai.models.chat.completions.ChatCompletionChunk;
+import com.openai.models.chat.completions.ChatCompletionCreateParams;
+import io.rollcall.Rollcall;
+
+/** Questions by openai-java. */
+final class Chat {
+    private Chat() {}
+
+    static OpenAIOkHttpClient.Builder client(Rollcall rollcall) {
+        return OpenAIOkHttpClient.builder()
+                .okHttpClient(Models.httpClient(rollcall))
+                .baseUrl("http://llama/v1")
+                .apiKey("none");
+    }
+
+    static ChatCompletionCreateParams.Builder question(String text) {
+        return ChatCompletionCreateParams.builder().model("m").addUserMessage(text);
+    }
+
+    static String ask(OpenAIClient ai, String text) {
+        return ask(ai, question(text).build());
+    }
+
+    static String ask(OpenAIClient ai, ChatCompletionCreateParams question) {
+        return ai.chat()
+                .completions()
+                .create(question)
+                .choices()
+                .get(0)
+                .message()
+                .content()
+                .orElseThrow();
+    }
+
+    static String text(ChatCompletionChunk chunk) {
+        return chunk.choices().get(0).delta().content().orElseThrow();
+    }
+}

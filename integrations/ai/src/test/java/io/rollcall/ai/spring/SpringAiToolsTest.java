@@ -1,0 +1,282 @@
+package io.rollcall.ai.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.modelcontextprotocol.client.transport.customizer.McpSyncHttpClientRequestCustomizer;
+import io.rollcall.mock.MockRegistry;
+import io.rollcall.spring.RollcallAutoConfiguration;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.ai.mcp.McpToolFilter;
+import org.springframework.ai.mcp.McpToolNamePrefixGenerator;
+import org.springframework.ai.mcp.SyncMcpToolCallbackProvider;
+import org.springframework.ai.mcp.client.common.autoconfigure.McpClientAutoConfiguration;
+import org.springframework.ai.mcp.client.common.autoconfigure.McpToolCallbackAutoConfiguration;
+import org.springframework.ai.mcp.client.httpclient.autoconfigure.StreamableHttpHttpClientTransportAutoConfiguration;
+import org.springframework.ai.mcp.customizer.McpClientCustomizer;
+import org.springframework.ai.tool.ToolCallbackProvider;
+import org.springframework.ai.tool.execution.ToolExecutionException;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+/** Spring AI's MCP client, whose connections name services. */
+class SpringAiToolsTest {
+    private static final Duration SOON = Duration.ofMinutes(1);
+
+    private final MockRegistry registry =
+            MockRegistry.builder().ttl(Duration.ofHours(1)).start();
+    private final List<ToolServer> servers = new ArrayList<>();
+    private final ApplicationContextRunner application = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(
+                    RollcallAutoConfiguration.class,
+                    RollcallToolsAutoConfiguration.class,
+                    StreamableHttpHttpClientTransportAutoConfiguration.class,
+                    McpClientAutoConfiguration.class,
+                    McpToolCallbackAutoConfiguration.class))
+            .withPropertyValues(
+                    "rollcall.registry=" + registry.uri(),
+                    "spring.ai.mcp.client.streamable-http.connections.inventory.url=http://inventory",
+                    "spring.ai.mcp.client.streamable-http.connections.orders.url=http://orders");
+
+    @AfterEach
+    void stop() {
+        servers.forEach(ToolServer::close);
+        registry.close();
+    }
+
+    private ToolServer start(String service, String... tools) throws IOException {
+        ToolServer server = ToolServer.start(registry, service, tools);
+        servers.add(server);
+        return server;
+    }
+
+    private static List<String> names(ToolCallbackProvider tools) {
+        return Stream.of(tools.getToolCallbacks())
+                .map(tool -> tool.getToolDefinition().name())
+                .toList();
+    }
+
+    private static void awaitNames(ToolCallbackProvider tools, String... names) {
+        await().atMost(SOON).untilAsserted(() -> assertThat(names(tools)).containsExactlyInAnyOrder(names));
+    }
+
+    private static String call(ToolCallbackProvider tools, String name) {
+        return Stream.of(tools.getToolCallbacks())
+                .filter(tool -> tool.getToolDefinition().name().equals(name))
+                .findFirst()
+                .map(tool -> tool.call("{}"))
+                .orElseThrow();
+    }
+
+    @Test
+    void serviceThatIsAwayAtTheStartIsAskedWhenItIsThere() throws IOException {
+        start("inventory", "book", "stock");
+        application.run(context -> {
+            ToolCallbackProvider tools = context.getBean(ToolCallbackProvider.class);
+            awaitNames(tools, "inventory_book", "inventory_stock");
+
+            ToolServer orders = start("orders", "book");
+
+            awaitNames(tools, "inventory_book", "inventory_stock", "orders_book");
+            assertThat(call(tools, "orders_book")).contains(orders.id);
+        });
+    }
+
+    @Test
+    void othersToolsAreThereBesideASilentServer() throws IOException {
+        start("inventory", "book", "book");
+        ToolServer orders = start("orders", "book");
+        orders.silent = true;
+
+        application.run(context -> awaitNames(context.getBean(ToolCallbackProvider.class), "inventory_book"));
+    }
+
+    @ParameterizedTest
+    @MethodSource
+    void listsThatAreNonsenseOrTooLongAreLeftOutUntilTheyAreNot(String list) throws IOException {
+        ToolServer orders = start("orders", "book");
+        orders.list = list;
+        start("inventory", "book");
+        application.run(context -> {
+            ToolCallbackProvider tools = context.getBean(ToolCallbackProvider.class);
+            awaitNames(tools, "inventory_book");
+
+            orders.list = null;
+
+            awaitNames(tools, "inventory_book", "orders_book");
+        });
+    }
+
+    static Stream<String> listsThatAreNonsenseOrTooLongAreLeftOutUntilTheyAreNot() {
+        return Stream.of(
+                "[]",
+                "{\"tools\":7}",
+                "{\"tools\":[],\"nextCursor\":\"again\"}",
+                ToolServer.list(
+                        IntStream.range(0, 1_000).mapToObj(i -> "tool" + i).toList()),
+                ToolServer.list(List.of("x".repeat(2_000_000))));
+    }
+
+    @Test
+    void sessionStaysWithItsInstanceUntilThatLeaves() throws IOException {
+        ToolServer one = start("inventory", "book");
+        ToolServer other = start("inventory", "book", "stock");
+        application.run(context -> {
+            ToolCallbackProvider tools = context.getBean(ToolCallbackProvider.class);
+            await().atMost(SOON).until(() -> !names(tools).isEmpty());
+            ToolServer home = one.sessions.isEmpty() ? other : one;
+            ToolServer next = home == one ? other : one;
+            for (int i = 0; i < 5; i++) {
+                assertThat(call(tools, "inventory_book")).contains(home.id);
+            }
+
+            home.drain();
+
+            awaitNames(
+                    tools, next.tools.stream().map(tool -> "inventory_" + tool).toArray(String[]::new));
+            assertThat(home.sessions).as("ended, so that it can stop").isEmpty();
+            assertThat(call(tools, "inventory_book")).contains(next.id);
+        });
+    }
+
+    /** The registry does not know yet that the session's instance has died. */
+    @Test
+    void toolsAreThoseOfTheInstanceWithWhichTheSessionBeginsAnew() throws IOException {
+        start("inventory", "book");
+        start("inventory", "book", "stock");
+        application.run(context -> {
+            ToolCallbackProvider tools = context.getBean(ToolCallbackProvider.class);
+            await().atMost(SOON).until(() -> !names(tools).isEmpty());
+            ToolServer home = servers.get(servers.get(0).sessions.isEmpty() ? 1 : 0);
+            ToolServer next = servers.get(home == servers.get(0) ? 1 : 0);
+
+            home.kill();
+
+            assertThatThrownBy(() -> call(tools, "inventory_book")).isInstanceOf(ToolExecutionException.class);
+            awaitNames(
+                    tools, next.tools.stream().map(tool -> "inventory_" + tool).toArray(String[]::new));
+        });
+    }
+
+    @Test
+    void callInProgressEndsWithTheInstanceThatLeaves() throws IOException {
+        start("inventory", "book");
+        start("inventory", "book");
+        application.run(context -> {
+            ToolCallbackProvider tools = context.getBean(ToolCallbackProvider.class);
+            awaitNames(tools, "inventory_book");
+            ToolServer home = servers.get(servers.get(0).sessions.isEmpty() ? 1 : 0);
+            ToolServer next = servers.get(home == servers.get(0) ? 1 : 0);
+            CountDownLatch answer = new CountDownLatch(1);
+            home.onCall = () -> assertThatNoException().isThrownBy(answer::await);
+            CompletableFuture<String> call = CompletableFuture.supplyAsync(() -> call(tools, "inventory_book"));
+            await().atMost(SOON).until(() -> home.calls.get() == 1);
+
+            home.drain();
+            await().atMost(SOON).until(() -> !next.sessions.isEmpty());
+            assertThat(call(tools, "inventory_book")).contains(next.id);
+            answer.countDown();
+
+            assertThat(call.get(1, TimeUnit.MINUTES)).contains(home.id);
+            await("its end, so that it can stop").atMost(SOON).until(home.sessions::isEmpty);
+        });
+    }
+
+    /** Many are valid for five minutes, and a session for days. */
+    @Test
+    void sessionGoesOnWithTheLatestToken() throws IOException {
+        start("inventory", "book");
+        start("inventory", "book");
+        AtomicInteger tokens = new AtomicInteger();
+        McpSyncHttpClientRequestCustomizer authorization = (request, method, uri, body, context) ->
+                request.setHeader("Authorization", "Bearer " + tokens.incrementAndGet());
+        application
+                .withBean(McpSyncHttpClientRequestCustomizer.class, () -> authorization)
+                .run(context -> {
+                    ToolCallbackProvider tools = context.getBean(ToolCallbackProvider.class);
+                    awaitNames(tools, "inventory_book");
+                    ToolServer home = servers.get(servers.get(0).sessions.isEmpty() ? 1 : 0);
+                    ToolServer next = servers.get(home == servers.get(0) ? 1 : 0);
+
+                    home.drain();
+
+                    await().atMost(SOON).until(() -> next.client != null);
+                    assertThat(next.client).isNotEqualTo(home.client);
+                });
+    }
+
+    @Test
+    void callInProgressFailsOnceWhenItsInstanceDies() throws IOException {
+        start("inventory", "book");
+        start("inventory", "book");
+        application.run(context -> {
+            ToolCallbackProvider tools = context.getBean(ToolCallbackProvider.class);
+            awaitNames(tools, "inventory_book");
+            ToolServer home = servers.get(servers.get(0).sessions.isEmpty() ? 1 : 0);
+            home.onCall = home::kill;
+
+            assertThatThrownBy(() -> call(tools, "inventory_book")).isInstanceOf(ToolExecutionException.class);
+
+            assertThat(call(tools, "inventory_book")).doesNotContain(home.id);
+            assertThat(servers).extracting(server -> server.calls.get()).containsExactlyInAnyOrder(1, 1);
+        });
+    }
+
+    @Test
+    void applicationsOwnNamesAndFilterCount() throws IOException {
+        start("inventory", "book", "stock");
+        application
+                .withBean(McpToolNamePrefixGenerator.class, () -> (connection, tool) -> "my_" + tool.name())
+                .withBean(
+                        McpToolFilter.class,
+                        () -> (connection, tool) -> tool.name().equals("stock"))
+                .run(context -> awaitNames(context.getBean(ToolCallbackProvider.class), "my_stock"));
+    }
+
+    @Test
+    void severalWaysToNameToolsAreNone() throws IOException {
+        start("inventory", "book");
+        application
+                .withBean("one", McpToolNamePrefixGenerator.class, () -> (connection, tool) -> "one_" + tool.name())
+                .withBean("other", McpToolNamePrefixGenerator.class, () -> (connection, tool) -> "other_" + tool.name())
+                .run(context -> awaitNames(context.getBean(ToolCallbackProvider.class), "inventory_book"));
+    }
+
+    @Test
+    void withoutRollcallNothingChanges() {
+        application
+                .withPropertyValues("rollcall.enabled=false", "spring.ai.mcp.client.initialized=false")
+                .run(context -> assertThat(context)
+                        .hasNotFailed()
+                        .getBean(ToolCallbackProvider.class)
+                        .hasSameClassAs(SyncMcpToolCallbackProvider.builder().build()));
+    }
+
+    /** As with Spring AI 1.1, which has no such customizers. */
+    @Test
+    void withoutTheMcpClientTheApplicationStartsAsBefore() {
+        new ApplicationContextRunner()
+                .withClassLoader(new FilteredClassLoader(McpClientCustomizer.class))
+                .withConfiguration(
+                        AutoConfigurations.of(RollcallAutoConfiguration.class, RollcallToolsAutoConfiguration.class))
+                .withPropertyValues("rollcall.registry=" + registry.uri())
+                .run(context ->
+                        assertThat(context).hasNotFailed().doesNotHaveBean(RollcallToolsAutoConfiguration.class));
+    }
+}

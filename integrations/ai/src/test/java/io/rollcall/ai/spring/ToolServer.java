@@ -1,0 +1,161 @@
+package io.rollcall.ai.spring;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.rollcall.mock.MockRegistry;
+import io.rollcall.mock.instance.RegistrationRequest;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** An instance of a service with tools: the protocol MCP, with sessions. Each tool answers with the instance's id. */
+final class ToolServer implements AutoCloseable {
+    private static final Pattern MESSAGE = Pattern.compile("\"method\":\"([^\"]*)\"(?:,\"id\":\"([^\"]*)\")?");
+
+    final String id;
+    final List<String> tools;
+    final Set<String> sessions = ConcurrentHashMap.newKeySet();
+    final AtomicInteger calls = new AtomicInteger();
+
+    /** Who has begun a session: the header {@code Authorization}, or null. */
+    volatile @Nullable String client;
+    /** What it answers instead of its list of tools, or null. */
+    volatile @Nullable String list;
+    /** Whether it says nothing. */
+    volatile boolean silent;
+    /** Runs before a call is answered. */
+    volatile Runnable onCall = () -> {};
+
+    private final MockRegistry registry;
+    private final String service;
+    private final HttpServer server;
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    private ToolServer(MockRegistry registry, String service, List<String> tools) throws IOException {
+        this.registry = registry;
+        this.service = service;
+        this.tools = tools;
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.setExecutor(threads);
+        server.createContext("/mcp", exchange -> {
+            try (exchange) {
+                respond(exchange);
+            }
+        });
+        server.start();
+        id = service + "-" + server.getAddress().getPort();
+    }
+
+    /** Starts and registers one. */
+    static ToolServer start(MockRegistry registry, String service, String... tools) throws IOException {
+        ToolServer started = new ToolServer(registry, service, List.of(tools));
+        registry.register(RegistrationRequest.of(
+                        service, "127.0.0.1", started.server.getAddress().getPort())
+                .id(started.id)
+                .build());
+        return started;
+    }
+
+    private void respond(HttpExchange exchange) throws IOException {
+        String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+        String session = exchange.getRequestHeaders().getFirst("Mcp-Session-Id");
+        if (silent) {
+            hold();
+        } else if (!exchange.getRequestHeaders().getFirst("Host").startsWith("127.0.0.1:")) {
+            exchange.sendResponseHeaders(403, -1); // As servers on loopback do, by the SDKs for TypeScript and Python.
+        } else if (session != null && !sessions.contains(session)) {
+            exchange.sendResponseHeaders(404, -1);
+        } else {
+            switch (exchange.getRequestMethod()) {
+                case "GET" -> {
+                    exchange.getResponseHeaders().set("Content-Type", "text/event-stream");
+                    exchange.sendResponseHeaders(200, 0);
+                    exchange.getResponseBody().flush();
+                    hold();
+                }
+                case "DELETE" -> {
+                    sessions.remove(session);
+                    exchange.sendResponseHeaders(200, -1);
+                }
+                default -> answer(exchange, body);
+            }
+        }
+    }
+
+    private void hold() {
+        try {
+            closed.await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void answer(HttpExchange exchange, String body) throws IOException {
+        Matcher message = MESSAGE.matcher(body);
+        if (!message.find() || message.group(2) == null) {
+            exchange.sendResponseHeaders(202, -1);
+            return;
+        }
+        String result = switch (message.group(1)) {
+            case "initialize" -> {
+                String session = UUID.randomUUID().toString();
+                sessions.add(session);
+                client = exchange.getRequestHeaders().getFirst("Authorization");
+                exchange.getResponseHeaders().set("Mcp-Session-Id", session);
+                yield "{\"protocolVersion\":\"2025-11-25\",\"capabilities\":{\"tools\":{}},"
+                        + "\"serverInfo\":{\"name\":\"tools\",\"version\":\"1\"}}";
+            }
+            case "tools/list" -> list != null ? list : list(tools);
+            default -> {
+                calls.incrementAndGet();
+                onCall.run();
+                if (!sessions.contains(exchange.getRequestHeaders().getFirst("Mcp-Session-Id"))) {
+                    throw new IOException("Its session has ended."); // So do the SDKs for TypeScript and Python.
+                }
+                yield "{\"content\":[{\"type\":\"text\",\"text\":\"" + id + "\"}]}";
+            }
+        };
+        String json = "{\"jsonrpc\":\"2.0\",\"id\":\"" + message.group(2) + "\",\"result\":" + result + "}";
+        byte[] bytes = json.getBytes(StandardCharsets.UTF_8);
+        exchange.getResponseHeaders().set("Content-Type", "application/json");
+        exchange.sendResponseHeaders(200, bytes.length);
+        exchange.getResponseBody().write(bytes);
+    }
+
+    static String list(List<String> tools) {
+        return tools.stream()
+                .map(name -> "{\"name\":\"" + name + "\",\"inputSchema\":{\"type\":\"object\"}}")
+                .collect(Collectors.joining(",", "{\"tools\":[", "]}"));
+    }
+
+    /** Ends without a word to the registry. */
+    void kill() {
+        closed.countDown();
+        server.stop(0);
+        threads.shutdownNow();
+    }
+
+    void drain() {
+        registry.drain(service, id, true);
+    }
+
+    @Override
+    public void close() {
+        registry.deregister(service, id);
+        kill();
+    }
+}

@@ -1,5 +1,0 @@
-/** Spring AI's clients of models over the balanced client. */
-@NullMarked
-package io.rollcall.models.spring;
-
-import org.jspecify.annotations.NullMarked;

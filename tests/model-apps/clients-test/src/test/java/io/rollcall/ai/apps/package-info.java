@@ -1,0 +1,4 @@
+@NullMarked
+package io.rollcall.ai.apps;
+
+import org.jspecify.annotations.NullMarked;

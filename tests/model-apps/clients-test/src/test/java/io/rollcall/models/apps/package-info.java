@@ -1,4 +1,0 @@
-@NullMarked
-package io.rollcall.models.apps;
-
-import org.jspecify.annotations.NullMarked;
