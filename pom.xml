@@ -55,7 +55,7 @@
     -->
     <rollcall.api.baseline>none</rollcall.api.baseline>
     <japicmp.skip>true</japicmp.skip>
-    <!-- A record may get another component, which replaces its constructor: docs/versioning.md. japicmp does not tell records from other classes. -->
+    <!-- A record may get another component, which replaces its constructor: docs/reference/versioning.md. japicmp does not tell records from other classes. -->
     <japicmp.constructors.may.change>true</japicmp.constructors.may.change>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>

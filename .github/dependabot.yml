@@ -16,7 +16,7 @@ updates:
         versions: ['>=2.43']
       # An update reformats every file: do it by hand, in a separate commit.
       - dependency-name: com.palantir.javaformat:palantir-java-format
-      # docs/versioning.md names the supported Spring versions.
+      # docs/reference/versioning.md names the supported Spring versions.
       - dependency-name: org.springframework.*
         update-types: ['version-update:semver-major', 'version-update:semver-minor']
 

@@ -25,7 +25,7 @@
     <!--
       The SDK's own HTTP client and JSON, so that this module adds no library. The one Consul client that is kept,
       org.kiwiproject:consul-client, brings Retrofit, Guava, Jackson 2 and, beside okhttp-jvm 5, OkHttp 4.12 with the
-      same classes (docs/adr/0005).
+      same classes (docs/project/decisions/0005).
     -->
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>

@@ -36,7 +36,7 @@
     </dependency>
     <!--
       ZooKeeper's own client speaks a protocol that is published nowhere else. Of the 20 jars that it brings (9.7 MB),
-      most are Netty and its native TLS, which are loaded for TLS only: see docs/zookeeper.md. The two jars share packages, so
+      most are Netty and its native TLS, which are loaded for TLS only: see docs/registries/zookeeper.md. The two jars share packages, so
       this module is for the class path alone, and has no module-info.
     -->
     <dependency>

@@ -11,7 +11,7 @@
   <artifactId>rollcall-model-apps</artifactId>
   <packaging>pom</packaging>
   <name>Applications with Models</name>
-  <description>The class paths of applications that call models, each with a pom as users write it, and the test that runs the examples of docs/models.md there.</description>
+  <description>The class paths of applications that call models, each with a pom as users write it, and the test that runs the examples of docs/integrations/ai-models.md there.</description>
 
   <profiles>
     <profile>

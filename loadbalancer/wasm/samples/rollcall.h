@@ -1,5 +1,5 @@
 /*
- * Strategies for Rollcall, ABI version 1 (docs/wasm.md).
+ * Strategies for Rollcall, ABI version 1 (docs/guides/wasm.md).
  *
  *   clang --target=wasm32 -O2 -nostdlib -Wl,--no-entry -o mine.wasm mine.c
  */

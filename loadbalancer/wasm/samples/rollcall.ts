@@ -1,4 +1,4 @@
-// The table of candidates (docs/wasm.md). Copy this file beside your strategy.
+// The table of candidates (docs/guides/wasm.md). Copy this file beside your strategy.
 
 let table: usize = 0;
 let rows: i32 = 1;

@@ -10,7 +10,7 @@
 
   <artifactId>rollcall-model-apps-test</artifactId>
   <name>Clients of Models</name>
-  <description>Compiles the examples of docs/models.md on the class path of each application, and runs them.</description>
+  <description>Compiles the examples of docs/integrations/ai-models.md on the class path of each application, and runs them.</description>
 
   <dependencies>
     <!-- The servers. -->

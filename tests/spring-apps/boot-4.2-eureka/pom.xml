@@ -12,7 +12,7 @@
   <groupId>com.example</groupId>
   <artifactId>boot-4.2-eureka</artifactId>
   <version>1</version>
-  <description>Beside Eureka's client: the first state of docs/migrating.md, with the newest line.</description>
+  <description>Beside Eureka's client: the first state of docs/guides/migrating.md, with the newest line.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>

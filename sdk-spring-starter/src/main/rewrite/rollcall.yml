@@ -1,4 +1,4 @@
-# Recipes for OpenRewrite, which move applications to Rollcall by their dependencies. docs/migrating.md has the command.
+# Recipes for OpenRewrite, which move applications to Rollcall by their dependencies. docs/guides/migrating.md has the command.
 type: specs.openrewrite.org/v1beta/recipe
 name: io.rollcall.FromEureka
 displayName: Move from Eureka's client to Rollcall

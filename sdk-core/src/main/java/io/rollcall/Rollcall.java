@@ -394,7 +394,7 @@ public final class Rollcall implements AutoCloseable {
 
     /**
      * The balanced client as the JDK's {@link HttpClient}, for code written against that: calls go through
-     * {@link #httpClient()}. There is no read timeout, as in the JDK. docs/calls.md lists which settings of the JDK's
+     * {@link #httpClient()}. There is no read timeout, as in the JDK. docs/guides/calls.md lists which settings of the JDK's
      * API have no effect, because the OkHttp client decides them.
      *
      * @throws IllegalStateException if this is closed

@@ -98,7 +98,7 @@ class SeveralRegistriesTest {
         }
     }
 
-    /** docs/zones.md has these lines. */
+    /** docs/guides/zones.md has these lines. */
     @Test
     void whenARegionIsLostWithItsRegistryTheOtherOneAnswers() throws IOException {
         try (HttpInstance far = HttpInstance.start("user-service", "u-2");

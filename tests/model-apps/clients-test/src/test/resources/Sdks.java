@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** Each comment is replaced by the example under that heading of docs/models.md. */
+/** Each comment is replaced by the example under that heading of docs/integrations/ai-models.md. */
 public final class Clients implements Supplier<Map<String, UnaryOperator<String>>>, Closeable {
     private final List<Rollcall> begun = new ArrayList<>();
     private final Map<String, UnaryOperator<String>> clients;

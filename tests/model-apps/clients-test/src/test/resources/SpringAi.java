@@ -11,7 +11,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** An application whose application.yaml is that of docs/models.md. */
+/** An application whose application.yaml is that of docs/integrations/ai-models.md. */
 public final class Clients implements Supplier<Map<String, UnaryOperator<String>>>, Closeable {
     private final ConfigurableApplicationContext context;
 

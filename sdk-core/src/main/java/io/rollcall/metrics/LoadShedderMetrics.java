@@ -9,7 +9,7 @@ import io.rollcall.server.Priority;
 
 /**
  * Meters of a {@link LoadShedder}: its limit, the requests in progress, and those refused. The Spring starter adds it
- * by itself. docs/observability.md lists the names. Immutable.
+ * by itself. docs/guides/observability.md lists the names. Immutable.
  *
  * <pre>{@code
  * new LoadShedderMetrics(shedder).bindTo(meterRegistry);

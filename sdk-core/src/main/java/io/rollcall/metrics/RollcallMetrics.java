@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * Rollcall rollcall = Rollcall.builder().registry(url).listener(RollcallMetrics.in(meters)).build();
  * }</pre>
  *
- * <p>docs/observability.md lists the names. Tags are bounded: the first 200 services have their name in the tag
+ * <p>docs/guides/observability.md lists the names. Tags are bounded: the first 200 services have their name in the tag
  * {@code service}, further ones count as {@code other} and have no gauges. Meters of a service, a registration or an
  * instance are removed with it.
  *

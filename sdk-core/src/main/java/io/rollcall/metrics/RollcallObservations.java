@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each call is one observation, {@value #NAME}, over all its attempts; a retry and a hedge are events of it. Within
  * it, each request of {@link io.rollcall.Rollcall#httpClient()} to an instance is an observation {@value #REQUESTS},
- * and carries its trace headers; other clients add their own. docs/observability.md lists the keys.
+ * and carries its trace headers; other clients add their own. docs/guides/observability.md lists the keys.
  *
  * <p>Threadsafe.
  *

@@ -56,7 +56,7 @@ final class RulesFile {
                     "Correct " + PROPERTY + ", such as file:rules.yaml or classpath:rules.yaml.");
         } catch (RuleException e) {
             throw new InvalidSettingException(
-                    PROPERTY, String.valueOf(e.getMessage()), "Correct " + location + ". docs/rules.md describes it.");
+                    PROPERTY, String.valueOf(e.getMessage()), "Correct " + location + ". docs/reference/rule-files.md describes it.");
         }
     }
 }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The policy of calls to a service, as set by {@code rollcall.services.<name>} or {@code rollcall.defaults}. Keys and
- * values are the same as in a rule document (docs/rules.md). Absent keys have their default. Immutable.
+ * values are the same as in a rule document (docs/reference/rule-files.md). Absent keys have their default. Immutable.
  *
  * <p>Instances and requests are described by flat keys: {@code require.env=prod}, {@code require.version=2.x},
  * {@code require.zone.in=a,b}, {@code when.x-canary=true}, {@code when.path.prefix=/v2}.

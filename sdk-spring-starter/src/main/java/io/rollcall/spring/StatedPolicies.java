@@ -92,7 +92,7 @@ record StatedPolicies(
                 first,
                 problems.get(0).message() + others,
                 "Correct " + first + (others.isEmpty() ? "." : " and the others.")
-                        + " docs/rules.md describes all keys.");
+                        + " docs/reference/rule-files.md describes all keys.");
     }
 
     /** The path of a value in rules, such as {@code retry.onStatus[0]}, as the end of a property's name. */

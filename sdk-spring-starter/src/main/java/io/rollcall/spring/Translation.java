@@ -206,7 +206,7 @@ final class Translation {
         if (values.containsKey(REGISTRY)) {
             LOG.info(
                     "rollcall.registry is not set, so these old settings apply: {}. These have no effect: {}. See"
-                            + " docs/migrating.md.",
+                            + " docs/guides/migrating.md.",
                     keys(Treatment.APPLIED),
                     keys(Treatment.HARMLESS, Treatment.UNSUPPORTED));
             if (setKeys.containsKey(Treatment.UNKNOWN)) {
@@ -222,7 +222,7 @@ final class Translation {
         if (!unused.isEmpty()) {
             LOG.warn(
                     "rollcall.registry is set, so these old settings have no effect on Rollcall: {}. Next: replace them with the"
-                            + " rollcall.* properties in docs/migrating.md, or list them in rollcall.migration.ignore.",
+                            + " rollcall.* properties in docs/guides/migrating.md, or list them in rollcall.migration.ignore.",
                     unused);
         }
     }

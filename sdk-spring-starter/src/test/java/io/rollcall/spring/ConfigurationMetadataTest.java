@@ -66,10 +66,10 @@ class ConfigurationMetadataTest {
                 .allSatisfy(hint -> assertThat(names).contains(name(hint).replaceFirst("\\.(keys|values)$", "")));
     }
 
-    /** That of the table in docs/spring.md: the keys of services are those of the defaults. */
+    /** That of the table in docs/integrations/spring.md: the keys of services are those of the defaults. */
     @Test
     void everyPropertyIsInTheDocumentation() throws IOException {
-        String documentation = Files.readString(Path.of("../docs/spring.md"));
+        String documentation = Files.readString(Path.of("../docs/integrations/spring.md"));
         String table = documentation.substring(documentation.indexOf("## All properties"));
         assertThat(properties())
                 .extracting(property ->

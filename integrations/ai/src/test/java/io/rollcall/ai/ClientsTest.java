@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each client of models, as docs/models.md builds it, reaches servers in the same way. */
+/** Each client of models, as docs/integrations/ai-models.md builds it, reaches servers in the same way. */
 class ClientsTest {
     private ModelServers servers;
     private Rollcall rollcall;

@@ -22,7 +22,7 @@ import io.rollcall.model.RequestContext;
  * }</pre>
  *
  * <p>Rollcall picks an instance for each call, by the policy of the service; a call's metadata are to routes what the
- * headers of a request are. A stream stays with its instance. docs/grpc.md lists which status counts as which outcome.
+ * headers of a request are. A stream stays with its instance. docs/integrations/grpc.md lists which status counts as which outcome.
  *
  * <p>gRPC makes the retries, if the channel's service config asks for them; each takes an instance that the call has
  * not tried. The classes of grpc-java behind this are experimental there, and so is this.

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How a call ends for its caller, and what that says of the instance: the table in docs/grpc.md. */
+/** How a call ends for its caller, and what that says of the instance: the table in docs/integrations/grpc.md. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OutcomesTest {
     private static final Metadata.Key<String> PUSHBACK =

@@ -11,12 +11,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What docs/rules.md shows can be read. */
+/** What docs/reference/rule-files.md shows can be read. */
 class DocumentationTest {
 
     static Stream<String> examples() throws IOException {
         return Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("../../docs/rules.md")))
+                .matcher(Files.readString(Path.of("../../docs/reference/rule-files.md")))
                 .results()
                 .map(MatchResult::group)
                 .map(block -> block.substring(8, block.length() - 3));
@@ -25,7 +25,7 @@ class DocumentationTest {
     @ParameterizedTest
     @MethodSource("examples")
     void everyExampleIsReadAndKeepsToTheSchema(String example) {
-        assertThat(RuleDocument.parse(example, "docs/rules.md").policies()).isNotEmpty();
+        assertThat(RuleDocument.parse(example, "docs/reference/rule-files.md").policies()).isNotEmpty();
         assertThat(Schema.errors(example)).isEmpty();
     }
 }

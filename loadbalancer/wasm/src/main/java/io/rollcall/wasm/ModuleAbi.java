@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a module exports, compared with the ABI of docs/wasm.md. Signatures are compared here because Chicory takes a
+ * What a module exports, compared with the ABI of docs/guides/wasm.md. Signatures are compared here because Chicory takes a
  * missing argument for 0 and drops a surplus one.
  */
 final class ModuleAbi {

@@ -39,7 +39,7 @@ import tools.jackson.databind.JsonNode;
 /** An agent that denies everything to whoever has no token. */
 @Tag("process")
 class ConsulAclTest {
-    /** As docs/consul.md has it. */
+    /** As docs/registries/consul.md has it. */
     private static final String RULES = """
             service "orders" { policy = "write" }
             service_prefix "" { policy = "read" }

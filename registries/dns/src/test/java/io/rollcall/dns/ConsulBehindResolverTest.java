@@ -17,7 +17,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks the advice of docs/dns.md with a real Consul behind a real unbound. */
+/** Checks the advice of docs/registries/dns.md with a real Consul behind a real unbound. */
 @Tag("process")
 class ConsulBehindResolverTest {
     private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofSeconds(30));

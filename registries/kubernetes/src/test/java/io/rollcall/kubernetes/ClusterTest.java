@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What docs/kubernetes.md promises, in a whole cluster. */
+/** What docs/registries/kubernetes.md promises, in a whole cluster. */
 @Tag("slow")
 @Tag("cluster")
 @ExtendWith(WholeCluster.class)
@@ -38,9 +38,9 @@ class ClusterTest {
         return Rollcall.builder().registry("kubernetes:");
     }
 
-    /** The first manifest in docs/kubernetes.md that has {@code text}. */
+    /** The first manifest in docs/registries/kubernetes.md that has {@code text}. */
     private static String documented(String text) throws IOException {
-        return YAML.matcher(Files.readString(Path.of("../../docs/kubernetes.md")))
+        return YAML.matcher(Files.readString(Path.of("../../docs/registries/kubernetes.md")))
                 .results()
                 .map(block -> block.group(1))
                 .filter(block -> block.contains(text))

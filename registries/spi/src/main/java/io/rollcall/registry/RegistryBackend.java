@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * lease by the registry's clock, not the instance's. It does not list instances whose lease has ended, and lets any
  * generation replace them.
  *
- * <p>A minimal backend, without push. {@code docs/registries.md} links a complete one.
+ * <p>A minimal backend, without push. {@code docs/registries/README.md} links a complete one.
  *
  * <pre>{@code
  * final class TableRegistry implements RegistryBackend {

@@ -50,7 +50,7 @@ final class ZookeeperRegistry implements RegistryBackend {
         if (context.tls() != null) {
             throw new IllegalArgumentException(
                     "tls: ZooKeeper's client reads its own system properties (expected: none)."
-                            + " Next: see \"TLS\" in docs/zookeeper.md.");
+                            + " Next: see \"TLS\" in docs/registries/zookeeper.md.");
         }
         this.url = url;
         this.silence = silence;

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** OkHttp's public behaviours through a balanced client, beside those of a plain one: the table of docs/calls.md. */
+/** OkHttp's public behaviours through a balanced client, beside those of a plain one: the table of docs/guides/calls.md. */
 class OkHttpBehaviourTest {
     @TempDir
     Path directory = Path.of("");

@@ -88,7 +88,7 @@ class DocumentationTest {
     private Path classes;
 
     static Stream<Path> pages() throws IOException {
-        return Stream.concat(Files.list(Path.of("../..")), Files.list(Path.of("../..", "docs")))
+        return Stream.concat(Files.list(Path.of("../..")), Files.walk(Path.of("../..", "docs")))
                 .filter(file -> file.toString().endsWith(".md"));
     }
 
@@ -125,7 +125,7 @@ class DocumentationTest {
     @Test
     void wireMockPageShowsItsTestedExamples() throws IOException {
         Path project = Path.of("..", "wiremock");
-        String page = Files.readString(README.resolveSibling("docs/wiremock.md"));
+        String page = Files.readString(README.resolveSibling("docs/getting-started/wiremock.md"));
         List<Path> sources = new ArrayList<>(List.of(project.resolve("src/main/java/com/example/orders/Orders.java")));
         try (Stream<Path> tests = Files.list(project.resolve("src/test/java/com/example/orders"))) {
             tests.forEach(sources::add);

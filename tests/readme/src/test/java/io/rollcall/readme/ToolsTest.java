@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The programs of docs/tools.md, with its commands' arguments; only the registry's port is another. */
+/** The programs of docs/integrations/ai-tools.md, with its commands' arguments; only the registry's port is another. */
 @Tag("process")
 class ToolsTest {
     /** Six applications start at a time. */
@@ -42,7 +42,7 @@ class ToolsTest {
             MockRegistry.builder().ttl(Duration.ofMinutes(10)).start();
 
     private final List<ChildProcess> processes = new ArrayList<>();
-    private final String page = Files.readString(Path.of("../..", "docs", "tools.md"));
+    private final String page = Files.readString(Path.of("../..", "docs/integrations/ai-tools.md"));
     private String classPath = Files.readString(PROJECT.resolve("target/class-path"));
 
     @TempDir

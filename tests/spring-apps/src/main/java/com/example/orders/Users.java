@@ -7,7 +7,7 @@ import okhttp3.Request;
 import okhttp3.Response;
 import org.springframework.stereotype.Service;
 
-/** As docs/spring.md shows it. */
+/** As docs/integrations/spring.md shows it. */
 @Service
 class Users {
     private final OkHttpClient http;

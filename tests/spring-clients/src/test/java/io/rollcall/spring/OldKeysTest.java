@@ -55,7 +55,7 @@ class OldKeysTest {
     @ParameterizedTest
     @MethodSource("clients")
     void documentsEveryKeyThatIsNotHarmless(OldClient client) throws IOException {
-        String page = Files.readString(Path.of("../../docs/migrating.md"));
+        String page = Files.readString(Path.of("../../docs/guides/migrating.md"));
 
         assertThat(Stream.of(Treatment.APPLIED, Treatment.UNSUPPORTED)
                         .flatMap(treatment -> client.keys(treatment).stream()))

@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** docs/architecture.md names types that exist, and few types share a name. */
+/** docs/project/architecture.md names types that exist, and few types share a name. */
 class ArchitecturePageTest {
-    private static final Path PAGE = Path.of("../..", "docs", "architecture.md");
+    private static final Path PAGE = Path.of("../..", "docs/project/architecture.md");
     private static final Pattern TYPE = Pattern.compile("[`\\[{]([A-Z][a-z]+(?:[A-Z][a-z]+)+)[`\\]}]");
 
     @Test

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The tables of docs/calls.md that compare clients, and the faults of docs/grpc.md, name tests that exist, in every
+ * The tables of docs/guides/calls.md that compare clients, and the faults of docs/integrations/grpc.md, name tests that exist, in every
  * row.
  */
 class CallsPageTest {
@@ -21,7 +21,7 @@ class CallsPageTest {
     private static final Pattern NAMED = Pattern.compile("`(\\w+Test)#(\\w+)`");
 
     @ParameterizedTest
-    @CsvSource({"calls.md, ## Beside a plain, 30", "grpc.md, ## What a channel survives, 10"})
+    @CsvSource({"guides/calls.md, ## Beside a plain, 30", "integrations/grpc.md, ## What a channel survives, 10"})
     void everyRowNamesTestsThatExist(String page, String from, int least) throws IOException {
         List<String> rows = rows(page, from);
 

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** docs/versioning.md promises exactly what the modules export. */
+/** docs/reference/versioning.md promises exactly what the modules export. */
 class VersioningPageTest {
     private static final Pattern EXPORT = Pattern.compile("exports (io\\.rollcall[\\w.]*);");
     private static final Pattern PACKAGE = Pattern.compile("`(io\\.rollcall[\\w.]*)`");
@@ -29,7 +29,7 @@ class VersioningPageTest {
                 "mock-registry-junit, mock-registry/junit"
             })
     void promisesWhatAModuleExports(String module, String folder) throws IOException {
-        String page = Files.readString(Path.of("../..", "docs/versioning.md"));
+        String page = Files.readString(Path.of("../..", "docs/reference/versioning.md"));
         String descriptor = Files.readString(Path.of("../..", folder, "src", "main", "java", "module-info.java"));
         String row = page.lines()
                 .filter(line -> line.strip().startsWith("| `rollcall-" + module + "`"))

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a reader of docs/wasm.md saves and types, word for word and in its order. */
+/** What a reader of docs/guides/wasm.md saves and types, word for word and in its order. */
 @DisabledOnOs(OS.WINDOWS)
 @Tag("process")
 class WasmPageTest {
@@ -28,7 +28,7 @@ class WasmPageTest {
     @TempDir
     private Path clone;
 
-    private final String page = Files.readString(ROOT.resolve("docs/wasm.md"));
+    private final String page = Files.readString(ROOT.resolve("docs/guides/wasm.md"));
 
     WasmPageTest() throws IOException {}
 

@@ -11,7 +11,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports one attempt to Rollcall: its latency when the response begins, its outcome when it ends. docs/grpc.md has the
+ * Reports one attempt to Rollcall: its latency when the response begins, its outcome when it ends. docs/integrations/grpc.md has the
  * table of {@link #outcome}, which follows the HTTP statuses that {@code google.rpc.Code} names.
  *
  * <p><em>Concurrency:</em> gRPC calls it on its transport's thread, except for the end of an attempt that was not sent.

@@ -114,7 +114,7 @@ record DialectRoutes(
                         Kind.LEFT_OUT,
                         "path: " + ProblemDetail.shown(path) + " is a part of " + dialect.name()
                                 + " that this registry leaves out (expected: registration, discovery and health)",
-                        "See docs/dialects.md for what it speaks, or use a real " + dialect.name() + ".");
+                        "See docs/reference/dialects.md for what it speaks, or use a real " + dialect.name() + ".");
             }
         }
         unknownPath.handleRequest(exchange);

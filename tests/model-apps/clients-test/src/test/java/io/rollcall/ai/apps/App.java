@@ -22,10 +22,10 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
 /**
- * An application in this process, whose class path is that of its pom, and whose clients are those of docs/models.md.
+ * An application in this process, whose class path is that of its pom, and whose clients are those of docs/integrations/ai-models.md.
  */
 final class App implements Closeable {
-    private static final Path PAGE = Path.of("../../..", "docs", "models.md");
+    private static final Path PAGE = Path.of("../../..", "docs/integrations/ai-models.md");
     private static final Pattern EXAMPLE =
             Pattern.compile("(?ms)^## ([^\n]+)\n.*?^(?:~~~|```)(java|yaml)\n(.*?)^(?:~~~|```)$");
     private static final JavaCompiler JAVAC = ToolProvider.getSystemJavaCompiler();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The examples of docs/models.md start in either order of dependencies, and reach a server that has a place. */
+/** The examples of docs/integrations/ai-models.md start in either order of dependencies, and reach a server that has a place. */
 class ModelAppsTest {
     @TempDir
     private Path folder;

@@ -21,7 +21,7 @@ import tools.jackson.databind.node.ObjectNode;
 abstract class Comparison {
     static final JsonMapper JSON = new JsonMapper();
 
-    private static final Path PAGE = Path.of("../..", "docs", "dialects.md");
+    private static final Path PAGE = Path.of("../..", "docs/reference/dialects.md");
 
     /** The requests of each case, by what is special about it. */
     abstract Map<String, List<Message>> cases();
@@ -34,7 +34,7 @@ abstract class Comparison {
     /** Removes all entries. */
     abstract void clear(Server server);
 
-    /** The differences that stay: expressions for cases, each with what docs/dialects.md says. */
+    /** The differences that stay: expressions for cases, each with what docs/reference/dialects.md says. */
     abstract Map<String, String> intended();
 
     @Test

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The applications are those of docs/spring.md, and have the versions of docs/versioning.md. */
+/** The applications are those of docs/integrations/spring.md, and have the versions of docs/reference/versioning.md. */
 class DocumentedAppsTest {
     private static final Path APPS = Path.of("..");
     private static final Path DOCS = Path.of("../../..", "docs");
@@ -44,7 +44,7 @@ class DocumentedAppsTest {
     /** The code block of the page that contains {@code what}. */
     private static String block(String language, String what) throws IOException {
         return Pattern.compile("(?ms)^```" + language + "\n(.*?)^```")
-                .matcher(Files.readString(DOCS.resolve("spring.md")))
+                .matcher(Files.readString(DOCS.resolve("integrations/spring.md")))
                 .results()
                 .map(block -> block.group(1))
                 .filter(block -> block.contains(what))
@@ -53,7 +53,7 @@ class DocumentedAppsTest {
     }
 
     private static String row(String of) throws IOException {
-        return Files.readAllLines(DOCS.resolve("versioning.md")).stream()
+        return Files.readAllLines(DOCS.resolve("reference/versioning.md")).stream()
                 .filter(line -> line.startsWith("| " + of + " |"))
                 .findFirst()
                 .orElseThrow();

@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The states of docs/migrating.md, each as an instance of one service, which calls that service. */
+/** The states of docs/guides/migrating.md, each as an instance of one service, which calls that service. */
 class LeavingEurekaTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 

@@ -33,7 +33,7 @@ import org.openrewrite.maven.MavenExecutionContextView;
 import org.openrewrite.maven.MavenParser;
 import org.openrewrite.maven.tree.MavenRepository;
 
-/** The starters' recipes of docs/migrating.md, run by OpenRewrite on two applications with a common parent. */
+/** The starters' recipes of docs/guides/migrating.md, run by OpenRewrite on two applications with a common parent. */
 class RecipesTest {
     private static final String CLOUD = "org.springframework.cloud";
     private static final String VERSION = "0.1.0-SNAPSHOT";

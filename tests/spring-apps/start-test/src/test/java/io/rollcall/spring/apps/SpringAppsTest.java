@@ -12,7 +12,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Applications that follow docs/spring.md, packaged by their own poms, each a process beside the same registry. */
+/** Applications that follow docs/integrations/spring.md, packaged by their own poms, each a process beside the same registry. */
 @Execution(ExecutionMode.CONCURRENT)
 class SpringAppsTest {
     private static final int TERMINATED = 128 + 15;

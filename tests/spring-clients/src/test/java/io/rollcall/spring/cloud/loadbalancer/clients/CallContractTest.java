@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks the tables of docs/timeouts.md, docs/retries.md and docs/errors.md against every client, with real sockets.
+ * Checks the tables of docs/guides/timeouts.md, docs/guides/retries.md and docs/guides/errors.md against every client, with real sockets.
  */
 @ExtendWith(BalancedApps.Started.class)
 @Execution(ExecutionMode.CONCURRENT)
@@ -235,7 +235,7 @@ class CallContractTest {
         assertThat(users.requests()).isOne();
     }
 
-    /** Sends a POST, and compares the result with a column of docs/errors.md. */
+    /** Sends a POST, and compares the result with a column of docs/guides/errors.md. */
     private void assertFails(ContractClient client, String column, Reason reason, boolean processed) throws Exception {
         String documented = client.documented("errors", column);
         if (documented.startsWith("status ")) {

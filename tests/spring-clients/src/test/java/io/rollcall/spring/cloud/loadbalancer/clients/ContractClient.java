@@ -217,7 +217,7 @@ record ContractClient(
             case "retries" -> retriesRow;
             default -> errorsRow;
         };
-        List<List<String>> table = Files.readAllLines(Path.of("../../docs", page + ".md")).stream()
+        List<List<String>> table = Files.readAllLines(Path.of("../../docs", "guides/" + page + ".md")).stream()
                 .dropWhile(line -> !(line.startsWith("| Client |") && line.contains(column)))
                 .takeWhile(line -> line.startsWith("|"))
                 .map(line -> Stream.of(line.substring(1).split("\\|"))
