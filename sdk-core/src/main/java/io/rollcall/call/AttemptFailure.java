@@ -1,39 +1,41 @@
 package io.rollcall.call;
 
 /**
- * Why an attempt got no response. This decides whether the request may be sent again, and whether the failure counts
- * against the instance.
+ * The reason why an attempt got no response. The reason determines whether Rollcall may retry the request, and whether
+ * the failure counts against the instance.
  *
  * @since 0.1
  */
 public enum AttemptFailure {
     /**
-     * The instance cannot have seen the request: its host is unknown, the connection was not made, or it broke before
-     * the request was begun. Any request is sent again.
+     * The instance cannot have received the request. Its host is unknown, no connection was established, or the
+     * connection was lost before the request was written. Any request may be retried.
      */
     NOT_SENT,
     /**
-     * The instance refused to process the request, for example by HTTP/2's {@code REFUSED_STREAM}. Sent again if the
-     * body is replayable.
+     * The instance rejected the request without processing it, for example with HTTP/2's {@code REFUSED_STREAM}. The
+     * request may be retried if its body is replayable.
      */
     REFUSED,
     /**
-     * The connection broke, perhaps after the request was processed. Sent again if the request is repeatable:
-     * idempotent, with a replayable body. The server may only have closed an idle connection, so this counts against
-     * the instance only if no new connection can be made, or if its connections keep breaking without a response in
-     * between.
+     * The connection was lost, possibly after the instance processed the request. The request may be retried if it is
+     * idempotent and its body is replayable.
+     *
+     * <p>The server may simply have closed an idle connection. The failure therefore counts against the instance only
+     * if a new connection fails too, or if several connections are lost with no response in between.
      */
     BROKEN,
     /**
-     * The connection was made, but no response came in time. Sent again like {@link #BROKEN}, unless the
-     * {@linkplain io.rollcall.loadbalancer.policy.RetryPolicy#onTimeout policy} says otherwise.
+     * The connection was established, but the response timed out. The request is retried under the same conditions as
+     * for {@link #BROKEN}, unless the policy {@linkplain io.rollcall.loadbalancer.policy.RetryPolicy#onTimeout disables
+     * retries on timeout}.
      */
     TIMED_OUT,
-    /** The response violated the protocol. Counts against the instance; never sent again. */
+    /** The response violated the protocol. The failure counts against the instance, and the request is not retried. */
     INVALID,
     /**
-     * The caller cancelled or interrupted the call, or its own code threw, for example while writing the body. Does not
-     * count against the instance; never sent again.
+     * The caller cancelled or interrupted the call, or the caller's code threw an exception, for example while writing
+     * the body. The failure does not count against the instance, and the request is not retried.
      */
     CALLER
 }

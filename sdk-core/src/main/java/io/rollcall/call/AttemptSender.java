@@ -3,22 +3,23 @@ package io.rollcall.call;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a request to the instance of an attempt, with a client of the application's own. Invoked once for each attempt,
- * one after the other.
+ * A function that sends one attempt of a call with the application's own client. Rollcall invokes the sender once per
+ * attempt, and the attempts of a call do not overlap.
  *
- * @param <R> the reply, or a {@link java.util.concurrent.CompletionStage} of it for clients that do not block
+ * @param <R> the type of the reply, or a {@link java.util.concurrent.CompletionStage} of the reply for non-blocking
+ *     clients
  * @since 0.1
  */
 @FunctionalInterface
 public interface AttemptSender<R extends @Nullable Object> {
 
     /**
-     * Sends the request, and returns the reply. Another attempt follows if the attempt
-     * {@linkplain CallAttempt#responded reported} a status that is retried; the reply is then closed if it is
-     * {@link AutoCloseable}.
+     * Sends the request to the attempt's instance and returns the reply. If the sender {@linkplain
+     * CallAttempt#responded reports} a retryable status, Rollcall may make another attempt. In that case, Rollcall
+     * closes the discarded reply if it is {@link AutoCloseable}.
      *
-     * @throws Exception whatever the client throws. Its type and causes tell what happened; if they do not, call
-     *     {@link CallAttempt#failed} before
+     * @throws Exception if the client fails. Rollcall classifies the failure by the exception's type and causes. To
+     *     classify it yourself, call {@link CallAttempt#failed} before throwing.
      */
     R send(CallAttempt attempt) throws Exception;
 }

@@ -7,74 +7,79 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt of a call: what its {@link AttemptSender} needs to know, and what it can tell. An attempt without a
- * report succeeded if the sender returned a reply.
+ * One attempt of a balanced call. An {@link AttemptSender} reads the target instance from this object and reports the
+ * result to it. If the sender returns a reply without reporting a result, the attempt counts as successful.
  *
- * <p>Implemented by the SDK only. Threadsafe: reports may come on any thread, and only the first result counts.
+ * <p>Applications must not implement this interface.
+ *
+ * <p><em>Concurrency:</em> thread-safe. Any thread may report a result, and only the first result is used.
  *
  * @since 0.1
  */
 public interface CallAttempt extends AutoCloseable {
 
-    /** The instance to call. */
+    /** Returns the instance to call. */
     ServiceInstance instance();
 
     /**
-     * Headers to set on this attempt's request, by name: how long the caller still waits, if that is limited.
-     * Immutable.
+     * Returns an immutable map of the headers to set on this attempt's request. If the attempt has a time limit, the
+     * headers pass the remaining time to the instance.
      */
     Map<String, String> headers();
 
     /**
-     * Returns how long the attempt may wait for the response headers, or null if there is no limit. This is the
-     * policy's {@code attemptTimeout}, the rest of its {@code timeout}, or the time until the current {@link Deadline},
-     * whichever is shortest. A blocking sender must set it on its client. {@code callAsync} enforces it by itself.
+     * Returns how long the attempt may wait for the response headers, or null if there is no limit. The result is the
+     * shortest of the policy's {@code attemptTimeout}, the remainder of the policy's {@code timeout}, and the time
+     * until the current {@link Deadline}. A blocking sender must set this timeout on its client. {@code callAsync}
+     * enforces the timeout automatically.
      */
     @Nullable
     Duration timeout();
 
     /**
-     * An HTTP response began. Its status decides the outcome and whether there is another attempt; the headers
-     * {@code Retry-After}, {@code Content-Type}, {@value io.rollcall.http.RequestsInFlight#HEADER} and
-     * {@value io.rollcall.http.RefusedRequest#HEADER} are read.
+     * Reports that the HTTP response headers have arrived. The status determines the attempt's outcome and whether the
+     * request is retried. Rollcall reads the headers {@code Retry-After}, {@code Content-Type}, {@value
+     * io.rollcall.http.RequestsInFlight#HEADER} and {@value io.rollcall.http.RefusedRequest#HEADER}.
      *
-     * @param headers returns the value of a response header, or null; only called during this method
+     * @param headers returns the value of a response header, or null if it is absent; not used after this method
+     *     returns
      */
     void responded(int status, Function<String, @Nullable String> headers);
 
-    /** A response with this status began, whose headers do not matter. */
+    /** Reports that a response with the given status has arrived, without passing on its headers. */
     default void responded(int status) {
         responded(status, header -> null);
     }
 
     /**
-     * The value of the header {@code Retry-After} that the call's response should have instead of its own, because
-     * another instance asked for a shorter wait; null to leave the response as it is. Known when the call is over.
+     * Returns a replacement for the response's {@code Retry-After} header if another instance asked for a shorter
+     * delay. Returns null if the response should stay unchanged. Call this method after the call has completed.
      */
     @Nullable
     String shorterRetryAfter();
 
     /**
-     * Bytes of a body were sent or received, since the last time that this was called. Only for metrics: clouds charge
-     * for what crosses zones. Counted when the attempt ends.
+     * Adds to the number of body bytes that this attempt has sent or received. The total is recorded when the attempt
+     * is closed. It is used only for metrics, because cloud providers charge for cross-zone traffic.
      */
     void transferred(long bytes);
 
     /**
-     * Reports that there is no response, or that its body broke off, and ends the attempt. Rollcall trusts this report.
-     * Use {@link AttemptFailure#NOT_SENT} only if you know that nothing was sent, also before a redirect.
+     * Reports that no response arrived or that the response body was truncated, and closes the attempt. Rollcall does
+     * not verify this report. Use {@link AttemptFailure#NOT_SENT} only if you know that no request was sent, not even
+     * before a redirect.
      *
-     * @param cause the client's exception; if the call fails, its exception includes this one
+     * @param cause the client's exception, which is included in the call's exception if the call fails
      */
     void failed(AttemptFailure failure, Throwable cause);
 
     /**
-     * Keeps the attempt in flight after its sender returned, until it is {@linkplain #close() closed}: the caller will
-     * read the response's body.
+     * Keeps the attempt in flight until {@link #close()} is called. Use this method if the caller reads the response
+     * body after the sender has returned.
      */
     void keepOpen();
 
-    /** Ends the attempt. Only needed after {@link #keepOpen()}. */
+    /** Completes the attempt. Calling this method is required only after {@link #keepOpen()}. */
     @Override
     void close();
 }

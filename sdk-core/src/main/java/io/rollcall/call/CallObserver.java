@@ -4,29 +4,32 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observes balanced calls, each with all its attempts: for tracing, or to copy headers from the request being served.
- * Added by {@link io.rollcall.RollcallBuilder#callObserver}. Must be threadsafe and quick. Its exceptions are logged,
- * and the call continues.
+ * An observer of balanced calls and their attempts. Use an observer for tracing, or to copy headers from the incoming
+ * request to outgoing calls. Register it with {@link io.rollcall.RollcallBuilder#callObserver}.
+ *
+ * <p>Implementations must be thread-safe and must return quickly. If an observer throws an exception, Rollcall logs the
+ * exception and continues the call.
  *
  * @since 0.1
  */
 public interface CallObserver {
 
     /**
-     * A call is about to be made. Invoked on the caller's thread, whose context can be read here; the call itself may
-     * run on another thread. If the call does not go to a service, nothing follows.
+     * Captures the caller's context before a call starts. Rollcall invokes this method on the caller's thread, but may
+     * run the call on another thread. If the call is not addressed to a service, the returned {@link Caller} is not
+     * used.
      */
     Caller caller();
 
-    /** The code that makes a call. */
+    /** The context captured from the code that makes a call. */
     @FunctionalInterface
     interface Caller {
 
         /**
-         * Its call to {@code service} begins. A redirect to a service is another call.
+         * Starts observing a call to {@code service}. A redirect to a service is reported as a separate call.
          *
-         * @param headers sets a header of the request, which routes see too; null if the SDK cannot change the request,
-         *     as with {@link io.rollcall.DiscoveredService#call}
+         * @param headers sets a request header, which is also visible to routing rules; null if Rollcall cannot modify
+         *     the request, as with {@link io.rollcall.DiscoveredService#call}
          */
         ObservedCall begin(String service, CallRequest request, @Nullable BiConsumer<String, String> headers);
     }

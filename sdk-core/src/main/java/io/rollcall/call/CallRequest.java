@@ -7,7 +7,7 @@ import java.net.URI;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The properties of a request that decide which instances may receive it, and whether it may be sent again:
+ * The properties of a request that determine which instances may receive it and whether it may be retried. For example:
  *
  * <pre>{@code
  * CallRequest.http("GET", "/users/42").and("x-canary", "true")
@@ -15,52 +15,58 @@ import org.jspecify.annotations.Nullable;
  * CallRequest.once("INCR visits")
  * }</pre>
  *
- * <p>An adapter for a client implements this interface on top of the client's request, without copying. Its
- * {@code toString()} names the request in messages, as in {@code GET http://user-service/users/42}; it must not contain
- * secrets.
+ * <p>An adapter for a client can implement this interface as a view of the client's request. Rollcall uses {@code
+ * toString()} to identify the request in messages, as in {@code GET http://user-service/users/42}. That string must not
+ * contain secrets.
  *
  * @since 0.1
  */
 public interface CallRequest {
 
-    /** The attributes and key for routes and hash strategies. Always the same. */
+    /**
+     * Returns the attributes and the hash key that routes and hash strategies use. The result must not change during
+     * the call.
+     */
     RequestContext context();
 
-    /** Whether the request is idempotent. For HTTP, {@link io.rollcall.http.Idempotency} decides that. */
+    /**
+     * Returns whether the request is idempotent. For HTTP requests, use {@link io.rollcall.http.Idempotency} to decide.
+     */
     boolean isIdempotent();
 
     /**
-     * Whether the request's body, if it has one, can be written again. Called after each attempt, because a stream is
-     * replayable until it is read.
+     * Returns true if the request has no body or its body can be replayed. Rollcall checks this after each attempt,
+     * because a stream is replayable until it has been read.
      */
     boolean isReplayable();
 
     /**
-     * Whether only {@linkplain io.rollcall.model.ServiceInstance#secure() secure} instances may receive the request.
+     * Returns whether only {@linkplain io.rollcall.model.ServiceInstance#secure() secure} instances may receive the
+     * request.
      */
     boolean isSecure();
 
     /**
-     * The instance that was {@linkplain io.rollcall.DiscoveredService#choose(RequestContext) chosen} earlier for the
-     * first attempt, or null.
+     * Returns the instance that was already {@linkplain io.rollcall.DiscoveredService#choose(RequestContext) chosen}
+     * for the first attempt, or null to let the load balancer choose. The default is null.
      */
     default @Nullable ServiceInstance chosen() {
         return null;
     }
 
     /**
-     * Returns whether retries and hedges must stay with the instance of the first attempt, for example because that
-     * instance holds a session. Default: false.
+     * Returns whether retries and hedges must not go to any other instance than the first, for example because that
+     * instance holds a session. The default is false.
      */
     default boolean isPinned() {
         return false;
     }
 
     /**
-     * An HTTP request whose body, if it has one, can be written again. Routes see its method and path.
+     * Creates an HTTP request with a replayable body or no body. Routes can match its method and path.
      *
-     * @param method in capital letters; {@link Idempotency} decides whether the request is idempotent
-     * @param url a path, or a whole URL: only secure instances receive a request for https
+     * @param method the HTTP method in upper case; {@link Idempotency} determines whether the request is idempotent
+     * @param url a path or an absolute URL; a request for an https URL is sent only to secure instances
      */
     static Described http(String method, String url) {
         URI target = URI.create(url);
@@ -73,10 +79,10 @@ public interface CallRequest {
     }
 
     /**
-     * Creates a request that does no harm if two instances process it.
+     * Creates an idempotent request, which Rollcall may retry even if an instance has already processed it.
      *
-     * @param name identifies the request in messages, so it must not contain secrets. If requests with one name fail on
-     *     every instance, only those requests lose their retries
+     * @param name identifies the request in messages, and must not contain secrets. If requests with this name fail on
+     *     every instance, Rollcall suspends retries only for this name.
      */
     static Described repeatable(String name) {
         return new Described(name, RequestContext.of(RequestContext.NAME, name), true, false);
@@ -85,28 +91,31 @@ public interface CallRequest {
     /**
      * Creates a request that is not retried if an instance may have processed it.
      *
-     * @param name identifies the request, as for {@link #repeatable}
+     * @param name identifies the request in messages, and must not contain secrets
      */
     static Described once(String name) {
         return new Described(name, RequestContext.of(RequestContext.NAME, name), false, false);
     }
 
     /**
-     * A request whose body, if it has one, can be written again. Immutable.
+     * An immutable request with a replayable body or no body.
      *
-     * @param name for messages, without secrets
+     * @param name identifies the request in messages, and must not contain secrets
      * @since 0.1
      */
     record Described(String name, RequestContext.Attributes context, boolean isIdempotent, boolean isSecure)
             implements CallRequest {
 
-        /** The same request with one more attribute for routes, such as a header. */
+        /**
+         * Returns a copy of this request with an additional routing attribute, such as a header. Adding the {@value
+         * Idempotency#KEY} header makes the request idempotent.
+         */
         public Described and(String attribute, String value) {
             boolean repeatable = isIdempotent || attribute.equalsIgnoreCase(Idempotency.KEY);
             return new Described(name, context.and(attribute, value), repeatable, isSecure);
         }
 
-        /** The same request with a key for hash strategies and sticky splits. */
+        /** Returns a copy of this request with the given key for hash strategies and sticky traffic splits. */
         public Described key(String key) {
             return new Described(name, context.key(key), isIdempotent, isSecure);
         }

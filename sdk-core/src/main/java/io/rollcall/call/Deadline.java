@@ -6,14 +6,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When the caller of the request being served stops waiting. A balanced call tells the instance how long its caller
- * still waits, in the header {@value #HEADER}; the instance's filter binds the deadline to the thread that serves the
- * request. Balanced calls that this thread begins end with it, and pass on what is left.
+ * The time at which the caller of an incoming request stops waiting for the response.
+ *
+ * <p>A balanced call sends its remaining time in the {@value #HEADER} header. On the server, a filter binds the
+ * deadline to the thread that handles the request. Balanced calls made by that thread time out at the deadline, and
+ * they pass the remaining time on to the next service.
  *
  * <pre>{@code
  * Deadline deadline = Deadline.received(request.getHeader(Deadline.HEADER));
  * if (deadline.isPassed()) {
- *     response.setStatus(504); // nobody waits for the result
+ *     response.setStatus(504); // the caller has stopped waiting
  *     return;
  * }
  * try (Deadline.Scope scope = deadline.open()) {
@@ -21,19 +23,22 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Threads do not inherit a deadline. If the application hands it to work that continues after the response, the
- * server must call {@link #responseCompleted}. Rollcall's Spring filters and its gRPC interceptor do that. Threadsafe.
+ * <p>New threads do not inherit a deadline. If the application passes a deadline to work that continues after the
+ * response, the server must call {@link #responseCompleted}. Rollcall's Spring filters and gRPC interceptor make that
+ * call automatically.
+ *
+ * <p><em>Concurrency:</em> thread-safe.
  *
  * @since 0.1
  */
 public final class Deadline {
     /**
-     * The header with the milliseconds left when the request was sent. Envoy sends it too. A duration and not a time,
-     * because the clocks of two machines differ.
+     * The request header that holds the remaining time in milliseconds. Envoy sends the same header. The value is a
+     * duration rather than a timestamp, because the clocks of two machines may differ.
      */
     public static final String HEADER = "x-envoy-expected-rq-timeout-ms";
 
-    /** No caller waits so long: greater values are a mistake, such as a time in place of a duration. */
+    /** Larger header values are ignored as mistakes, such as a timestamp sent instead of a duration. */
     private static final Duration LONGEST = Duration.ofDays(1);
 
     private static final Pattern MILLIS = Pattern.compile("[0-9]{1,8}");
@@ -51,32 +56,32 @@ public final class Deadline {
         this.allowed = allowed;
     }
 
-    /** The deadline of the request that this thread serves; one that never passes if it has none. */
+    /** Returns the deadline that is bound to the current thread, or {@link #none()} if there is none. */
     public static Deadline current() {
         Deadline current = CURRENT.get();
         return current == null ? NONE : current;
     }
 
-    /** One that never passes. */
+    /** Returns a deadline that never expires. */
     public static Deadline none() {
         return NONE;
     }
 
-    /** One that passes after {@code left}, which may be zero. */
+    /** Creates a deadline that expires after the duration {@code left}, which may be zero. */
     public static Deadline in(Duration left) {
         return in(left, TimeSource.system());
     }
 
-    /** One that passes after {@code left} by {@code time}. */
+    /** Creates a deadline that expires after the duration {@code left}, as measured by the given time source. */
     public static Deadline in(Duration left, TimeSource time) {
         return new Deadline(time, time.nanoTime(), left);
     }
 
     /**
-     * The deadline that a request's header states.
+     * Creates a deadline from the value of the {@value #HEADER} request header.
      *
-     * @param millis the header's value: a whole number of milliseconds up to one day; any other value, or none, gives a
-     *     deadline that never passes
+     * @param millis a whole number of milliseconds, up to one day; null or an invalid value results in a deadline that
+     *     never expires
      */
     public static Deadline received(@Nullable String millis) {
         Duration left = parse(millis);
@@ -91,7 +96,7 @@ public final class Deadline {
         return left.compareTo(LONGEST) > 0 ? null : left;
     }
 
-    /** How long the caller still waits, zero if it has left; null if that is not known. */
+    /** Returns the remaining time, or zero if the deadline has expired. Returns null if there is no limit. */
     public @Nullable Duration left() {
         if (allowed == null || lifted) {
             return null;
@@ -100,16 +105,16 @@ public final class Deadline {
         return left.isNegative() ? Duration.ZERO : left;
     }
 
-    /** Whether the caller has left, so that work for it is in vain. */
+    /** Returns whether the deadline has expired, which means that the caller is no longer waiting for the response. */
     public boolean isPassed() {
         Duration left = left();
         return left != null && left.isZero();
     }
 
     /**
-     * Lifts this deadline, because the response to its request is complete. Calls that start afterwards, for example in
-     * a background task, are no longer limited by it. Running calls keep their limit. If the request failed after the
-     * deadline had passed, the deadline stays, so that abandoned work still stops.
+     * Disables this deadline because the response is complete. Calls that start afterwards, for example in a background
+     * task, are not limited by the deadline. Running calls keep their time limit. If the request failed after the
+     * deadline expired, the deadline stays active so that abandoned work still stops.
      *
      * @param failed whether the request ended with a server error or was cancelled
      */
@@ -119,7 +124,7 @@ public final class Deadline {
         }
     }
 
-    /** Binds this deadline to this thread until the scope is closed, which restores the previous one. */
+    /** Binds this deadline to the current thread. Closing the returned scope restores the previous deadline. */
     public Scope open() {
         Deadline before = CURRENT.get();
         set(this);
@@ -134,7 +139,7 @@ public final class Deadline {
         }
     }
 
-    /** While it is open, a deadline is bound to the thread that opened it, which must also close it. */
+    /** The binding of a deadline to a thread. The thread that opened the scope must also close it. */
     public interface Scope extends AutoCloseable {
         @Override
         void close();

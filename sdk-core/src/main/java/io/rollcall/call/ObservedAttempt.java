@@ -3,21 +3,27 @@ package io.rollcall.call;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a {@link CallObserver} how one attempt ended: once, on any thread.
+ * A callback that receives the result of one attempt for a {@link CallObserver}. Rollcall reports the result once, on
+ * any thread.
  *
  * @since 0.1
  */
 public interface ObservedAttempt {
-    /** Ignores the attempt. */
+    /** A callback that ignores the result. */
     ObservedAttempt IGNORED = new ObservedAttempt() {};
 
-    /** The instance's response began, with this HTTP status; 200 for other protocols. */
+    /**
+     * Called when the response headers arrive.
+     *
+     * @param status the HTTP status, or 200 for other protocols
+     */
     default void responded(int status) {}
 
     /**
-     * There was no response.
+     * Called when the attempt completes without a response.
      *
-     * @param cause null if the attempt was given up, for example because another attempt got a response first
+     * @param cause the failure, or null if the attempt was cancelled, for example because another attempt got a
+     *     response first
      */
     default void failed(@Nullable Throwable cause) {}
 }

@@ -6,28 +6,35 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a {@link CallObserver} about one call: its attempts, which may begin on several threads, and then once how the
- * call ended.
+ * A callback that receives the attempts and the result of one call for a {@link CallObserver}. Attempts may start on
+ * different threads. Rollcall reports the result of the call once.
  *
  * @since 0.1
  */
 public interface ObservedCall {
-    /** Ignores the call. */
+    /** A callback that ignores the call. */
     ObservedCall IGNORED = new ObservedCall() {};
 
     /**
-     * An attempt on {@code instance} begins.
+     * Called when an attempt on {@code instance} starts. Returns the callback for the attempt's result.
      *
-     * @param headers sets a header of this attempt's request alone; null if the SDK cannot change the request
+     * @param headers sets a request header for this attempt only; null if Rollcall cannot modify the request
      */
     default ObservedAttempt attempted(
             ServiceInstance instance, CallAttemptEvent.Kind kind, @Nullable BiConsumer<String, String> headers) {
         return ObservedAttempt.IGNORED;
     }
 
-    /** The call's response began, with this HTTP status; 200 for other protocols. */
+    /**
+     * Called when the headers of the call's final response arrive.
+     *
+     * @param status the HTTP status, or 200 for other protocols
+     */
     default void responded(int status) {}
 
-    /** There was no response: no instance was eligible or could be reached, or the caller gave up. */
+    /**
+     * Called when the call fails without a response, for example because no instance was reachable or the caller
+     * cancelled the call.
+     */
     default void failed(Throwable cause) {}
 }

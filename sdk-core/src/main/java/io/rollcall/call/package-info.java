@@ -1,6 +1,7 @@
 /**
- * Balanced calls whose attempts are made by a client of your own: another HTTP client, or another protocol. Selection,
- * retries, retry budget, circuit breakers and events are those of the SDK's own HTTP client.
+ * Load-balanced calls through your own client, such as another HTTP client or a client for another protocol. These
+ * calls use the same instance selection, retries, retry budget, circuit breakers and events as Rollcall's built-in HTTP
+ * client. Start with {@link io.rollcall.call.CallRequest} and {@link io.rollcall.call.AttemptSender}.
  */
 @NullMarked
 package io.rollcall.call;

@@ -4,14 +4,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which HTTP requests are idempotent, and may be sent again even if an instance may have processed them:
- * requests with the methods GET, HEAD, OPTIONS, TRACE, PUT and DELETE (RFC 9110, section 9.2.2), and requests with the
- * header {@value #KEY}.
+ * The rule for which HTTP requests are idempotent. Rollcall may retry an idempotent request even if an instance has
+ * already processed it.
+ *
+ * <p>A request is idempotent if its method is GET, HEAD, OPTIONS, TRACE, PUT or DELETE (RFC 9110, section 9.2.2), or if
+ * it has the {@value #KEY} header.
  *
  * @since 0.1
  */
 public final class Idempotency {
-    /** The request header by which a server recognises a repeated request. */
+    /** The request header that lets a server recognize a duplicate request. */
     public static final String KEY = "Idempotency-Key";
 
     private static final Set<String> METHODS = Set.of("GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE");
@@ -19,10 +21,10 @@ public final class Idempotency {
     private Idempotency() {}
 
     /**
-     * Whether a request is idempotent.
+     * Returns whether an HTTP request is idempotent.
      *
-     * @param method the request's method, in capital letters
-     * @param key the value of its header {@value #KEY}, or null
+     * @param method the request method in upper case
+     * @param key the value of the {@value #KEY} header, or null if the header is absent
      */
     public static boolean of(String method, @Nullable String key) {
         return METHODS.contains(method) || key != null;

@@ -8,34 +8,36 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For callers: the load that an instance reports in the headers of its responses, its {@linkplain RequestsInFlight
- * requests in flight} and the metrics of ORCA, as TEXT, JSON or BIN:
+ * A parser for the load that an instance reports in its response headers. It reads the number of {@linkplain
+ * RequestsInFlight requests in flight} and ORCA (Open Request Cost Aggregation) metrics in the TEXT, JSON or BIN
+ * format. For example:
  *
  * <pre>{@code
  * endpoint-load-metrics: TEXT application_utilization=0.62, rps_fractional=140, named_metrics.queue=3
  * }</pre>
  *
- * <p>The balanced clients read them by themselves. Stateless.
+ * <p>Rollcall's balanced clients read these headers automatically. This class is stateless.
  *
- * @see <a href="https://github.com/envoyproxy/envoy/blob/main/source/common/orca/orca_parser.cc">Envoy's reader</a>
+ * @see <a href="https://github.com/envoyproxy/envoy/blob/main/source/common/orca/orca_parser.cc">Envoy's ORCA
+ *     parser</a>
  * @since 0.1
  */
 public final class LoadHeaders {
-    /** The request header that asks servers for metrics that do not send them always, with the format. */
+    /** The request header that asks a server to report its load metrics. The value names the format. */
     public static final String WANTED = "endpoint-load-metrics-format";
 
-    /** The response header with the metrics. */
+    /** The response header that contains the load metrics. */
     public static final String METRICS = "endpoint-load-metrics";
 
-    /** As gRPC sends them: only the message, in Base64. */
+    /** The header that gRPC uses. It contains the Base64-encoded protobuf message without a format prefix. */
     private static final String MESSAGE = "endpoint-load-metrics-bin";
 
     private LoadHeaders() {}
 
     /**
-     * Reports the load to {@code selection}. What is not valid is ignored.
+     * Parses the load headers of a response and reports the load to {@code selection}. Invalid values are ignored.
      *
-     * @param headers the value of a response header by its name, or null
+     * @param headers returns the value of a response header, or null if it is absent
      */
     public static void report(Function<String, @Nullable String> headers, Selection selection) {
         RequestsInFlight.reported(headers.apply(RequestsInFlight.HEADER)).ifPresent(selection::reportedLoad);

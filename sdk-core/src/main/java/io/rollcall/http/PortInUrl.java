@@ -1,18 +1,19 @@
 package io.rollcall.http;
 
 /**
- * What a port in the URL of a balanced client's call means, as in {@code http://user-service:8080/}. An instance's port
- * is in the registry, so a call to a service needs none. Choose {@link #IGNORE} for code whose URLs were written for
- * DNS, such as that of Kubernetes or Docker Compose, and cannot be changed.
+ * The ways in which a balanced client can treat a port in a URL, as in {@code http://user-service:8080/}. A call to a
+ * service needs no port, because the registry provides the port of each instance. Choose {@link #IGNORE} if you cannot
+ * change URLs that were written for DNS-based discovery, as in Kubernetes or Docker Compose.
  *
  * @since 0.1
  */
 public enum PortInUrl {
     /**
-     * The URL names a socket: its host is looked up in DNS, and the call is not balanced. If DNS does not know the
-     * host, the exception says how to have it balanced. The default port of the URL's scheme counts as none.
+     * Treats a URL with a port as a plain host and port. The host is resolved through DNS, and the call is not
+     * load-balanced. If the DNS lookup fails, the exception explains how to enable load balancing. The scheme's default
+     * port (80 or 443) is treated as no port.
      */
     SOCKET,
-    /** The port is ignored where the host is a service's name, and the call is balanced. */
+    /** Ignores the port and load-balances the call if the host is a service name. */
     IGNORE
 }

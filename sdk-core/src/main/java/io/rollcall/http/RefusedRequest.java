@@ -1,16 +1,17 @@
 package io.rollcall.http;
 
 /**
- * The mark of a request that a full server refused before it began any work on it: the header {@value #HEADER} of a
- * response with status 503. Callers then send any request to another instance, even a POST; without the mark, a 503 may
- * come from a proxy after the work was done.
+ * The response header with which an overloaded server states that it rejected a request without processing it. If a 503
+ * response has the {@value #HEADER} header, Rollcall may retry the request on another instance, even if it is a POST. A
+ * 503 response without this header may come from a proxy after the request was processed.
  *
- * <p>A server that passes on the response of another one keeps the mark only if it has done no work of its own.
+ * <p>A server that forwards another server's response must remove the header if it has already done any work for the
+ * request.
  *
  * @since 0.1
  */
 public final class RefusedRequest {
-    /** The response header. Any value counts; write {@code true}. */
+    /** The name of the response header. Set it to {@code true}, although Rollcall accepts any value. */
     public static final String HEADER = "X-Rollcall-Refused";
 
     private RefusedRequest() {}

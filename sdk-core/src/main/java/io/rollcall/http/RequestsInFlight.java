@@ -5,32 +5,32 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests in progress at a server, which it reports to callers in the response header {@value #HEADER}. Use it
- * when the callers' strategy compares loads (least-request, peak-EWMA) and the service has many callers: each caller
- * then knows the load from all callers, not only its own, as in Prequal (Wydrowski et al., 2024).
+ * The response header in which a server reports how many requests it is processing. Send the {@value #HEADER} header if
+ * a service has many callers that use a load-aware strategy, such as least-request or peak-EWMA. Each caller then sees
+ * the total load of an instance instead of only its own requests, as in Prequal (Wydrowski et al., 2024).
  *
- * <p>A {@link io.rollcall.server.LoadShedder} counts them, whether it refuses any or not:
+ * <p>A {@link io.rollcall.server.LoadShedder} counts the requests in flight, even while it rejects none:
  *
  * <pre>{@code
  * response.setHeader(RequestsInFlight.HEADER, Integer.toString(shedder.inProgress()));
  * }</pre>
  *
- * <p>Stateless.
+ * <p>This class is stateless.
  *
  * @since 0.1
  */
 public final class RequestsInFlight {
-    /** The response header with the count, a whole number from 0. */
+    /** The name of the response header. Its value is an integer from 0 to 1,000,000. */
     public static final String HEADER = "X-Rollcall-Load";
 
-    /** More than any server serves at once: greater values are ignored. */
+    /** Larger values are ignored, because no server handles that many concurrent requests. */
     private static final int LIMIT = 1_000_000;
 
     private static final Pattern DIGITS = Pattern.compile("[0-9]{1,7}");
 
     private RequestsInFlight() {}
 
-    /** The count that a response header's value states, or empty without a valid one. */
+    /** Parses the header value. Returns empty if the value is null or invalid. */
     static OptionalInt reported(@Nullable String value) {
         if (value == null || !DIGITS.matcher(value).matches()) {
             return OptionalInt.empty();

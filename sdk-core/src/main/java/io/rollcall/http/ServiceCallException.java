@@ -14,12 +14,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes a balanced call that got no response: why, which attempts were made, and whether a server may have
- * processed the request. Every call without a response has one, unless the caller cancelled the call or the caller's
- * own code threw an exception.
+ * Describes a balanced call that got no response. The exception provides the reason, the attempts, and whether a server
+ * may have processed the request. It is not created if the caller cancelled the call or the caller's own code threw an
+ * exception.
  *
- * <p>Each client still throws the exception that its API promises, such as a {@link java.net.SocketTimeoutException} or
- * Spring's {@code ResourceAccessException}. Use {@link #find} to get this exception from it:
+ * <p>Each client still throws the exception that its API specifies, such as a {@link java.net.SocketTimeoutException}
+ * or Spring's {@code ResourceAccessException}. Use {@link #find} to extract the {@code ServiceCallException}:
  *
  * <pre>{@code
  * try (Response response = rollcall.httpClient().newCall(payment).execute()) {
@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>The cause is usually the last attempt's exception. The exceptions of earlier attempts are suppressed.
+ * <p>The cause is usually the last attempt's exception. The exceptions of earlier attempts are attached as suppressed
+ * exceptions.
  *
  * @since 0.1
  */
@@ -43,7 +44,8 @@ public final class ServiceCallException extends IOException {
     private final boolean mayHaveBeenProcessed;
 
     /**
-     * Why a call got no response. After several attempts, the last one decides. Later versions may add constants.
+     * The reason why a call got no response. If there were several attempts, the last attempt determines the reason.
+     * Later versions may add constants.
      *
      * @since 0.1
      */
@@ -60,7 +62,7 @@ public final class ServiceCallException extends IOException {
         /** The service's {@link io.rollcall.loadbalancer.policy.Bulkhead} and its queue are full. */
         BULKHEAD_FULL,
 
-        /** No connection was established, or its TLS handshake failed. This includes the target of a redirect. */
+        /** The connection or its TLS handshake failed, either to the instance or to the target of a redirect. */
         CONNECT_FAILED,
 
         /** The connection was closed or reset before the response headers arrived. */
@@ -75,7 +77,7 @@ public final class ServiceCallException extends IOException {
         /** A timeout of the service's policy or of the HTTP client expired. */
         TIMEOUT,
 
-        /** The {@linkplain io.rollcall.call.Deadline deadline} of the request that this process is serving passed. */
+        /** The {@linkplain io.rollcall.call.Deadline deadline} of the incoming request has expired. */
         DEADLINE_EXCEEDED,
 
         /** The {@link io.rollcall.Rollcall} that made the call was closed. */

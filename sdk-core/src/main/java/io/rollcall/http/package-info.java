@@ -1,4 +1,7 @@
-/** Balanced calls over HTTP, as their callers see them. */
+/**
+ * The exception, headers and options of load-balanced HTTP calls. Start with {@link
+ * io.rollcall.http.ServiceCallException} to handle a failed call.
+ */
 @NullMarked
 package io.rollcall.http;
 

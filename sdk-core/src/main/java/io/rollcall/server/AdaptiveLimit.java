@@ -6,23 +6,24 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether a server is overloaded, and how many requests it should then work on at once.
+ * Detects whether a server is overloaded, and finds the concurrency limit to apply during the overload.
  *
- * <p>Latency cannot tell: slow requests look like a queue. So it only raises a suspicion, and an experiment decides.
- * With fewer requests at once, an overloaded server still ends as many of them a second, because the others only
- * waited. Any other server ends fewer, whatever its requests are: then it gets its places back.
+ * <p>High latency alone does not prove an overload, because slow requests look the same as queued requests. High
+ * latency therefore only starts an experiment that lowers the limit. An overloaded server keeps its throughput under
+ * the lower limit, because the excess requests were only queueing. If throughput drops, the server was not overloaded,
+ * so the limit is raised again.
  *
  * <ol>
- *   <li>{@code OPEN}: nothing is refused until requests take twice as long as usual for two windows.
- *   <li>{@code FULL}: with a limit above what was in progress, counts how many requests end.
- *   <li>{@code FEWER}: counts the same with fewer places. The more is lost, the more places there are next; the longer
- *       requests take beside usual, the more must be lost for that.
+ *   <li>{@code OPEN}: no adaptive limit applies until the latency is twice the baseline for two consecutive windows.
+ *   <li>{@code FULL}: measures the throughput at the current limit, which starts above the observed concurrency.
+ *   <li>{@code FEWER}: measures the throughput at a reduced limit. The more throughput is lost, the higher the next
+ *       limit is. A larger loss is accepted if the latency is far above the baseline.
  * </ol>
  *
- * <p>The throughput decides as in Heiss and Wagner, "Adaptive Load Control in Transaction Processing Systems", VLDB
- * 1991, and in .NET's thread pool. Constants were chosen by simulation; times are in seconds.
+ * <p>Throughput-based control follows Heiss and Wagner, "Adaptive Load Control in Transaction Processing Systems", VLDB
+ * 1991, and the .NET thread pool. The constants were chosen by simulation. All times are in seconds.
  *
- * <p><em>Concurrency:</em> guarded by this object's monitor.
+ * <p><em>Concurrency:</em> all state is guarded by this object's monitor.
  */
 final class AdaptiveLimit {
     private enum Phase {
@@ -34,9 +35,11 @@ final class AdaptiveLimit {
     private static final double WINDOW = 0.25;
     private static final int ENDS_FOR_LATENCY = 30;
     private static final int ENDS_FOR_THROUGHPUT = 200;
-    /** No phase waits longer for requests that end seldom. */
+    /** The maximum time that a phase waits for requests to complete when throughput is low. */
     private static final double PATIENCE = 5;
-    /** A request that has been in progress for so long waits for something else, or nobody has told its end. */
+    /**
+     * Older requests are no longer counted. They are blocked on something else, or their completion was never reported.
+     */
     private static final double FORGOTTEN = 60;
 
     private static final double NEVER = Double.MAX_VALUE;
@@ -50,22 +53,22 @@ final class AdaptiveLimit {
     private long admissions;
     private boolean slow;
     private boolean suspected;
-    /** The mean latency when nothing waits in line. */
+    /** The baseline latency, which is the mean latency without queueing. */
     private double usual;
 
-    // The phase: when it began, and what has ended since when, with the sum of latencies.
+    // The start time of the current phase. The following fields hold its counts and its total latency.
     private double began;
     private int refused;
     private double countFrom;
     private int ended;
     private double busy;
 
-    // The last phase FULL: how long it counted, requests that ended each second, mean latency.
+    // The duration of the last FULL measurement. The following fields hold its throughput and mean latency.
     private double counted;
     private double throughput;
     private double latency;
 
-    /** One request. */
+    /** One admitted request. */
     record Place(double began, long number) {}
 
     AdaptiveLimit(int initial, int max) {
@@ -73,13 +76,13 @@ final class AdaptiveLimit {
         this.max = max;
     }
 
-    /** Null if the request is refused. */
+    /** Admits a request, or returns null if the request is rejected. */
     synchronized @Nullable Place begin(double now, Priority priority) {
         advance(now);
         forget(now);
         boolean admitted = open.size() < priority.places(atOnce());
         if (phase == Phase.FEWER ? admitted && countFrom == NEVER : phase == Phase.FULL && !admitted && refused == 0) {
-            count(now + 2 * stay()); // What began under the previous limit ends first.
+            count(now + 2 * stay()); // Skip requests admitted under the previous limit.
         }
         if (!admitted) {
             refused++;
@@ -106,7 +109,7 @@ final class AdaptiveLimit {
         return open.size();
     }
 
-    /** As the last overload has shown; 0 before the first. */
+    /** Returns the limit that was found during the last overload, or 0 if there has been no overload. */
     synchronized int found() {
         return found;
     }
@@ -115,18 +118,21 @@ final class AdaptiveLimit {
         return phase == Phase.OPEN ? max : (int) Math.min(max, Math.round(phase == Phase.FEWER ? fewer() : limit));
     }
 
-    /** Two thirds, or what Little's law allows for half as much again as the usual latency. */
+    /**
+     * Returns the reduced limit. It is 2/3 of the current limit, or the concurrency at which Little's law predicts 1.5
+     * times the baseline latency if that is lower.
+     */
     private double fewer() {
         double share = Math.min(1 / 1.5, 1.5 * usual / latency);
         return Math.max(1, Math.min(limit - 1, limit * Math.max(1 / 8.0, share)));
     }
 
-    /** How long a request stays while the limit is reached, by Little's law. */
+    /** Estimates the latency at the current limit with Little's law. */
     private double stay() {
         return Math.min(PATIENCE, limit / throughput);
     }
 
-    /** Who stays much longer than others does not wait in line with them. */
+    /** Stops counting requests that take much longer than the rest, because they are not part of the same queue. */
     private void forget(double now) {
         double oldest = now - (phase == Phase.OPEN ? FORGOTTEN : 4 * stay());
         for (Iterator<Place> places = open.iterator(); places.hasNext() && places.next().began < oldest; ) {
@@ -147,7 +153,7 @@ final class AdaptiveLimit {
             if (counting >= counted) {
                 decide(now, 1 - ended / (throughput * counting));
             } else if (countFrom == NEVER && passed > WINDOW / 2 + 4 * stay()) {
-                decide(now, 1); // Nobody makes room: they do not wait in line.
+                decide(now, 1); // No request completes, so the requests are not queueing.
             }
         } else if (counting >= (refused == 0 ? 2 : 1) * Math.max(WINDOW, stay())
                 && (ended >= ENDS_FOR_THROUGHPUT
@@ -169,7 +175,7 @@ final class AdaptiveLimit {
     }
 
     private void measured(double now, double counting) {
-        boolean others = 3 * ended / counting < throughput; // Not the requests for which the limit was found.
+        boolean others = 3 * ended / counting < throughput; // The workload has changed.
         throughput = ended / counting;
         counted = counting;
         latency = ended == 0 ? latency : busy / ended;
@@ -178,7 +184,7 @@ final class AdaptiveLimit {
         enter(reached && !others ? Phase.FEWER : Phase.OPEN, now);
     }
 
-    /** {@code lost}: the share of the throughput that the missing places cost. */
+    /** Sets the next limit. {@code lost} is the fraction of the throughput that was lost under the reduced limit. */
     private void decide(double now, double lost) {
         boolean needed = lost > 0.8 * (1 - fewer() / limit);
         usual = Math.max(usual, needed ? latency : lost > 0.15 ? busy / Math.max(1, ended) : 0);

@@ -13,11 +13,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For servers: notices an overload, finds out how many requests the server can then work on at once, and refuses those
- * above. So the requests it accepts are as quick at twice its capacity as below it, and callers know at once that they
- * should go elsewhere. A server that is not overloaded refuses nothing, however slow its requests are.
+ * An adaptive concurrency limiter that protects a server from overload. When it detects an overload, it measures how
+ * many concurrent requests the server can handle and rejects the excess. Accepted requests stay fast, and rejected
+ * callers can immediately retry on another instance. A server that is not overloaded rejects nothing, even if its
+ * requests are slow.
  *
- * <p>A filter asks before any work, and tells when the response is complete:
+ * <p>Call {@link #admit} in a filter before doing any work, and report when the response is complete:
  *
  * <pre>{@code
  * Optional<LoadShedder.Admitted> admitted = shedder.admit(request::getHeader);
@@ -26,18 +27,22 @@ import org.jspecify.annotations.Nullable;
  *     LoadShedder.refuse(response::setHeader);
  *     return;
  * }
- * try { chain.doFilter(request, response); } finally { admitted.get().end(response.getStatus()); }
+ * try {
+ *     chain.doFilter(request, response);
+ * } finally {
+ *     admitted.get().end(response.getStatus());
+ * }
  * }</pre>
  *
- * <p>Do not ask for health checks and probes: a full server is not down.
+ * <p>Exclude health checks and probes from load shedding, because an overloaded server is not down.
  *
- * <p>Threadsafe.
+ * <p><em>Concurrency:</em> thread-safe.
  *
  * @since 0.1
  */
 public final class LoadShedder {
     private static final int INITIAL = 20;
-    /** More than any server works on at once. */
+    /** Effectively unlimited, because no server handles this many concurrent requests. */
     private static final int UNLIMITED = 1_000_000;
 
     private static final int FIRST_ERROR = 500;
@@ -49,14 +54,14 @@ public final class LoadShedder {
     private final int initialLimit;
     private final AtomicLongArray refused = new AtomicLongArray(Priority.values().length);
 
-    /** Up to 20 requests at once are no overload. */
+    /** Creates a load shedder that never treats 20 or fewer concurrent requests as an overload. */
     public LoadShedder() {
         this(INITIAL, TimeSource.system());
     }
 
     /**
-     * Up to {@code initialLimit} requests at once are no overload, however slow they are. While there is one, the limit
-     * may be lower.
+     * Creates a load shedder that never treats {@code initialLimit} or fewer concurrent requests as an overload. During
+     * an overload, the limit may drop below {@code initialLimit}.
      *
      * @throws IllegalArgumentException if {@code initialLimit} is not positive
      */
@@ -65,7 +70,8 @@ public final class LoadShedder {
     }
 
     /**
-     * Also refuses requests above {@code maxLimit} at once, overloaded or not, for example because each takes memory.
+     * Creates a load shedder with a fixed upper limit. Requests beyond {@code maxLimit} are rejected even without an
+     * overload, which can be used to bound memory use.
      *
      * @throws IllegalArgumentException if a limit is not positive
      */
@@ -80,22 +86,22 @@ public final class LoadShedder {
         this.limit = new AdaptiveLimit(initialLimit, maxLimit);
     }
 
-    /** A request that may begin. {@link #end} it, whatever happens. */
+    /** An admitted request. The server must call {@link #end}, even if the request fails. */
     public interface Admitted {
 
         /**
-         * The response is complete, or there is none. Only the first call counts.
+         * Reports that the request has completed. Further calls have no effect.
          *
-         * @param status the response's status; 500 and above are reported as errors
+         * @param status the response status; 500 and above count as errors
          */
         void end(int status);
     }
 
     /**
-     * Whether a request that has just arrived may begin; empty if the server is full for its {@link Priority}. Event
-     * streams and upgraded connections always may, and take no place: they last long without work.
+     * Admits a new request, or returns empty if the limit for the request's {@link Priority} is reached. Event streams
+     * and protocol upgrades are always admitted and not counted, because they are long-lived and mostly idle.
      *
-     * @param headers returns the value of a request header, or null
+     * @param headers returns the value of a request header, or null if it is absent
      */
     public Optional<Admitted> admit(Function<String, @Nullable String> headers) {
         if (LastingRequest.is(headers)) {
@@ -116,22 +122,25 @@ public final class LoadShedder {
     }
 
     /**
-     * Sets the headers of a response with status 503 to a request that was not admitted: callers may send it to another
-     * instance, whatever it is, and to this one after a second.
+     * Sets the headers for the 503 response to a rejected request. The headers tell callers that they may retry on
+     * another instance immediately, or on this instance after one second.
      */
     public static void refuse(BiConsumer<String, String> headers) {
         headers.accept("Retry-After", "1");
         headers.accept(RefusedRequest.HEADER, "true");
     }
 
-    /** The load of the last second, the value of {@value LoadHeaders#METRICS}; null in the first second. */
+    /**
+     * Returns the load during the last second, as a value for the {@value LoadHeaders#METRICS} header. Returns null
+     * during the first second.
+     */
     public @Nullable String report() {
         return load.report(now(), limit.found());
     }
 
     /**
-     * How many requests of normal priority the server works on at once at most while it is overloaded, as the last
-     * overload has shown; {@code initialLimit} before the first.
+     * Returns the concurrency limit for normal-priority requests that was found during the last overload. Returns
+     * {@code initialLimit} if there has been no overload.
      */
     public int limit() {
         int found = limit.found();
@@ -139,19 +148,19 @@ public final class LoadShedder {
     }
 
     /**
-     * How many requests are in progress, without event streams, upgraded connections, and requests that began more than
-     * a minute ago: those wait for something else, or nobody has told their end.
+     * Returns the number of requests in progress. The count excludes event streams, upgraded connections, and requests
+     * that started more than a minute ago.
      */
     public int inProgress() {
         return limit.inProgress(now());
     }
 
-    /** How many requests of this priority were refused so far. */
+    /** Returns the total number of rejected requests with the given priority. */
     public long refused(Priority priority) {
         return refused.get(priority.ordinal());
     }
 
-    /** In seconds, since the beginning. */
+    /** Returns the seconds since this load shedder was created. */
     private double now() {
         return (double) (time.nanoTime() - originNanos) / TimeUnit.SECONDS.toNanos(1);
     }

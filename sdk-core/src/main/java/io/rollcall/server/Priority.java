@@ -4,26 +4,29 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much a request matters to a full server, as its header {@value #HEADER} says: {@code critical}, {@code high},
- * {@code normal} or {@code low}. Of the places that a {@link LoadShedder} has, the more important requests may take
- * more, so the less important ones are refused first.
+ * The priority of a request during an overload. Callers set the {@value #HEADER} header to {@code critical}, {@code
+ * high}, {@code normal} or {@code low}. A {@link LoadShedder} applies a higher concurrency limit to higher priorities,
+ * so it rejects low-priority requests first.
  *
  * @since 0.1
  */
 public enum Priority {
-    /** Without it the product does not work: up to half as many again as the limit. */
+    /** A request that the product cannot work without. It is admitted up to 150% of the concurrency limit. */
     CRITICAL,
-    /** Somebody waits for it: up to a quarter more than the limit. */
+    /** A request that a user is waiting for. It is admitted up to 125% of the concurrency limit. */
     HIGH,
-    /** The default: up to the limit. */
+    /** The default priority. Requests are admitted up to the concurrency limit. */
     NORMAL,
-    /** It can be made up for later, such as a prefetch or a nightly job: up to half the limit. */
+    /**
+     * A request that can be postponed, such as a prefetch or a nightly job. It is admitted up to 50% of the concurrency
+     * limit.
+     */
     LOW;
 
-    /** The request header. */
+    /** The request header that carries the priority. */
     public static final String HEADER = "X-Rollcall-Priority";
 
-    /** The priority that a header's value names, in any case; {@link #NORMAL} for any other value and for none. */
+    /** Parses a header value, ignoring case. Returns {@link #NORMAL} if the value is null or unknown. */
     public static Priority of(@Nullable String value) {
         return switch (value == null ? "" : value.trim().toLowerCase(Locale.ROOT)) {
             case "critical" -> CRITICAL;
@@ -33,7 +36,7 @@ public enum Priority {
         };
     }
 
-    /** How many requests may be in progress for one of this priority to begin. */
+    /** Returns the concurrency limit for requests of this priority. */
     int places(int limit) {
         return switch (this) {
             case CRITICAL -> limit + Math.max(2, (limit + 1) / 2);

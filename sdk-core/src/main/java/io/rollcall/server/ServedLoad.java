@@ -3,12 +3,13 @@ package io.rollcall.server;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The load of the last second, as callers read it.
+ * Builds the load report that a server sends to its callers, once per second.
  *
- * <p>Utilization is the mean share of the limit that was in use, so that calls per utilization, the weight in gRPC's
- * A58, is what this server could serve. Before the first overload nobody knows the limit, and the report has none.
+ * <p>Utilization is the average fraction of the concurrency limit that was in use. Callers divide the request rate by
+ * the utilization to estimate the server's capacity, as in gRPC's proposal A58. The report omits the utilization until
+ * the first overload, because the limit is unknown before then.
  *
- * <p><em>Concurrency:</em> guarded by this object's monitor.
+ * <p><em>Concurrency:</em> all state is guarded by this object's monitor.
  */
 final class ServedLoad {
     private double began;
@@ -17,14 +18,17 @@ final class ServedLoad {
     private int errors;
     private @Nullable String report;
 
-    /** {@code taken}: in seconds. */
+    /** Records a completed request that took {@code taken} seconds. */
     synchronized void served(double taken, boolean failed) {
         busy += taken;
         requests++;
         errors += failed ? 1 : 0;
     }
 
-    /** The report of the last whole second; null in the first. {@code limit}: 0 if it is not known. */
+    /**
+     * Returns the report for the last full second, or null during the first second. {@code limit} is 0 if the limit is
+     * unknown.
+     */
     synchronized @Nullable String report(double now, int limit) {
         double seconds = now - began;
         if (seconds >= 1) {

@@ -1,4 +1,4 @@
-/** Protects a server from more requests than it can serve. */
+/** Load shedding for servers. Start with {@link io.rollcall.server.LoadShedder}. */
 @NullMarked
 package io.rollcall.server;
 

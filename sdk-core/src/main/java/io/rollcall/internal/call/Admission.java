@@ -13,11 +13,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects instances for one call, and skips instances that must not receive it: a request for https is never sent in
- * cleartext, and an open circuit breaker admits no attempt. A selection for which no attempt is made must be
- * {@linkplain #release released}.
+ * Selects the instances for one call. It skips insecure instances for https requests, and instances whose circuit
+ * breaker is open. A selection that is not used for an attempt must be {@linkplain #release released}.
  *
- * <p><em>Concurrency:</em> threadsafe.
+ * <p><em>Concurrency:</em> thread-safe.
  */
 public final class Admission {
     private final CallState call;
@@ -26,7 +25,7 @@ public final class Admission {
         this.call = call;
     }
 
-    /** The instance for the first attempt. Nothing is sent for a caller that has left. */
+    /** Selects the instance for the first attempt. Fails immediately if the call has already timed out. */
     public Selection first() throws IOException {
         if (call.bounds().isMissed()) {
             throw call.timedOut(null);
@@ -63,14 +62,16 @@ public final class Admission {
                 null);
     }
 
-    /** An instance that neither {@code tried} nor an earlier selection used, or null if there is none. */
+    /**
+     * Selects an instance that the call has not tried yet. Returns null if there is none, or if the request is pinned.
+     */
     @Nullable
     Selection other(Selection tried) {
         Optional<Selection> next = call.request().isPinned() ? Optional.empty() : tried.next();
         return next.isEmpty() ? null : firstAdmitted(next.get());
     }
 
-    /** The same instance again, or null if its circuit breaker is open. */
+    /** Selects the same instance again. Returns null if its circuit breaker is open. */
     @Nullable
     Selection again(Selection tried) {
         Selection again = tried.again();
@@ -95,7 +96,7 @@ public final class Admission {
                 && (!isBreaking() || health(selection).permits());
     }
 
-    /** Returns a selection for which no attempt is made. */
+    /** Releases a selection that will not be used for an attempt. */
     public void release(Selection selection) {
         if (isBreaking()) {
             health(selection).release();

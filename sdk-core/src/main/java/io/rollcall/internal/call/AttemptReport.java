@@ -15,9 +15,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports how one attempt ended: to the balancer, to the instance's circuit breaker, to the latencies that hedges go
- * by, to the observers, and to the listener. Report one outcome for each attempt. The report is also the attempt's
- * entry in the {@link CallHistory}. Threadsafe.
+ * Reports the outcome of one attempt to the load balancer, the circuit breaker, the latency statistics for hedging, the
+ * observers and the listener. Callers must report exactly one outcome per attempt. This object is also the attempt's
+ * entry in the {@link CallHistory}. Thread-safe.
  */
 public final class AttemptReport {
     private final CallState call;
@@ -67,7 +67,11 @@ public final class AttemptReport {
         return known == null || known.mayHaveBeenProcessed();
     }
 
-    /** @param unfinished the outcome to report if the attempt is still running */
+    /**
+     * Returns the description of this attempt for a {@link ServiceCallException}.
+     *
+     * @param unfinished the outcome to report if the attempt is still running
+     */
     ServiceCallException.Attempt summary(Outcome unfinished) {
         AttemptResult known = result;
         if (known == null) {
@@ -87,9 +91,9 @@ public final class AttemptReport {
     }
 
     /**
-     * The response of {@code attempt} began; the attempt stays in flight.
+     * Reports that the response headers have arrived. The attempt stays in flight until the body is complete.
      *
-     * @param headers by name
+     * @param headers returns the value of a response header, or null
      */
     public void responded(AttemptResult attempt, Function<String, @Nullable String> headers) {
         observed.responded(attempt.status());
@@ -110,9 +114,10 @@ public final class AttemptReport {
     }
 
     /**
-     * No connection was made. That may be slowness, unless it was refused; so the instance is probed.
+     * Reports that no connection was established. Unless the connection was refused, the instance may only be slow, so
+     * this method also probes the instance.
      *
-     * @param connects whether a connection can be made; called on another thread
+     * @param connects tests the connection on a background thread
      */
     public void unconnected(Probe connects, Throwable failure) {
         call.calls().probes().failed(selection.instance().service(), connects);
@@ -129,9 +134,10 @@ public final class AttemptReport {
     }
 
     /**
-     * A connection broke that may have been used before. It only counts if no new connection can be made.
+     * Reports the loss of a connection that may have been idle in a pool. The failure counts against the instance only
+     * if a new connection fails too.
      *
-     * @param connects whether a connection can be made; called on another thread
+     * @param connects tests the connection on a background thread
      */
     public void endedUnlessItConnects(Probe connects, Throwable failure) {
         call.calls().probes().failed(selection.instance().service(), connects);
@@ -140,7 +146,10 @@ public final class AttemptReport {
                 .thenAccept(connected -> ended(connected ? Outcome.CANCELLED : Outcome.UNREACHABLE, failure));
     }
 
-    /** Another attempt got its response first: this one would have taken longer than until now. */
+    /**
+     * Reports that another attempt got a response first. The elapsed time is recorded as a lower bound of this
+     * attempt's latency.
+     */
     public void superseded() {
         if (kind != Kind.HEDGE && call.isTimed()) {
             call.recordLatency(tookNanos());
@@ -172,7 +181,7 @@ public final class AttemptReport {
         return call.calls().runtime().time().nanoTime() - startNanos;
     }
 
-    /** Returns the instance and what happened, for messages. */
+    /** Returns the instance and the result of the attempt, for use in exception messages. */
     @Override
     public String toString() {
         AttemptResult known = result;

@@ -6,30 +6,30 @@ import io.rollcall.model.Outcome;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** The result of an attempt, as far as it matters for another attempt. */
+/** The parts of an attempt's result that determine whether the request is retried. */
 public interface AttemptResult {
-    /** The first status of a server's failure. */
+    /** The lowest HTTP status that indicates a server error. */
     int SERVER_ERRORS = 500;
 
-    /** The selection, which also knows the instances tried before. */
+    /** Returns the attempt's selection, which also records the instances that were tried earlier. */
     Selection selection();
 
     boolean hasResponse();
 
-    /** Whether the instance sent the response, rather than a cache or an interceptor of the client. */
+    /** Returns whether the response came from the instance rather than from a client-side cache or interceptor. */
     default boolean isFromInstance() {
         return true;
     }
 
     int status();
 
-    /** The response's {@code Retry-After}, or null. */
+    /** Returns the delay in the response's {@code Retry-After} header, or null if there is none. */
     @Nullable
     Duration retryAfter();
 
     boolean isMarkedAsRefused();
 
-    /** The outcome that follows from the response. */
+    /** Returns the outcome that corresponds to the response. */
     default Outcome outcome() {
         int status = status();
         return status < SERVER_ERRORS
@@ -37,14 +37,17 @@ public interface AttemptResult {
                 : Outcome.ofStatus(status, retryAfter() != null || isMarkedAsRefused());
     }
 
-    /** Whether the response proves that the instance began no work on the request: 429, or a marked 503. */
+    /**
+     * Returns whether the instance rejected the request without processing it. This is true for status 429, and for
+     * status 503 with the rejection header.
+     */
     default boolean isRefused() {
         return outcome() == Outcome.OVERLOADED && (status() < SERVER_ERRORS || isMarkedAsRefused());
     }
 
     /**
-     * Whether the instance can have processed the request. It may have responded or refused before it received all of
-     * it.
+     * Returns whether enough of the request was sent that the instance could have processed it. An instance may respond
+     * before it has received the whole request.
      */
     boolean isSent();
 
@@ -53,12 +56,12 @@ public interface AttemptResult {
         return isSent() && (hasResponse() ? !isRefused() : kindOfFailure() != AttemptFailure.REFUSED);
     }
 
-    /** The kind of failure of an attempt without a response. */
+    /** Returns the kind of failure. Applies only to an attempt without a response. */
     AttemptFailure kindOfFailure();
 
-    /** Whether no connection was made, so that the attempt caused no load on a server. */
+    /** Returns whether the attempt failed to connect, and therefore caused no load on a server. */
     boolean isUnconnected();
 
-    /** Why there is no response. */
+    /** Returns the exception of an attempt without a response. */
     Throwable failure();
 }

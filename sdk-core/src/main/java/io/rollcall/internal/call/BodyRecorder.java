@@ -6,9 +6,9 @@ import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a copy of a small request body that can be produced only once, so that a retry can replay it.
+ * Keeps a copy of a small one-shot request body so that a retry can replay it.
  *
- * <p><em>Concurrency:</em> one thread at a time writes. Any thread may ask whether the body is replayable.
+ * <p><em>Concurrency:</em> only one thread may write at a time. Any thread may call {@link #isRecorded}.
  */
 public final class BodyRecorder {
     /** The size of the largest body that is kept in memory, in bytes. */

@@ -14,17 +14,17 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies each service's {@link Bulkhead}. A call takes a {@link Ticket}, starts when the ticket is admitted, and
- * closes the ticket when it is complete.
+ * Enforces the {@link Bulkhead} of each service. A call takes a {@link Ticket}, starts when the ticket is admitted, and
+ * closes the ticket on completion.
  *
- * <p>Calls that need a platform thread also share one limit over all services. A service with few running calls is
- * exempt from that limit, so that slow services cannot block a healthy one.
+ * <p>Calls that need a platform thread also share one limit across all services. A service with few running calls is
+ * exempt from the shared limit, so slow services cannot block a healthy service.
  *
- * <p><em>Concurrency:</em> threadsafe. All state is guarded by this object's monitor, and tickets are admitted outside
- * of it. A call that needs no thread and has no configured limit takes no lock.
+ * <p><em>Concurrency:</em> thread-safe. All state is guarded by this object's monitor. Waiting tickets are admitted
+ * outside the monitor. A call that needs no thread and has no configured limit takes no lock.
  */
 public final class Bulkheads {
-    /** Says why a call was rejected, for messages. */
+    /** The message for a call that a full bulkhead rejected. */
     public static final String FULL = "too many calls to the service are running and waiting."
             + " Next: find out why the service is slow, or raise the limits of its bulkhead";
 
@@ -41,7 +41,7 @@ public final class Bulkheads {
     /** Only services with running or waiting calls have an entry. */
     private final Map<String, Compartment> compartments = new HashMap<>();
 
-    /** The services whose next call waits only for a platform thread, in the order in which they get one. */
+    /** The services whose next call is waiting for a platform thread, in first-come, first-served order. */
     private final Set<Compartment> waitingForThread = new LinkedHashSet<>();
 
     private int platformThreads;
@@ -51,12 +51,12 @@ public final class Bulkheads {
         unlimited.admitted.complete(true);
     }
 
-    /** Returns a ticket that is admitted and holds no place. */
+    /** Returns an admitted ticket that does not count toward any limit. */
     public Ticket unlimited() {
         return unlimited;
     }
 
-    /** Returns the ticket of a call that needs none of Rollcall's threads. */
+    /** Returns a ticket for a call that does not run on one of Rollcall's threads. */
     public Ticket enter(String service, Bulkhead bulkhead) {
         Integer limit = bulkhead.maxConcurrentCalls();
         return limit == null ? unlimited : enter(service, limit, bulkhead.maxQueuedCalls(), false);
@@ -83,7 +83,7 @@ public final class Bulkheads {
         return ticket;
     }
 
-    /** Returns how many calls to {@code service} hold a place in its bulkhead. */
+    /** Returns the number of running calls that count toward the bulkhead of {@code service}. */
     public synchronized int running(String service) {
         Compartment compartment = compartments.get(service);
         return compartment == null ? 0 : compartment.running;
@@ -95,7 +95,7 @@ public final class Bulkheads {
         return compartment == null ? 0 : compartment.queue.size();
     }
 
-    /** Frees the place of {@code ticket}, and returns the tickets that may start instead. */
+    /** Releases {@code ticket}, and returns the queued tickets that can now start. */
     private synchronized List<Ticket> leave(Ticket ticket, Compartment compartment) {
         if (ticket.running) {
             ticket.running = false;
@@ -174,7 +174,7 @@ public final class Bulkheads {
         }
     }
 
-    /** One call's place in a bulkhead, or in its queue. Threadsafe. */
+    /** One call's permit for a bulkhead, or its position in the queue. Thread-safe. */
     public final class Ticket implements AutoCloseable {
         private final @Nullable Compartment compartment;
         private final int limit;
@@ -201,7 +201,7 @@ public final class Bulkheads {
             return !admitted.getNow(true);
         }
 
-        /** Frees the call's place in the bulkhead or in the queue. Closing a ticket again has no effect. */
+        /** Releases the permit or leaves the queue. Closing a ticket again has no effect. */
         @Override
         public void close() {
             if (compartment != null) {

@@ -3,21 +3,21 @@ package io.rollcall.internal.call;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** The time limits of a call. Threadsafe. */
+/** The time limits of a call. Implementations are thread-safe. */
 public interface CallBounds {
 
     boolean isCancelled();
 
-    /** What the policy and the request being served allow. */
+    /** Returns the limit that results from the policy's timeout and the deadline of the incoming request. */
     TimeLimit limit();
 
-    /** Whether {@link #limit()} was reached. */
+    /** Returns whether {@link #limit()} has expired. */
     boolean isMissed();
 
-    /** Whether the call has time left after this wait. */
+    /** Returns whether the call would still have time left after the given delay. */
     boolean hasRoomFor(Duration wait);
 
-    /** How long the attempt that begins now may take until its response begins, or null for no limit. */
+    /** Returns how long an attempt that starts now may wait for the response headers, or null if there is no limit. */
     @Nullable
     Duration attemptTimeout();
 }

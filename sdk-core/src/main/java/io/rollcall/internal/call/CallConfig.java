@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The configuration of balanced calls.
  *
- * @param threads makes the threads that run asynchronous calls of the own client, and hedges of all clients
- * @param keepAlive how long the own client keeps idle connections
- * @param portInUrl what a port in the URL means
- * @param networks the allowed networks
- * @param attempts receives each attempt, or null if there is no listener
- * @param observer follows each call, or null if there is none
- * @param deadlineHeaders tell an instance how long its caller still waits
- * @param circuitBreaker creates the circuit breakers of instances, or null if no service has any
+ * @param threads creates the threads for asynchronous calls of the built-in client and for hedges of all clients
+ * @param keepAlive how long idle connections stay in the pool
+ * @param portInUrl how a port in a URL is treated
+ * @param networks the networks that instance addresses must belong to
+ * @param attempts receives an event for each attempt, or null if there is no listener
+ * @param observer observes each call, or null if there is no observer
+ * @param deadlineHeaders the request headers that pass the remaining time to the instance
+ * @param circuitBreaker creates the circuit breakers of instances, or null if circuit breakers are disabled
  */
 public record CallConfig(
         ThreadFactory threads,
@@ -32,10 +32,10 @@ public record CallConfig(
         @Nullable CallObserver observer,
         List<String> deadlineHeaders,
         @Nullable CircuitBreakers circuitBreaker) {
-    /** Below what servers usually keep: 20 s (Tomcat) to 75 s (nginx). */
+    /** Shorter than the usual idle timeouts of servers, which range from 20 s (Tomcat) to 75 s (nginx). */
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(15);
 
-    /** With the default networks, without listener and circuit breakers. */
+    /** Returns the default configuration, which has no listener and no circuit breakers. */
     public static CallConfig on(ThreadFactory threads) {
         return new CallConfig(
                 threads,

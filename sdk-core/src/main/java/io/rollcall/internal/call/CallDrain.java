@@ -9,11 +9,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Waits for the outgoing calls of a process that ends. A request that the process still serves may need several calls,
- * one after the other, so this waits until no call has run for a while. If no call has run since this object was
- * created, it does not wait.
+ * Waits for outgoing calls to complete during shutdown. An incoming request may make several calls in sequence, so the
+ * drain waits until no call has run for 200 ms. It does not wait at all if no call has run since it was created.
  *
- * <p><em>Concurrency:</em> made and started by one thread; then polls on the scheduler and blocks no thread.
+ * <p><em>Concurrency:</em> one thread creates and starts the drain. It then polls on the scheduler without blocking a
+ * thread.
  */
 public final class CallDrain {
     private static final long QUIET_NANOS = Duration.ofMillis(200).toNanos();
@@ -25,26 +25,26 @@ public final class CallDrain {
     private long count;
     private long quietSince;
 
-    /** Create it when the process begins to end. */
+    /** Creates a drain. Call this constructor when shutdown starts. */
     public CallDrain(CallEnvironment calls) {
         this.calls = calls;
         this.quiet = !calls.outgoing().isAnyRunning();
         this.count = calls.outgoing().count();
     }
 
-    /** Blocks until no call has run for 200 ms; returns false if that takes longer than {@code bound}. */
+    /** Blocks until no call has run for 200 ms. Returns false if that takes longer than {@code bound}. */
     public boolean await(Duration bound) {
         try {
             return whenOver(bound).get(bound.plusSeconds(1).toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
-        } catch (ExecutionException | TimeoutException e) { // The scheduler does not run.
+        } catch (ExecutionException | TimeoutException e) { // The scheduler is not running.
             return false;
         }
     }
 
-    /** Completes with true when no call has run for 200 ms, or with false after {@code bound}. */
+    /** Returns a future that completes with true when no call has run for 200 ms, or with false after {@code bound}. */
     public CompletableFuture<Boolean> whenOver(Duration bound) {
         if (quiet && isQuiet()) {
             done.complete(true);
@@ -77,7 +77,7 @@ public final class CallDrain {
         }
     }
 
-    /** Whether no call runs, and none has begun since this was asked before. */
+    /** Returns true if no call is running and no call has started since the previous check. */
     private boolean isQuiet() {
         boolean running = calls.outgoing().isAnyRunning();
         long before = count;

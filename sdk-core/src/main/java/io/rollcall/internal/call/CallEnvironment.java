@@ -6,13 +6,13 @@ import java.util.concurrent.Executor;
 /**
  * The state that all calls of one {@link io.rollcall.Rollcall} share.
  *
- * @param runtime the clock, randomness and threads
+ * @param runtime provides the clock, random numbers and the scheduler
  * @param background runs blocking tasks
- * @param config what users configure
- * @param probes how unreachable instances are probed
- * @param openResponses the responses whose body is not complete
- * @param outgoing the calls that run now
- * @param bulkheads limit the concurrent calls to each service
+ * @param config the user's settings
+ * @param probes the connection probes for unreachable instances
+ * @param openResponses the responses whose body is incomplete
+ * @param outgoing the running calls
+ * @param bulkheads the limits on concurrent calls to each service
  */
 public record CallEnvironment(
         SdkRuntime runtime,
@@ -22,7 +22,7 @@ public record CallEnvironment(
         OpenResponses openResponses,
         OutgoingCalls outgoing,
         Bulkheads bulkheads) {
-    /** The state before the first call. */
+    /** Creates the initial state. */
     public static CallEnvironment of(SdkRuntime runtime, Executor background, CallConfig config) {
         OpenResponses responses = new OpenResponses();
         return new CallEnvironment(

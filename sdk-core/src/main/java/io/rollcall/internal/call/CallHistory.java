@@ -13,9 +13,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attempts of one call, including those before a redirect. Creates the call's {@link ServiceCallException}.
+ * The attempts of one call, including those before a redirect. The history creates the call's {@link
+ * ServiceCallException}.
  *
- * <p><em>Concurrency:</em> threadsafe. Hedges start on other threads, and a timer may create the exception while an
+ * <p><em>Concurrency:</em> thread-safe. Hedges start on other threads, and a timer may create the exception while an
  * attempt is still running.
  */
 public final class CallHistory {
@@ -30,16 +31,16 @@ public final class CallHistory {
         return List.copyOf(attempts);
     }
 
-    /** Records that a server responded with a redirect, and so may have processed the request. */
+    /** Records that a server responded with a redirect, which means that it may have processed the request. */
     public void redirected() {
         redirected = true;
     }
 
     /**
-     * Creates the exception for a call that fails now.
+     * Creates the exception for a failed call.
      *
-     * @param summary the start of the message, without a period; the attempts are appended
-     * @param cause the exception's cause; all other failures of attempts become suppressed exceptions
+     * @param summary the start of the message, to which the attempts are appended
+     * @param cause the exception's cause; the failures of other attempts become suppressed exceptions
      */
     public ServiceCallException failure(String service, Reason reason, String summary, @Nullable Throwable cause) {
         return failure(service, reason, summary, cause, cause);
@@ -52,7 +53,12 @@ public final class CallHistory {
         return timeout;
     }
 
-    /** @param omitted a failure that must not be suppressed, because it is the cause or carries the new exception */
+    /**
+     * Creates the exception for a failed call.
+     *
+     * @param omitted a failure to leave out of the suppressed exceptions, because adding it would create a duplicate or
+     *     a cycle
+     */
     ServiceCallException failure(
             String service, Reason reason, String summary, @Nullable Throwable cause, @Nullable Throwable omitted) {
         List<AttemptReport> all = attempts();

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Several observers as one that never throws, and whose calls end once. Threadsafe. */
+/** A composite observer that catches the exceptions of its delegates and reports each result only once. Thread-safe. */
 public record CallObservers(List<CallObserver> all) implements CallObserver {
     private static final Logger LOG = LoggerFactory.getLogger(CallObserver.class);
 
-    /** One for {@code all}, or null if there is none. */
+    /** Combines the given observers. Returns null if the list is empty. */
     public static @Nullable CallObserver of(List<CallObserver> all) {
         return all.isEmpty() ? null : new CallObservers(List.copyOf(all));
     }
@@ -76,7 +76,7 @@ public record CallObservers(List<CallObserver> all) implements CallObserver {
         }
     }
 
-    /** The results of those that have one. */
+    /** Applies {@code call} to each observer, and returns the results of the observers that did not throw. */
     private static <T, R> List<R> each(List<T> all, Function<T, R> call) {
         List<R> results = new ArrayList<>(all.size());
         for (T one : all) {

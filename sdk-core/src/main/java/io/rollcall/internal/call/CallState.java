@@ -25,10 +25,10 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that all attempts of one call share, for any client: the request, the service's balancer, the policy in
- * force when the call began, and the attempts so far.
+ * The state that all attempts of one call share, independent of the client. It includes the request, the load balancer,
+ * the policy at the start of the call, and the attempts so far.
  *
- * <p><em>Concurrency:</em> threadsafe, for hedges begin on other threads.
+ * <p><em>Concurrency:</em> thread-safe, because hedges start on other threads.
  */
 public final class CallState {
     private static final AtomicIntegerFieldUpdater<CallState> ATTEMPTS =
@@ -47,7 +47,11 @@ public final class CallState {
     private volatile @Nullable Selection last;
     private volatile boolean queuedTooLong;
 
-    /** @param observed receives the attempts and the end, or null */
+    /**
+     * Creates the state of a new call.
+     *
+     * @param observed receives the attempts and the result, or null if there is no observer
+     */
     public CallState(
             LoadBalancer balancer,
             CallRequest request,
@@ -84,17 +88,17 @@ public final class CallState {
         return admission;
     }
 
-    /** Records that the call's wait in the queue of its bulkhead ends now. */
+    /** Records that the call has left the bulkhead's queue. */
     public void dequeued() {
         queuedTooLong = !bounds.hasRoomFor(TimeLimit.enough(policy.timeout()));
     }
 
-    /** Returns whether a deadline or a queue left so little time that a timeout is not the instance's fault. */
+    /** Returns whether a deadline or queueing left so little time that a timeout is not the instance's fault. */
     public boolean hadTooLittleTime() {
         return queuedTooLong || bounds.limit().isTooShort();
     }
 
-    /** Creates the exception for this call, which fails now because of {@code why}. */
+    /** Creates the exception for this call, with {@code why} as the explanation in the message. */
     public ServiceCallException failure(Reason reason, String why, @Nullable Throwable cause) {
         return history.failure(balancer.service(), reason, summary(why), cause);
     }
@@ -106,10 +110,10 @@ public final class CallState {
     }
 
     /**
-     * Creates the exception for this call, whose {@code last} attempt got no response. After a timeout, it is a
-     * {@link SocketTimeoutException} that is caused by the {@link ServiceCallException}.
+     * Creates the exception for a call whose last attempt got no response. After a timeout, the result is a {@link
+     * SocketTimeoutException} whose cause is the {@link ServiceCallException}.
      *
-     * @param why why there is no further attempt
+     * @param why explains why the request is not retried
      */
     public IOException failure(AttemptResult last, String why) {
         ServiceCallException failure = failure(reason(last), why, last.failure());
@@ -117,8 +121,8 @@ public final class CallState {
     }
 
     /**
-     * Attaches this call's exception to the exception of the {@code last} attempt, as a suppressed one. Returns false
-     * if that exception accepts none, like Netty's timeouts.
+     * Adds this call's exception as a suppressed exception to the failure of the last attempt. Returns false if that
+     * failure has suppression disabled, as Netty's timeout exceptions do.
      */
     boolean attachFailure(AttemptResult last, String why) {
         Throwable carrier = last.failure();
@@ -139,14 +143,14 @@ public final class CallState {
         if (bounds.isMissed()) {
             return bounds.limit().reason();
         }
-        // A connection failure counts as BROKEN if it may have followed a redirect.
+        // A failure to connect is classified as BROKEN if it may have occurred after a redirect.
         AttemptFailure failure = last.kindOfFailure();
         boolean unconnected =
                 failure == AttemptFailure.BROKEN && ConnectionFailures.of(last.failure()) == AttemptFailure.NOT_SENT;
         return unconnected ? Reason.CONNECT_FAILED : ConnectionFailures.reason(failure);
     }
 
-    /** Returns the results of the attempts so far, without those before a redirect. */
+    /** Returns the results of the attempts since the last redirect. */
     List<AttemptResult> results() {
         return history.attempts().stream()
                 .filter(attempt -> attempt.belongsTo(this))
@@ -156,8 +160,8 @@ public final class CallState {
     }
 
     /**
-     * Returns the {@code Retry-After} that the call's response should have instead of its own, because {@code last} is
-     * overloaded and another instance asked for a shorter delay. Returns null to keep the response's own value.
+     * Returns a replacement {@code Retry-After} value if the last instance is overloaded and an earlier instance asked
+     * for a shorter delay. Returns null to keep the response's value.
      */
     public @Nullable String shorterRetryAfter(AttemptResult last) {
         if (!last.hasResponse() || last.outcome() != Outcome.OVERLOADED) {
@@ -180,7 +184,7 @@ public final class CallState {
         return bounds;
     }
 
-    /** Whether anything uses how long attempts take. */
+    /** Returns whether a listener, a circuit breaker or hedging needs the latency of attempts. */
     boolean isTimed() {
         return timed;
     }
@@ -192,9 +196,9 @@ public final class CallState {
     }
 
     /**
-     * An attempt begins on the instance of {@code selection}.
+     * Starts an attempt on the selected instance.
      *
-     * @param headers sets a header of its request; null if the SDK cannot change the request
+     * @param headers sets a header on the attempt's request; null if Rollcall cannot modify the request
      */
     public AttemptReport begin(Selection selection, Kind kind, @Nullable BiConsumer<String, String> headers) {
         calls.openResponses().endDropped();
@@ -210,7 +214,7 @@ public final class CallState {
         return report;
     }
 
-    /** The headers that tell the instance how long the attempt that begins now may take. */
+    /** Returns the deadline headers for an attempt that starts now. */
     Map<String, String> timeLeft() {
         Duration left = calls.config().deadlineHeaders().isEmpty() ? null : bounds.attemptTimeout();
         if (left == null || LastingRequest.is(request.context()::attribute)) {
@@ -226,12 +230,12 @@ public final class CallState {
         return headers;
     }
 
-    /** The last attempt does not count as one: it was refused before it began. */
+    /** Excludes the last attempt from the attempt limit, because its connection was refused. */
     void uncount() {
         ATTEMPTS.decrementAndGet(this);
     }
 
-    /** The response began that is the call's. */
+    /** Notifies the observer that the headers of the final response have arrived. */
     public void responded(int status) {
         if (observed != null) {
             observed.responded(status);
@@ -244,7 +248,7 @@ public final class CallState {
         }
     }
 
-    /** The call ends as {@code attempt} did. */
+    /** Reports the result of {@code attempt} to the observer as the result of the call. */
     void ended(AttemptResult attempt) {
         if (attempt.hasResponse()) {
             responded(attempt.status());
@@ -257,11 +261,11 @@ public final class CallState {
         return attempts;
     }
 
-    /** The newest selection for which an attempt was made: it knows all selections before it. */
+    /** Returns the selection of the latest attempt, which also records all earlier selections. */
     Selection last() {
         Selection newest = last;
         if (newest == null) {
-            throw new IllegalStateException("There was no attempt yet.");
+            throw new IllegalStateException("The call has not made an attempt yet.");
         }
         return newest;
     }

@@ -14,22 +14,25 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the circuit breakers of instances, named {@code service:id}. If there is a {@link CircuitBreakerRegistry}, it
- * contains each breaker from the first call to the instance until the instance is removed.
+ * Creates one circuit breaker per instance, named {@code service:id}. If a {@link CircuitBreakerRegistry} is
+ * configured, each breaker is registered on the first call to its instance and removed together with the instance.
  *
- * <p><em>Concurrency:</em> thread-safe. This object's monitor guards the registered breakers. Calls take it only once
- * per instance.
+ * <p><em>Concurrency:</em> thread-safe. This object's monitor guards the registered breakers. Calls acquire the monitor
+ * only once per instance.
  */
 public final class CircuitBreakers implements RollcallListener, AutoCloseable {
     private final @Nullable CircuitBreakerConfig byDefault;
     private final Map<String, CircuitBreakerConfig> byService;
     private final @Nullable CircuitBreakerRegistry registry;
-    /** By service, then by instance id. */
+    /** The registered breakers, keyed by service name and then by instance ID. */
     private final Map<String, Map<String, CircuitBreaker>> registered = new HashMap<>();
 
     /**
-     * @param byDefault the configuration for services that have none of their own, or null for no breakers
-     * @param byService not copied, because it decides whether the case of a name matters; must not change
+     * Creates the factory.
+     *
+     * @param byDefault the configuration for services that are not in {@code byService}, or null for no breakers
+     * @param byService the configuration for each service; must not change, because it is used without a copy to
+     *     preserve its case sensitivity
      * @param registry receives the breakers, or null
      */
     public CircuitBreakers(
@@ -52,7 +55,9 @@ public final class CircuitBreakers implements RollcallListener, AutoCloseable {
         return byService.getOrDefault(service, byDefault);
     }
 
-    /** Creates a closed breaker. It replaces the breaker of an earlier process with the same id. */
+    /**
+     * Creates a closed circuit breaker. It replaces the breaker of an earlier process that had the same instance ID.
+     */
     CircuitBreaker create(ServiceInstance instance, CircuitBreakerConfig config) {
         String name = instance.service() + ":" + instance.id();
         if (registry == null) {
@@ -68,7 +73,10 @@ public final class CircuitBreakers implements RollcallListener, AutoCloseable {
         }
     }
 
-    /** Checks all breakers of the service, because a call may create one just after its instance was removed. */
+    /**
+     * Removes the breakers of instances that are gone. All breakers of the service are checked, because a call may
+     * create a breaker just after its instance was removed.
+     */
     @Override
     public synchronized void onServiceChanged(ServiceChangedEvent event) {
         if (!event.removed().isEmpty() && registered.containsKey(event.service())) {

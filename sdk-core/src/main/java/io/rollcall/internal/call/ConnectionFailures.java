@@ -21,8 +21,8 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Classifies the exceptions of clients: those of the JDK, OkHttp, Apache HttpClient 5, Jetty and Reactor Netty. The
- * first known exception in the chain of causes decides. Exceptions of optional libraries are recognised by name.
+ * Classifies the exceptions of the JDK's client, OkHttp, Apache HttpClient 5, Jetty and Reactor Netty. The first known
+ * exception in the cause chain determines the result. Exceptions of optional libraries are recognized by class name.
  */
 public final class ConnectionFailures {
     private static final Map<String, AttemptFailure> BY_NAME = Map.ofEntries(
@@ -32,7 +32,7 @@ public final class ConnectionFailures {
             entry("io.netty.handler.timeout.ReadTimeoutException", AttemptFailure.TIMED_OUT),
             entry("io.netty.handler.timeout.WriteTimeoutException", AttemptFailure.TIMED_OUT),
             entry("org.springframework.cloud.gateway.support.TimeoutException", AttemptFailure.TIMED_OUT),
-            // The client's own pool had no free connection.
+            // The client's connection pool had no free connection.
             entry("reactor.pool.PoolAcquireTimeoutException", AttemptFailure.CALLER),
             entry("reactor.netty.internal.shaded.reactor.pool.PoolAcquireTimeoutException", AttemptFailure.CALLER));
 
@@ -50,8 +50,8 @@ public final class ConnectionFailures {
     private ConnectionFailures() {}
 
     /**
-     * The kind of failure of {@code thrown}: {@link AttemptFailure#CALLER} if it is not a network failure, or if this
-     * thread was interrupted. That closes sockets, which can cause any exception.
+     * Classifies {@code thrown}. Returns {@link AttemptFailure#CALLER} if it is not a network failure or if the current
+     * thread was interrupted. An interrupt closes sockets, which can cause any kind of exception.
      */
     public static AttemptFailure of(Throwable thrown) {
         if (Thread.currentThread().isInterrupted()) {
@@ -65,7 +65,7 @@ public final class ConnectionFailures {
                         : AttemptFailure.CALLER);
     }
 
-    /** What {@code failure} means for the instance. */
+    /** Returns the outcome to record for the instance after {@code failure}. */
     public static Outcome outcome(AttemptFailure failure) {
         return switch (failure) {
             case NOT_SENT, REFUSED, BROKEN, INVALID -> Outcome.CONNECTION_ERROR;
@@ -74,7 +74,7 @@ public final class ConnectionFailures {
         };
     }
 
-    /** Returns the reason of a call that ends with {@code failure}, which is not the caller's own. */
+    /** Returns the reason to report for a call that fails with {@code failure}. */
     public static Reason reason(AttemptFailure failure) {
         return switch (failure) {
             case NOT_SENT -> Reason.CONNECT_FAILED;
@@ -85,7 +85,7 @@ public final class ConnectionFailures {
         };
     }
 
-    /** Returns whether {@code attempt} timed out, either while it connected or while it waited for the response. */
+    /** Returns whether {@code attempt} timed out while connecting or while waiting for the response. */
     static boolean isTimeout(AttemptResult attempt) {
         return attempt.kindOfFailure() == AttemptFailure.TIMED_OUT || UnmadeConnection.isTimedOut(attempt.failure());
     }
@@ -106,7 +106,7 @@ public final class ConnectionFailures {
         if (e instanceof InterruptedException
                 || e instanceof InterruptedIOException
                 || e instanceof ClosedByInterruptException
-                || e instanceof FileNotFoundException // A file that was to be sent is missing.
+                || e instanceof FileNotFoundException // A file to upload is missing.
                 || e instanceof FileSystemException) {
             return AttemptFailure.CALLER;
         }

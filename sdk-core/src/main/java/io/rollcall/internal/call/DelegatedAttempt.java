@@ -17,18 +17,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An attempt that another client makes. Outcome and latency are reported when the response begins; the attempt stays in
- * flight until it is closed, or dropped.
+ * An attempt that is sent by the application's own client. The outcome and latency are reported when the response
+ * headers arrive. The attempt stays in flight until it is closed or garbage-collected.
  *
- * <p><em>Concurrency:</em> threadsafe. The first result is set atomically, and whoever set it reports it. A response
- * may be closed before it is entered among the open ones: each side sets its own field first and then reads the
- * other's.
+ * <p><em>Concurrency:</em> thread-safe. The result is set atomically, and the thread that sets it also reports it. A
+ * response may be closed before it is added to {@link OpenResponses}. To handle that race, each thread writes its own
+ * field before it reads the other thread's field.
  */
 final class DelegatedAttempt implements CallAttempt, AttemptResult {
     private static final int OK = 200;
     /**
-     * The number of broken connections without a response in between that count as a failure: more than a server closes
-     * at once in a pool.
+     * The number of consecutive lost connections that count as an instance failure. Fewer losses can happen when a
+     * server closes idle pooled connections.
      */
     private static final int MAX_BROKEN = 3;
 
@@ -43,12 +43,12 @@ final class DelegatedAttempt implements CallAttempt, AttemptResult {
     private volatile boolean closed;
     private volatile boolean kept;
 
-    /** Whether the failure is taken for the instance's without proof. */
+    /** Whether the connection failure was attributed to the instance without confirmation by a probe. */
     private volatile boolean unverified;
 
     private volatile @Nullable Throwable thrown;
 
-    /** A result: either a status, or a failure and its cause. */
+    /** Either a response status, or a failure and its cause. */
     private record Result(
             int status,
             @Nullable Duration retryAfter,
@@ -63,7 +63,7 @@ final class DelegatedAttempt implements CallAttempt, AttemptResult {
         call.calls().outgoing().begun();
     }
 
-    /** Whether {@code first} is the first result. */
+    /** Sets the result and returns true, unless the attempt already has a result. */
     private boolean settle(Result first) {
         boolean isFirst = result.compareAndSet(null, first);
         if (isFirst) {
@@ -88,7 +88,7 @@ final class DelegatedAttempt implements CallAttempt, AttemptResult {
         return call.bounds().attemptTimeout();
     }
 
-    /** The sender returned a reply. */
+    /** Records a success if the sender returned a reply without reporting a result. */
     void replied() {
         if (result.get() == null) {
             responded(OK);
@@ -139,12 +139,12 @@ final class DelegatedAttempt implements CallAttempt, AttemptResult {
 
     /**
      * Classifies an exception that the sender threw without reporting it. The returned future completes when the
-     * attempt has its result.
+     * attempt has a result.
      *
-     * <p>A client that follows redirects throws the same exception whether the instance or the redirect's target cannot
-     * be reached, and in the second case the request has been processed. So a connection failure proves that nothing
-     * was sent only if the exception names no other address, and a probe of the instance fails, too. A request that is
-     * safe to retry skips the probe if the exception names the instance, or if the probe could take long.
+     * <p>A client that follows redirects throws the same exception for an unreachable instance and for an unreachable
+     * redirect target. In the second case, the instance has already processed the request. The request therefore counts
+     * as unsent only if the exception names no other address and a probe of the instance also fails. Requests that are
+     * safe to retry skip the probe if the exception names the instance or if the probe could be slow.
      */
     CompletableFuture<?> threw(Throwable cause) {
         thrown = cause;
@@ -172,12 +172,15 @@ final class DelegatedAttempt implements CallAttempt, AttemptResult {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Records a connection failure without evidence that nothing was sent. Does nothing if there is a result. */
+    /**
+     * Records a connection failure after which the request may have been sent. Does nothing if the attempt already has
+     * a result.
+     */
     void failedAfterSending(Throwable cause) {
         if (!settle(new Result(0, null, false, AttemptFailure.BROKEN, cause))) {
             return;
         }
-        // A probe that connects does not clear an instance whose handshakes fail, or which accepts connections slowly.
+        // A successful TCP probe proves nothing if TLS handshakes fail or the instance accepts connections too slowly.
         if (!UnmadeConnection.isAboutOther(cause, instance())
                 && (UnmadeConnection.isHandshake(cause) || UnmadeConnection.isTimedOut(cause))) {
             report.ended(Outcome.CONNECTION_ERROR, cause);
@@ -206,7 +209,10 @@ final class DelegatedAttempt implements CallAttempt, AttemptResult {
         }
     }
 
-    /** What the client threw last, also after it reported a response; null for a reply. */
+    /**
+     * Returns the last exception that the client threw, even after it reported a response. Returns null if the client
+     * threw none.
+     */
     @Nullable
     Throwable thrown() {
         return thrown;
@@ -217,7 +223,7 @@ final class DelegatedAttempt implements CallAttempt, AttemptResult {
         kept = true;
     }
 
-    /** The sender returned a reply that its caller gets. */
+    /** Closes the attempt when its reply is returned to the caller, unless the sender called {@link #keepOpen}. */
     void release() {
         if (!kept) {
             close();

@@ -26,10 +26,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A call whose attempts are made by the application's own client: here on the caller's thread, and by a
- * {@link PendingCall} without one.
+ * A call whose attempts are sent by the application's own client. This class runs blocking calls on the caller's
+ * thread. {@link PendingCall} builds asynchronous calls on top of it.
  *
- * <p><em>Concurrency:</em> used by one thread at a time; each thread sees the changes of the previous one.
+ * <p><em>Concurrency:</em> used by one thread at a time. Each thread sees the changes of the previous thread.
  */
 public final class DelegatedCall {
     private static final Logger LOG = LoggerFactory.getLogger(DelegatedCall.class);
@@ -45,7 +45,7 @@ public final class DelegatedCall {
     }
 
     /**
-     * Makes attempts until one has the reply.
+     * Runs the call with retries and returns the final reply.
      *
      * @throws IOException as {@link io.rollcall.DiscoveredService#call} describes
      */
@@ -60,7 +60,7 @@ public final class DelegatedCall {
         }
     }
 
-    @SuppressWarnings("NullAway") // a reply may be null
+    @SuppressWarnings("NullAway") // A reply may be null.
     private <R extends @Nullable Object> R attempts(AttemptSender<R> sender) throws IOException {
         DelegatedAttempt attempt = first();
         while (true) {
@@ -71,7 +71,7 @@ public final class DelegatedCall {
                 try {
                     await(attempt.threw(e));
                 } finally {
-                    attempt.failedAfterSending(e); // Only if the wait for the probe was cut short.
+                    attempt.failedAfterSending(e); // No effect unless the probe was not awaited.
                 }
             }
             RetryDecision decision = next(attempt);
@@ -86,7 +86,7 @@ public final class DelegatedCall {
         }
     }
 
-    /** Waits until {@code event} completes, or until the call's time is over. */
+    /** Waits until {@code event} completes or the call times out. */
     private void await(CompletableFuture<?> event) throws IOException {
         if (event.isDone()) {
             return;
@@ -95,7 +95,7 @@ public final class DelegatedCall {
         try {
             event.get(left == null ? Long.MAX_VALUE : left.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            LOG.trace("The call continues without the event that it waited for.", e);
+            LOG.trace("Stopped waiting for a probe or a bulkhead permit; continuing the call.", e);
         } catch (InterruptedException e) {
             cancelled();
             Interruptions.check(e);
@@ -154,7 +154,7 @@ public final class DelegatedCall {
         throw failure instanceof IOException declared ? declared : new IOException(failure);
     }
 
-    /** Decides what follows {@code ended}, whose sender has returned or thrown: a retry, or the end of the call. */
+    /** Decides whether to retry after the sender has returned or thrown an exception. */
     RetryDecision next(DelegatedAttempt ended) {
         ended.replied();
         RetryDecision decision = RetryDecision.after(ended, call);
@@ -168,8 +168,8 @@ public final class DelegatedCall {
     }
 
     /**
-     * Returns the call's exception after its {@code last} attempt, or null if the call has a reply. A client's own kind
-     * of timeout is thrown again, so that the application's catch blocks still match.
+     * Returns the exception to throw after the last attempt, or null if the call has a reply. A client-specific timeout
+     * exception is rethrown so that the application's catch blocks still match.
      */
     @Nullable
     Throwable failure(DelegatedAttempt last, @Nullable String reason) {
@@ -202,7 +202,7 @@ public final class DelegatedCall {
         return call.calls().outgoing();
     }
 
-    /** The attempt on {@code next} will not be made. */
+    /** Cancels the call before it makes the attempt on {@code next}. */
     void cancel(Selection next) {
         call.admission().release(next);
         cancelled();
@@ -212,12 +212,12 @@ public final class DelegatedCall {
         call.failed(new CancellationException("The call was cancelled."));
     }
 
-    /** Returns the exception of a call that Rollcall stops because it is closed. */
+    /** Returns the exception for a call that is aborted because Rollcall is closed. */
     IOException closed() {
         return failed(call.failure(Reason.CLOSED, OutgoingCalls.CLOSED, null));
     }
 
-    /** Returns the exception of a call whose service's first lookup failed, or took too long. */
+    /** Returns the exception for a call that fails because the first lookup of the service failed or timed out. */
     public IOException unknown(Throwable lookup) {
         RegistryException cause = lookup instanceof RegistryException known
                 ? known
@@ -232,12 +232,12 @@ public final class DelegatedCall {
                         : call.failure(Reason.REGISTRY_UNAVAILABLE, String.valueOf(cause.getMessage()), cause));
     }
 
-    /** The time left for the whole call, or null without a limit. */
+    /** Returns the remaining time of the whole call, or null if there is no limit. */
     public @Nullable Duration timeLeft() {
         return bounds.left();
     }
 
-    /** Whether the reply to the request may only come when both sides have said all. */
+    /** Returns whether the request is a protocol upgrade, whose reply may arrive only when the connection closes. */
     boolean isUpgrade() {
         return LastingRequest.isUpgrade(call.request().context()::attribute);
     }
@@ -250,7 +250,7 @@ public final class DelegatedCall {
                     .scheduler()
                     .schedule(() -> background(task), delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException closed) {
-            return CompletableFuture.completedFuture(null); // PendingCall notices that Rollcall is closed.
+            return CompletableFuture.completedFuture(null); // PendingCall detects that Rollcall is closed.
         }
     }
 
@@ -263,8 +263,8 @@ public final class DelegatedCall {
     }
 
     /**
-     * Closes a reply that nobody reads, and does not wait for it: to keep the connection, clients first read the rest
-     * of the body, which a stuck instance may never send.
+     * Closes a discarded reply on a background thread. Closing may block, because clients read the rest of the body to
+     * keep the connection reusable.
      */
     void discard(@Nullable Object reply) {
         if (reply instanceof AutoCloseable open) {
@@ -272,7 +272,7 @@ public final class DelegatedCall {
                 try {
                     open.close();
                 } catch (Exception e) {
-                    LOG.debug("A response that nobody reads broke.", e);
+                    LOG.debug("Failed to close a discarded response.", e);
                 }
             });
         }

@@ -18,12 +18,11 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one instance beyond the balancer's statistics: its circuit breaker, if there is one, and whether
- * connections can be made. Kept in the {@linkplain Selection#memory balancer's memory} of the instance, and dropped
- * with it.
+ * The circuit breaker and the connection probe of one instance. This object is stored in the {@linkplain
+ * Selection#memory load balancer's state} for the instance and is discarded together with that state.
  *
- * <p><em>Concurrency:</em> threadsafe, the breaker by resilience4j's own means; the probe in progress is guarded by
- * this object's monitor.
+ * <p><em>Concurrency:</em> thread-safe. The circuit breaker synchronizes itself. The running probe is guarded by this
+ * object's monitor.
  */
 final class InstanceHealth {
     private final @Nullable CircuitBreaker breaker;
@@ -53,19 +52,25 @@ final class InstanceHealth {
         return made;
     }
 
-    /** Whether an attempt may be made now. Each true must be followed by {@link #report} or {@link #release}. */
+    /**
+     * Acquires the circuit breaker's permission for an attempt. If the result is true, the caller must later call
+     * {@link #report} or {@link #release}.
+     */
     boolean permits() {
         return breaker == null || breaker.tryAcquirePermission();
     }
 
-    /** The attempt that was permitted is not made. */
+    /** Releases the permission for an attempt that is not made. */
     void release() {
         if (breaker != null) {
             breaker.releasePermission();
         }
     }
 
-    /** Records the outcome of an attempt; {@code failure} is why there is no response. */
+    /**
+     * Records the outcome of an attempt in the circuit breaker. {@code failure} is the exception of an attempt without
+     * a response.
+     */
     void report(Selection selection, Outcome outcome, long nanos, @Nullable Throwable failure) {
         if (breaker == null) {
             return;
@@ -93,21 +98,21 @@ final class InstanceHealth {
         }
     }
 
-    /** A connection broke; returns how many did since the last response. */
+    /** Records a lost connection, and returns the number of connections lost since the last response. */
     int broke() {
         return broken.incrementAndGet();
     }
 
     /**
-     * Whether the instance can be connected to, by a probe on another thread. All callers meanwhile share its result.
-     * True if probing is no longer possible.
+     * Tests on a background thread whether the instance accepts connections. Concurrent callers share one probe. The
+     * result is true if the probe cannot run.
      */
     synchronized CompletableFuture<Boolean> connects(BooleanSupplier how, Executor background) {
         if (probe.isDone()) {
             try {
                 probe = CompletableFuture.supplyAsync(how::getAsBoolean, background)
                         .exceptionally(failed -> true);
-            } catch (RejectedExecutionException | OutOfMemoryError e) { // The latter also without a free thread.
+            } catch (RejectedExecutionException | OutOfMemoryError e) { // The JVM throws OutOfMemoryError if it cannot create a thread.
                 probe = CompletableFuture.completedFuture(true);
             }
         }

@@ -4,12 +4,13 @@ import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Requests whose response goes on for as long as both sides like: event streams, and upgrades such as WebSockets. */
+/** Detects long-lived requests, which are event streams and protocol upgrades such as WebSockets. */
 public final class LastingRequest {
     private LastingRequest() {}
 
     /**
-     * The JDK's client offers to upgrade each request to HTTP/2, which says nothing about the response.
+     * Returns whether a request is long-lived. An upgrade to {@code h2c} does not count, because the JDK's client
+     * offers it on ordinary requests.
      *
      * @param headers returns the value of a request header, or null
      */

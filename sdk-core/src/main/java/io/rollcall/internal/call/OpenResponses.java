@@ -10,12 +10,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The responses whose body is not complete. If a caller drops a response without closing it, the response would be in
- * flight for ever. Here it ends when the garbage collector finds its attempt, like the connection of such a call in
- * OkHttp.
+ * Tracks the responses whose body is incomplete. A response that the caller never closes would otherwise stay in flight
+ * forever. This class completes such a leaked response after its attempt is garbage-collected, as OkHttp does for
+ * leaked connections.
  *
- * <p><em>Concurrency:</em> threadsafe. The garbage collector finds dropped responses; the next attempt of any call ends
- * them.
+ * <p><em>Concurrency:</em> thread-safe. The garbage collector enqueues leaked responses, and the next attempt of any
+ * call completes them.
  */
 public final class OpenResponses {
     private static final int SWITCHING_PROTOCOLS = 101;
@@ -24,14 +24,20 @@ public final class OpenResponses {
     private final Set<Entry> open = ConcurrentHashMap.newKeySet();
     private final ReferenceQueue<Object> dropped = new ReferenceQueue<>();
 
-    /** The response to {@code attempt} began; {@code selection} is in flight until it is {@link #end ended}. */
+    /**
+     * Starts tracking the response to {@code attempt}. The selection stays in flight until the entry is {@linkplain
+     * #end removed}.
+     */
     public Entry begin(Object attempt, Selection selection, int status, @Nullable String contentType) {
         Entry entry = new Entry(attempt, dropped, selection, hasEnd(status, contentType));
         open.add(entry);
         return entry;
     }
 
-    /** Event streams and upgraded connections have no end, so closing does not wait for them. */
+    /**
+     * Returns false for event streams and upgraded connections. They may last indefinitely, so shutdown does not wait
+     * for them.
+     */
     private static boolean hasEnd(int status, @Nullable String contentType) {
         return status != SWITCHING_PROTOCOLS
                 && (contentType == null || !contentType.toLowerCase(Locale.ROOT).startsWith(EVENT_STREAM));
@@ -41,7 +47,7 @@ public final class OpenResponses {
         open.remove(entry);
     }
 
-    /** Whether any body is being read that will end. */
+    /** Returns whether a caller is reading a finite response body. */
     boolean isAnyRead() {
         endDropped();
         return open.stream().anyMatch(entry -> entry.read);
@@ -55,7 +61,10 @@ public final class OpenResponses {
         }
     }
 
-    /** Refers to the selection but not to the attempt, which the call holds. */
+    /**
+     * A tracked response. The entry holds no strong reference to the attempt, so a leaked attempt can be
+     * garbage-collected.
+     */
     public static final class Entry extends PhantomReference<Object> {
         private final Selection selection;
         private final boolean hasEnd;

@@ -5,13 +5,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * The calls that this process makes now, with any client: each until its response begins, and then while its body
- * {@linkplain OpenResponses#isAnyRead is read}.
+ * Counts the running calls of this process across all clients. A call counts as running until its response headers
+ * arrive, and again while its body {@linkplain OpenResponses#isAnyRead is being read}.
  *
- * <p><em>Concurrency:</em> threadsafe; counting takes no lock.
+ * <p><em>Concurrency:</em> thread-safe. Counting takes no lock.
  */
 public final class OutgoingCalls {
-    /** Says why a call failed, for messages. */
+    /** The message for a call that fails because Rollcall is closed. */
     public static final String CLOSED = "Rollcall is closed";
 
     private final LongAdder begun = new LongAdder();
@@ -24,12 +24,12 @@ public final class OutgoingCalls {
         this.responses = responses;
     }
 
-    /** A call begins, which will be {@linkplain #answered answered} or fail. */
+    /** Records the start of a call. The caller must later call {@link #answered}. */
     public void begun() {
         begun.increment();
     }
 
-    /** The response of a call begins, or there will be none. */
+    /** Records that a call has received its response headers or has failed. */
     public void answered() {
         answered.increment();
     }
@@ -42,7 +42,7 @@ public final class OutgoingCalls {
         pending.remove(call);
     }
 
-    /** Fails all calls of {@code callAsync} that are not complete. */
+    /** Fails all incomplete calls that were started by {@code callAsync}. */
     public void close() {
         closed = true;
         pending.forEach(PendingCall::abort);
@@ -52,12 +52,15 @@ public final class OutgoingCalls {
         return closed;
     }
 
-    /** How many calls have begun since the start. */
+    /** Returns the total number of calls that have started. */
     long count() {
         return begun.sum();
     }
 
-    /** Whether any call runs. Reads the ended calls first: if the same number has begun, no call ran in between. */
+    /**
+     * Returns whether any call is running. The completed count is read before the started count, so equal counts prove
+     * that no call ran between the two reads.
+     */
     boolean isAnyRunning() {
         long over = answered.sum();
         return begun.sum() != over || responses.isAnyRead();

@@ -15,16 +15,17 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attempts of a call whose client does not block. Whoever completes or cancels this ends the attempt that runs.
+ * An asynchronous call through the application's non-blocking client. Completing or cancelling this future cancels the
+ * running attempt.
  *
- * <p><em>Concurrency:</em> attempts follow each other, each on the thread on which the last one ended; waits end on a
- * thread that may block.
+ * <p><em>Concurrency:</em> attempts run sequentially. A retry starts on the thread that completed the previous attempt.
+ * After a delay, it starts on a background thread that may block.
  */
 public final class PendingCall<R extends @Nullable Object> extends CompletableFuture<R> {
     private final DelegatedCall call;
     private final AttemptSender<? extends CompletionStage<R>> sender;
     private final Bulkheads.Ticket ticket;
-    /** What this waits for: a look-up, a reply, or the next attempt. */
+    /** The step that this call is waiting for, which is a lookup, a reply or a retry delay. */
     private volatile CompletableFuture<?> running = new CompletableFuture<>();
 
     private volatile boolean aborted;
@@ -35,7 +36,10 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
         this.ticket = call.enterBulkhead();
     }
 
-    /** Makes attempts once the service's first {@code lookup} completes, or immediately if that is null. */
+    /**
+     * Starts the first attempt when the service's first {@code lookup} completes, or immediately if {@code lookup} is
+     * null.
+     */
     public PendingCall<R> start(@Nullable CompletionStage<?> lookup) {
         call.outgoing().add(this);
         whenComplete((reply, failure) -> {
@@ -46,7 +50,8 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
         if (ticket.admitted().isDone()) {
             runOrFail(() -> lookUp(lookup));
         } else {
-            // On another thread, because each call that completes immediately would admit the next one recursively.
+            // Continue on another thread. Otherwise each call that completes immediately would admit the next call
+            // recursively.
             await(ticket.admitted().thenRunAsync(() -> {}, call::background), call.timeLeft(), (admitted, failure) -> {
                 call.dequeued();
                 lookUp(lookup);
@@ -61,7 +66,8 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
         fail(call.closed());
     }
 
-    // The place in the bulkhead is freed first, because the caller may start its next call as soon as this completes.
+    // Completes the call. The bulkhead permit is released first, because the caller may immediately start its next
+    // call.
     private boolean succeed(R reply) {
         ticket.close();
         return complete(reply);
@@ -72,7 +78,9 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
         return completeExceptionally(failure);
     }
 
-    /** Each step may run the application's code, such as its {@code CallRequest} or its strategy. */
+    /**
+     * Runs {@code step} and fails the call if it throws. A step may run application code, such as a custom strategy.
+     */
     private void runOrFail(Runnable step) {
         try {
             step.run();
@@ -106,7 +114,7 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
     }
 
     private void send(DelegatedAttempt attempt) {
-        if (aborted) { // The exception may already say that nothing was processed.
+        if (aborted) { // The caller may already have been told that nothing was processed.
             attempt.close();
             return;
         }
@@ -133,12 +141,17 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
             return;
         }
         await(classified.copy(), call.timeLeft(), (probed, cutShort) -> {
-            attempt.failedAfterSending(thrown); // Only if the wait for the probe was cut short.
+            attempt.failedAfterSending(thrown); // No effect unless the probe was not awaited.
             ended(attempt, noReply, immediate);
         });
     }
 
-    /** @param immediate whether the sender's stage was already complete; the stack must not grow with each attempt */
+    /**
+     * Retries or completes the call after an attempt.
+     *
+     * @param immediate whether the sender's stage was already complete; the retry then runs on another thread to keep
+     *     the stack from growing
+     */
     private void ended(DelegatedAttempt attempt, R reply, boolean immediate) {
         RetryDecision decision = call.next(attempt);
         Selection next = decision.next();
@@ -166,7 +179,7 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
         });
     }
 
-    /** Waits for {@code stage}, but no longer than {@code limit} or than this call is pending. */
+    /** Waits for {@code stage} until {@code limit} expires or this call completes. */
     private <T extends @Nullable Object> void await(
             CompletionStage<T> stage, @Nullable Duration limit, BiConsumer<T, @Nullable Throwable> then) {
         CompletableFuture<T> result = new CompletableFuture<>();
@@ -192,7 +205,7 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
             }
         });
         if (timer != null && !result.isDone() && call.outgoing().isClosed()) {
-            abort(); // No timer runs any more.
+            abort(); // The scheduler has stopped, so the timer would never fire.
         }
         if (isDone()) {
             result.cancel(true);

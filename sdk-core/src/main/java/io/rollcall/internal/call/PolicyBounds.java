@@ -6,7 +6,7 @@ import io.rollcall.time.TimeSource;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** The time limits for calls of clients whose own limits are unknown. Threadsafe. */
+/** The time limits of a call through a client whose own timeouts are unknown to Rollcall. Thread-safe. */
 public final class PolicyBounds implements CallBounds {
     private final ServicePolicy policy;
     private final TimeLimit limit;
@@ -42,7 +42,10 @@ public final class PolicyBounds implements CallBounds {
         return left == null || wait.compareTo(left) < 0;
     }
 
-    /** The time left for the whole call, or null without a limit; not positive if it is over. */
+    /**
+     * Returns the remaining time of the whole call, or null if there is no limit. The result is zero or negative after
+     * the limit has expired.
+     */
     public @Nullable Duration left() {
         Duration bound = limit.bound();
         return bound == null ? null : bound.minusNanos(time.nanoTime() - startNanos);

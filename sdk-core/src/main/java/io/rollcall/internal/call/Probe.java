@@ -11,20 +11,20 @@ import java.util.function.Supplier;
 import okhttp3.Dns;
 
 /**
- * Tries whether a connection to one of an instance's addresses can be made, in the same way as the client that calls
- * it. Blocks. Immutable.
+ * A blocking test of whether an instance accepts connections on any of its addresses. The probe uses the same
+ * connection settings as the client that calls the instance. Immutable.
  *
- * @param networks where instances may be
- * @param dns resolves the instances' hosts
- * @param sockets makes unconnected sockets
- * @param timeoutMillis 0 for none
+ * @param networks the networks that instance addresses must belong to
+ * @param dns resolves the instance's host
+ * @param sockets creates unconnected sockets
+ * @param timeoutMillis the connect timeout, or 0 for no timeout
  */
 public record Probe(
         ServiceInstance instance, AllowedNetworks networks, Dns dns, Supplier<Socket> sockets, int timeoutMillis)
         implements BooleanSupplier {
     private static final int TIMEOUT_MILLIS = 2_000;
 
-    /** For a client that does not tell how it connects. */
+    /** Creates a probe with default settings, for a client whose connection settings are unknown. */
     static Probe of(ServiceInstance instance, AllowedNetworks networks) {
         return new Probe(instance, networks, Dns.SYSTEM, Socket::new, TIMEOUT_MILLIS);
     }

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Probes the unreachable instances of each service until they return, in the same way as the last client that could not
- * connect. Other ways may not work, because a host may only be known to that client's DNS. Threadsafe.
+ * Provides the probes for unreachable instances. Each service is probed with the settings of the last client that
+ * failed to connect to it, because only that client's DNS may know the host. Thread-safe.
  */
 public final class Probes {
     private final AllowedNetworks networks;
@@ -17,7 +17,7 @@ public final class Probes {
         this.networks = networks;
     }
 
-    /** A client could not connect to an instance of {@code service}, or {@code probe} will show whether it can. */
+    /** Stores the probe settings of a client whose connection to an instance of {@code service} failed. */
     void failed(String service, Probe probe) {
         last.put(service, probe);
     }
@@ -26,7 +26,7 @@ public final class Probes {
         last.remove(service);
     }
 
-    /** The probe of an instance that is unreachable. */
+    /** Returns the probe for an unreachable instance. */
     public Probe of(ServiceInstance instance) {
         Probe known = last.get(instance.service());
         return known == null ? Probe.of(instance, networks) : known.of(instance);

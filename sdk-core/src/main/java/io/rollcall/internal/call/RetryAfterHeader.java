@@ -6,14 +6,18 @@ import java.time.Instant;
 import okhttp3.Headers;
 import org.jspecify.annotations.Nullable;
 
-/** The response header {@code Retry-After} (RFC 9110, section 10.2.3): seconds, or a date. */
+/**
+ * Parses the {@code Retry-After} response header (RFC 9110, section 10.2.3), which contains a number of seconds or a
+ * date.
+ */
 public final class RetryAfterHeader {
     public static final String HEADER = "Retry-After";
 
     private RetryAfterHeader() {}
 
     /**
-     * How long to wait before the instance is called again: zero if its date is past, or null without a valid value.
+     * Returns the requested delay, which is zero for a date in the past. Returns null if the value is absent or
+     * invalid.
      */
     public static @Nullable Duration parse(@Nullable String value, TimeSource time) {
         if (value == null) {

@@ -12,38 +12,36 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a call makes another attempt, on which instance, and after what wait. All retries and hedges of all clients
- * are decided here, by the same questions in this order:
+ * The decision whether a call makes another attempt, on which instance, and after what delay. This class decides the
+ * retries and hedges of all clients. The client first classifies a failed attempt as an {@link AttemptFailure}. The
+ * following checks then apply in order:
  *
  * <ol>
- *   <li>What failed? A failure without a response is retried at once, unless the caller's own code threw it. A status
- *       in the {@linkplain RetryPolicy#statuses policy} that an instance sent is retried after a backoff, or at once if
- *       the instance {@linkplain Outcome#OVERLOADED refused} the request.
- *   <li>Is it safe to send the request again? Any request is, if the instance cannot have received all of it. If the
- *       instance refused to process it, also by 429 or a marked 503, any request with a replayable body is. After all
- *       other failures, only repeatable requests are: idempotent ones with a replayable body.
- *   <li>Does the policy allow another attempt? An attempt with a refused connection does not count, as long as another
- *       instance may be reachable.
- *   <li>Is there another instance? Without another instance, the same one is called again after a wait if it refused to
- *       process the request, or if it sent a status with a {@code Retry-After} that is short enough. This header only
- *       concerns the instance that sent it, so it does not delay calls to others.
- *   <li>Is there time left?
- *   <li>Is it in vain, because such requests {@linkplain Selection#isFailingEverywhere fail at all instances}? And does
- *       the service's retry budget permit it? This comes last, because the permission spends the budget. After an
- *       attempt without a connection, the budget does not matter: it prevents retries from multiplying the load of
- *       servers, and this attempt caused none.
+ *   <li><b>Kind of failure.</b> A failure without a response is retried immediately, unless the caller's code threw the
+ *       exception. A {@linkplain RetryPolicy#statuses retryable status} is retried after a backoff. If the instance is
+ *       {@linkplain Outcome#OVERLOADED overloaded}, the backoff is skipped.
+ *   <li><b>Safety.</b> Any request may be retried if the instance cannot have received all of it. If the instance
+ *       rejected the request without processing it, the request needs a replayable body. After any other failure, the
+ *       request must also be idempotent.
+ *   <li><b>Attempt limit.</b> The policy limits the number of attempts. A refused connection does not count toward the
+ *       limit as long as another instance may be reachable.
+ *   <li><b>Target.</b> A retry goes to another instance if there is one. Otherwise, the same instance is retried after
+ *       a delay, but only if it rejected the request or sent a short enough {@code Retry-After}. That header never
+ *       delays a retry on another instance.
+ *   <li><b>Time.</b> The call must have time left.
+ *   <li><b>Retry budget.</b> There is no retry if similar requests {@linkplain Selection#isFailingEverywhere fail on
+ *       all instances} or the retry budget is exhausted. This check comes last because it consumes budget. It is
+ *       skipped after a failure to connect, because such an attempt causes no load on a server.
  * </ol>
  *
- * <p>Before that, each client classifies its attempt with an {@link AttemptFailure}.
- *
- * @param next the instance of the next attempt, or null if the call ends; it must be used or released
- * @param delay how long to wait before that attempt
+ * @param next the selection for the next attempt, which must be used or released; null if there is no retry
+ * @param delay the delay before the next attempt
  * @param reason why a call without a response is not retried; null if the call has a response, or if the caller
- *     cancelled it or threw the exception
+ *     cancelled the call or threw the exception
  */
 public record RetryDecision(
         @Nullable Selection next, Duration delay, @Nullable String reason) {
-    /** The reason if a request's body prevents a retry. */
+    /** The reason for not retrying a request whose body cannot be replayed. */
     public static final String BODY_IS_CONSUMED = "the request's body cannot be replayed";
 
     private static final RetryDecision FINAL = new RetryDecision(null, Duration.ZERO, null);
@@ -89,7 +87,7 @@ public record RetryDecision(
                                 : "the retry budget of the service is spent");
     }
 
-    /** An instance may accept a refused request a little later, or over another connection. */
+    /** Retries on the same instance, which may accept a rejected request after a delay or on a new connection. */
     private static RetryDecision onSameInstance(AttemptResult attempt, CallState call) {
         Duration wait = backoff(call);
         Selection again = call.bounds().hasRoomFor(wait) ? call.admission().again(attempt.selection()) : null;
@@ -124,7 +122,10 @@ public record RetryDecision(
         return isGranted(next, overloaded, call) ? new RetryDecision(next, wait, null) : FINAL;
     }
 
-    /** How long to wait before the same instance is called again, or null if it must not be: a quota is spent. */
+    /**
+     * Returns the delay before retrying the same instance, or null for no retry. A 4xx status such as 429 indicates an
+     * exhausted quota and is not retried there.
+     */
     private static @Nullable Duration waitForSame(AttemptResult attempt) {
         return attempt.status() < AttemptResult.SERVER_ERRORS ? null : attempt.retryAfter();
     }
@@ -135,7 +136,7 @@ public record RetryDecision(
                 || (attempt.isRefused() && call.request().isReplayable());
     }
 
-    /** Whether a second instance gets the same request, because {@code first} takes long. */
+    /** Decides whether to send a hedge to a second instance because the first attempt is slow. */
     public static RetryDecision hedge(Selection first, CallState call) {
         Selection other = hasAttemptsLeft(call) ? call.admission().other(first) : null;
         return other != null && isGranted(other, false, call) ? new RetryDecision(other, Duration.ZERO, null) : FINAL;
@@ -145,7 +146,7 @@ public record RetryDecision(
         return policy.hedging().isOn() && isRepeatable(request);
     }
 
-    /** Whether the response of {@code attempt} asks for another one. Only one that an instance sent does. */
+    /** Returns whether the instance itself responded with a retryable status. */
     public static boolean isRetryable(AttemptResult attempt, RetryPolicy policy) {
         return attempt.isFromInstance() && policy.statuses().contains(attempt.status());
     }

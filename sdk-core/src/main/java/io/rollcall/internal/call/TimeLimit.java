@@ -6,13 +6,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much longer a call may wait for its response headers: the rest of its timeout, or the time until the deadline of
- * the request being served, whichever is shorter. Immutable.
+ * The remaining time that a call may wait for its response headers. It is the remainder of the call's timeout or the
+ * time until the incoming request's deadline, whichever is shorter. Immutable.
  *
- * @param bound the remaining time, zero if it is over, or null for no limit
- * @param timeout the configured timeout if that sets the bound, or null if the deadline does
- * @param isTooShort whether an instance that exceeds the bound is not at fault, because it had less than half of the
- *     configured timeout, or less than a second if there is none
+ * @param bound the remaining time, zero if the limit has expired, or null for no limit
+ * @param timeout the configured timeout if it determines the bound, or null if the deadline does
+ * @param isTooShort whether the bound is too short to blame a timeout on the instance. The minimum is 50% of the
+ *     configured timeout, or one second if no timeout is configured.
  */
 public record TimeLimit(@Nullable Duration bound, @Nullable Duration timeout, boolean isTooShort) {
     private static final Duration ENOUGH = Duration.ofSeconds(1);
@@ -32,7 +32,7 @@ public record TimeLimit(@Nullable Duration bound, @Nullable Duration timeout, bo
         return new TimeLimit(bound, deadlineFirst ? null : timeout, tooShort);
     }
 
-    /** Returns how much time an instance must have had before a timeout counts against it. */
+    /** Returns the minimum time that an instance must be given before a timeout counts against it. */
     static Duration enough(@Nullable Duration timeout) {
         return timeout == null ? ENOUGH : timeout.dividedBy(2);
     }
@@ -41,12 +41,12 @@ public record TimeLimit(@Nullable Duration bound, @Nullable Duration timeout, bo
         return bound != null && bound.isZero();
     }
 
-    /** Returns the reason of a call that reached this limit. */
+    /** Returns the reason to report for a call that exceeded this limit. */
     public Reason reason() {
         return timeout == null ? Reason.DEADLINE_EXCEEDED : Reason.TIMEOUT;
     }
 
-    /** Describes a call that reached this limit, for messages. */
+    /** Returns the message for a call that exceeded this limit. */
     public String describe() {
         return timeout == null
                 ? "the deadline of the request being served has passed"

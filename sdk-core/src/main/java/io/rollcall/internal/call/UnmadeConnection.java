@@ -15,17 +15,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
-/** Tells from an exception whether no connection was made, and whether it was refused. */
+/** Inspects exceptions to determine whether a connection could not be established, and why. */
 public final class UnmadeConnection {
-    /** The maximum depth of causes, in case they form a circle. */
+    /** The maximum number of causes to inspect, in case the cause chain has a cycle. */
     private static final int MAX_DEPTH = 16;
 
-    /** A port after a host name, an IPv4 address or a bracket. */
+    /** Matches a port after a host name, an IPv4 address or a closing bracket. */
     private static final Pattern PORT = Pattern.compile("[\\w\\]>]:([0-9]{1,5})(?![\\w:\\]])");
 
     private static final Pattern WORD_BOUNDARY = Pattern.compile("[^\\w.-]+");
 
-    /** Whose address a failed connection was for, according to the exception. */
+    /** The destination of a failed connection, according to the exception. */
     enum Target {
         INSTANCE,
         OTHER,
@@ -35,8 +35,8 @@ public final class UnmadeConnection {
     private UnmadeConnection() {}
 
     /**
-     * Returns whether {@code failure} is about {@code instance}, or about another address such as the target of a
-     * redirect. Clients state the address only in the message, and the JDK's and Jetty's clients state none.
+     * Returns whether {@code failure} refers to {@code instance} or to another address, such as a redirect target.
+     * Clients include the address only in the exception message. The JDK's and Jetty's clients omit the address.
      */
     static Target target(Throwable failure, ServiceInstance instance) {
         Throwable unmade =
@@ -45,7 +45,7 @@ public final class UnmadeConnection {
             return isHandshake(failure) && !instance.secure() ? Target.OTHER : Target.UNKNOWN;
         }
         String message = message(unmade);
-        // An IPv6 address has many spellings, so only its port is compared.
+        // An IPv6 address has many notations, so only the port is compared.
         boolean sameHost = instance.host().contains(":")
                 || WORD_BOUNDARY.splitAsStream(message).anyMatch(instance.host()::equalsIgnoreCase);
         if (unmade instanceof UnknownHostException) {
@@ -59,7 +59,7 @@ public final class UnmadeConnection {
         return sameHost && ports.contains(Integer.toString(instance.port())) ? Target.INSTANCE : Target.OTHER;
     }
 
-    /** Returns whether {@code failure} names another address than that of {@code instance}. */
+    /** Returns whether {@code failure} names an address that does not belong to {@code instance}. */
     public static boolean isAboutOther(Throwable failure, ServiceInstance instance) {
         return target(failure, instance) == Target.OTHER;
     }
@@ -68,7 +68,7 @@ public final class UnmadeConnection {
         return causes(failure).anyMatch(SSLException.class::isInstance);
     }
 
-    /** Returns whether connecting took too long. */
+    /** Returns whether the connection attempt timed out. */
     static boolean isTimedOut(Throwable failure) {
         return causes(failure)
                 .anyMatch(e -> e instanceof SocketTimeoutException
@@ -76,12 +76,12 @@ public final class UnmadeConnection {
                         || (e instanceof ConnectException && isTimeout(e)));
     }
 
-    /** {@code failure} and its causes. */
+    /** Returns {@code failure} followed by its causes. */
     static Stream<Throwable> causes(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_DEPTH);
     }
 
-    /** Whether an attempt failed because every tried address refused the connection. */
+    /** Returns whether every address that was tried refused the connection. */
     public static boolean isRefusal(Throwable failure) {
         return causes(failure)
                 .filter(ConnectException.class::isInstance)
@@ -91,14 +91,17 @@ public final class UnmadeConnection {
     }
 
     /**
-     * Whether an attempt failed because no connection was made: it was refused or too slow, or there was no route or no
-     * address.
+     * Returns whether no connection was established. The causes include a refused connection, a connect timeout, a
+     * missing route and an unknown host.
      */
     static boolean isCauseOf(Throwable failure) {
         return causes(failure).anyMatch(UnmadeConnection::isUnmade);
     }
 
-    /** Whether nothing can have been sent: neither the failure nor one that it suppressed had a connection. */
+    /**
+     * Returns whether {@code failure} and all its suppressed exceptions are failures to connect, which proves that
+     * nothing was sent.
+     */
     public static boolean isWholeCauseOf(Throwable failure) {
         return isCauseOf(failure)
                 && causes(failure)
@@ -112,7 +115,10 @@ public final class UnmadeConnection {
                 && Arrays.stream(e.getSuppressed()).allMatch(UnmadeConnection::isRefused);
     }
 
-    /** The system's own bound, minutes long, was reached, or Netty's: neither has a type for that in the JDK. */
+    /**
+     * Returns whether the connect timeout of the operating system or of Netty expired. The JDK has no exception type
+     * for either case.
+     */
     private static boolean isTimeout(Throwable e) {
         return message(e.getCause() instanceof ConnectException inner ? inner : e)
                 .contains("timed out");

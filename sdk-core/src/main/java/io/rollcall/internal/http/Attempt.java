@@ -21,10 +21,10 @@ import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt of a call: its request, and its outcome, which is reported when the response begins.
- * {@link AttemptEvents} tell how far it came.
+ * One attempt of an OkHttp call, with its request and its result. The outcome is reported when the response headers
+ * arrive. {@link AttemptEvents} tracks the attempt's progress.
  *
- * <p><em>Concurrency:</em> runs on one thread; the call's own reads its result afterwards.
+ * <p><em>Concurrency:</em> an attempt runs on one thread. The call's thread reads the result afterwards.
  */
 final class Attempt implements AttemptResult {
     private final HttpCall call;
@@ -32,7 +32,7 @@ final class Attempt implements AttemptResult {
     private final Request request;
     private final int repeats;
 
-    /** Whether the request was sent over a stale connection before, whose server may have read it. */
+    /** Whether the request was already sent on a stale connection, where the server may have read it. */
     private final boolean sentBefore;
 
     private final AttemptEvents events;
@@ -55,8 +55,8 @@ final class Attempt implements AttemptResult {
     }
 
     /**
-     * The same attempt over another connection, because the first one was stale. Nothing was reported for the first
-     * one.
+     * Returns a copy of this attempt to send on another connection, because the previous connection was stale. No
+     * outcome is reported for the stale connection.
      */
     Attempt repeat() {
         return new Attempt(
@@ -67,12 +67,12 @@ final class Attempt implements AttemptResult {
                 sentBefore || (isSent() && call.state().request().isIdempotent()));
     }
 
-    /** How many stale connections were tried before. */
+    /** Returns the number of stale connections that this attempt has already tried. */
     int repeats() {
         return repeats;
     }
 
-    /** Returns the request as Rollcall hands it to the remaining interceptors. */
+    /** Returns the request that Rollcall passes to the remaining interceptors. */
     Request request() {
         return request;
     }
@@ -93,7 +93,7 @@ final class Attempt implements AttemptResult {
                 .proceed(request);
     }
 
-    /** An OkHttp call of its own that sends the request. */
+    /** Creates a separate OkHttp call that sends the request. */
     Call separate() {
         Call separate = call.separate(selection().instance(), isShared(), request, call.listener());
         separate.addEventListener(events);
@@ -109,7 +109,7 @@ final class Attempt implements AttemptResult {
         return report.selection();
     }
 
-    /** The response, or null if the attempt failed. */
+    /** Returns the response, or null if the attempt failed. */
     @Nullable
     Response response() {
         return response;
@@ -209,12 +209,15 @@ final class Attempt implements AttemptResult {
         }
     }
 
-    /** There will be no response, and the instance is not at fault. */
+    /** Cancels the attempt without counting a failure against the instance. */
     void abandoned() {
         report.ended(Outcome.CANCELLED, null);
     }
 
-    /** There is no response. If the caller's call was cancelled, its end tells whether it took too long. */
+    /**
+     * Reports a failure without a response. If the caller's call was cancelled, the report waits until OkHttp reveals
+     * whether a timeout was the cause.
+     */
     void failed(IOException e) {
         failure = e;
         CallTime time = call.time();
@@ -258,7 +261,7 @@ final class Attempt implements AttemptResult {
         }
     }
 
-    /** Like the calls themselves, it uses no proxy. */
+    /** Creates a connection probe. Like the attempts, the probe bypasses any proxy. */
     private Probe probe() {
         return new Probe(
                 selection().instance(),
@@ -268,7 +271,7 @@ final class Attempt implements AttemptResult {
                 call.chain().connectTimeoutMillis());
     }
 
-    /** No response began within a bound of this attempt or of the whole call; or not even a connection was made. */
+    /** Reports that the attempt or the whole call timed out before the response headers arrived. */
     void timedOut(IOException e) {
         setFailure(e);
         if (events.hasConnection()) {
@@ -279,14 +282,14 @@ final class Attempt implements AttemptResult {
         }
     }
 
-    /** The attempt was cancelled, and the instance is not at fault. */
+    /** Reports a cancellation, which does not count against the instance. */
     void cancelled(IOException e) {
         setFailure(e);
         events.unanswered(false);
         report.ended(Outcome.CANCELLED, e);
     }
 
-    /** Another attempt got its response first: this one would have taken longer than until now. */
+    /** Reports that the attempt was cancelled because another attempt got a response first. */
     void superseded(IOException e) {
         report.superseded();
         cancelled(e);

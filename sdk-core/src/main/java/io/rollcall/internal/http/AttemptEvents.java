@@ -21,16 +21,18 @@ import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far an attempt came, by OkHttp's events, and when it ends.
+ * Tracks the progress of an attempt through OkHttp's events.
  *
- * <p>The attempt stays in flight until the response's body was read to its end or closed, and after an upgrade until
- * the connection was. It also ends when the call is cancelled, or {@linkplain OpenResponses dropped}. A body that
- * breaks off counts as a failed connection, unless its reader closed it or its call was cancelled. The end of an
- * upgraded connection never counts as a failure: its protocol is not HTTP, and its two sides may close it in any order.
+ * <p>The attempt stays in flight until the response body is fully read or closed. After a protocol upgrade, it stays in
+ * flight until the connection is closed. The attempt also completes if the call is cancelled or {@linkplain
+ * OpenResponses leaked}.
  *
- * <p><em>Concurrency:</em> events come on any thread; the fields they set are volatile. The response may end before
- * {@link #responded} is called: each side sets its own field first and then reads the other's, and a selection ends
- * only once.
+ * <p>A truncated body counts as a connection failure, unless the reader closed the body or the call was cancelled.
+ * Closing an upgraded connection never counts as a failure, because either side may close it first.
+ *
+ * <p><em>Concurrency:</em> events arrive on any thread and set volatile fields. The body may complete before {@link
+ * #responded} is called. To handle that race, each thread writes its own field before it reads the other thread's
+ * field. Completing a selection twice has no effect.
  */
 final class AttemptEvents extends EventListener {
     private static final int SWITCHING_PROTOCOLS = 101;
@@ -56,7 +58,7 @@ final class AttemptEvents extends EventListener {
         this.calls = calls;
     }
 
-    /** Whether it reached the instance, at least with the first byte of TLS. */
+    /** Returns whether the attempt obtained a connection or at least started a TLS handshake. */
     boolean hasReachedInstance() {
         return connection != null || reached;
     }
@@ -66,8 +68,8 @@ final class AttemptEvents extends EventListener {
     }
 
     /**
-     * Whether the connection had been used for earlier requests. This can be true although the call opened a
-     * connection, if OkHttp then used the HTTP/2 connection of a faster call.
+     * Returns whether the attempt used a pooled connection. This can be true even if the call opened a new connection,
+     * because OkHttp may switch to an HTTP/2 connection that another call established first.
      */
     boolean hasReusedConnection() {
         Connection used = connection;
@@ -75,16 +77,16 @@ final class AttemptEvents extends EventListener {
     }
 
     /**
-     * If false, the instance cannot have served the request: its head was not written to the end, or nothing of its
-     * body was, as with {@code Expect: 100-continue} until the instance asks for it.
+     * Returns whether the instance may have processed the request. The result is false until the headers are completely
+     * written and, if there is a body, writing the body has started.
      */
     boolean isSent() {
         return sent;
     }
 
     /**
-     * Whether the caller's own code threw {@code e}: a request body while it was written, or a network interceptor.
-     * OkHttp has an event for each failure of the network.
+     * Returns whether {@code e} came from the caller's code, such as a request body or a network interceptor. Network
+     * failures are recognizable because OkHttp emits an event for each of them.
      */
     boolean isCallersOwn(IOException e) {
         return !(networkFailed
@@ -95,9 +97,9 @@ final class AttemptEvents extends EventListener {
     }
 
     /**
-     * There is no response. The connection may be silent; then other calls must not use it.
+     * Records that no response arrived, so that other calls avoid the connection if it stays unresponsive.
      *
-     * @param late whether the caller's time limit was reached
+     * @param late whether the caller's time limit expired
      */
     void unanswered(boolean late) {
         InstanceSocket socket = InstanceSocket.of(connection);
@@ -106,7 +108,7 @@ final class AttemptEvents extends EventListener {
         }
     }
 
-    /** The response began, and the attempt ends with it. */
+    /** Records that the response headers have arrived. The attempt completes when the body does. */
     void responded(Response response) {
         upgraded = response.code() == SWITCHING_PROTOCOLS;
         if (!complete || upgraded) {
@@ -119,7 +121,7 @@ final class AttemptEvents extends EventListener {
         }
     }
 
-    /** Until its response is complete, nobody else may use a connection that is not shared. */
+    /** Prevents other calls from using an HTTP/1.1 connection until its response is complete. */
     private void keepFromOthers(boolean now) {
         Connection used = connection;
         InstanceSocket socket = used == null || InstanceSockets.isShared(used) ? null : InstanceSocket.of(used);
@@ -174,7 +176,7 @@ final class AttemptEvents extends EventListener {
         if (selection.instance().secure()) {
             SecureProtocol.of(selection).learn(connection);
         }
-        networkFailed = false; // Another address of the instance has failed before.
+        networkFailed = false; // An earlier address of the instance may have failed.
     }
 
     @Override
@@ -246,7 +248,10 @@ final class AttemptEvents extends EventListener {
         over();
     }
 
-    /** The rest of the response will not be read; after an upgrade its end would not be seen. */
+    /**
+     * Completes the attempt on cancellation. The rest of the response will not be read, and an upgraded connection
+     * emits no further event.
+     */
     @Override
     public void canceled(Call call) {
         cancelled = true;
@@ -254,7 +259,7 @@ final class AttemptEvents extends EventListener {
         if (socket != null && socket.isWriting()) {
             new ResponseTimer(
                     () -> {
-                        if (!ended) { // Otherwise the others may go on, however slowly.
+                        if (!ended) { // If the call has ended, other calls may keep writing.
                             socket.endWrite();
                         }
                     },

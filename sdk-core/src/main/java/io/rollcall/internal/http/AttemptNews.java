@@ -16,8 +16,8 @@ import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the listener of a caller's call what happens in an attempt that is an OkHttp call of its own. Start, end and
- * cancellation of that call are no news: the caller's call has its own. Threadsafe if the listener is.
+ * Forwards the events of a separate attempt to the event listener of the caller's call. Start, end and cancellation
+ * events are not forwarded, because the caller's call emits its own. Thread-safe if the delegate is.
  */
 final class AttemptNews extends EventListener {
     private final Call caller;

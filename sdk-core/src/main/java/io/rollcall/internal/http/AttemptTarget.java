@@ -12,14 +12,14 @@ import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The target of a call that is one attempt, as a tag of that call.
+ * The tag of an OkHttp call that Rollcall created for a single attempt.
  *
  * @param instance the instance to call
- * @param service the service's name as the URL has it
- * @param networks the allowed networks
- * @param sockets creates its connections
- * @param request the request to send, as changed by earlier interceptors
- * @param caller the chain of the caller's call
+ * @param service the service name as it appears in the URL
+ * @param networks the networks that instance addresses must belong to
+ * @param sockets creates the attempt's sockets
+ * @param request the request to send, as modified by earlier interceptors
+ * @param caller the interceptor chain of the caller's call
  */
 record AttemptTarget(
         ServiceInstance instance,
@@ -29,23 +29,20 @@ record AttemptTarget(
         Request request,
         Interceptor.Chain caller) {
 
-    /** The target of {@code call}, or null if it is a caller's call. */
+    /** Returns the tag of {@code call}, or null if the application created the call. */
     static @Nullable AttemptTarget of(Call call) {
         return call.tag(AttemptTarget.class);
     }
 
     /**
-     * {@code interceptor} for callers' calls only. It comes before the balancing one and has run for the caller's call,
-     * so an attempt that is a call of its own skips it.
+     * Wraps {@code interceptor} so that separate attempts skip it. The interceptor precedes the balancing interceptor
+     * and has therefore already run for the caller's call.
      */
     static Interceptor oncePerCall(Interceptor interceptor) {
         return interceptor instanceof OncePerCall ? interceptor : new OncePerCall(interceptor);
     }
 
-    /**
-     * Proceeds with the settings that earlier interceptors made for the caller's call: timeouts, connection pool,
-     * cookies, TLS.
-     */
+    /** Sends the request with the settings of the caller's call, such as timeouts, connection pool, cookies and TLS. */
     Response proceed(Interceptor.Chain chain) throws IOException {
         return InstanceRoute.to(instance, service, networks, sockets, likeTheCallers(chain))
                 .proceed(request);

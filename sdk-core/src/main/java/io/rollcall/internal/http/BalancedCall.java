@@ -15,19 +15,18 @@ import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call to a service: attempts, each on another instance, until {@link RetryDecision} ends it. A response that is
- * followed by another attempt is closed.
+ * The retry loop of one OkHttp call to a service. It makes attempts until {@link RetryDecision} stops it, and closes
+ * each response that is followed by a retry.
  *
- * <p>The first attempt is part of the caller's own OkHttp call, at no cost. All others are {@linkplain SeparateAttempt
- * calls of their own}: OkHttp sends every request of one call to the same host over the connection that the call has,
- * though its next attempt goes to another instance. So is the first attempt if it may have to be cancelled alone,
- * because the policy hedges or limits the time of each attempt, or if an interceptor sends a second request in one
- * call.
+ * <p>The first attempt normally runs inside the caller's OkHttp call, which avoids overhead. Retries are {@linkplain
+ * SeparateAttempt separate OkHttp calls}, because OkHttp would otherwise reuse the connection to the previous instance.
+ * The first attempt is also separate if hedging or an attempt timeout may have to cancel it individually. The same
+ * applies if an interceptor sends a second request within one call.
  *
- * <p><em>Concurrency:</em> runs on the call's thread. Hedges begin on others.
+ * <p><em>Concurrency:</em> runs on the call's thread. Hedges start on other threads.
  */
 final class BalancedCall {
-    /** Says why a call failed, for messages. */
+    /** The message for a call that exceeded OkHttp's call timeout. */
     static final String CALL_TIMEOUT = "OkHttp's call timeout has expired";
 
     private final HttpCall call;
@@ -53,7 +52,7 @@ final class BalancedCall {
         }
     }
 
-    /** Waits for a place in the service's bulkhead. An asynchronous call already has one. */
+    /** Waits for a permit from the service's bulkhead. An asynchronous call already holds a permit. */
     private Bulkheads.Ticket enterBulkhead() throws IOException {
         Bulkheads bulkheads = call.calls().bulkheads();
         Bulkheads.Ticket ticket = time.caller().isAdmitted()
@@ -95,7 +94,7 @@ final class BalancedCall {
                 return result(attempt, RetryDecision.BODY_IS_CONSUMED);
             }
             attempt.discard();
-            if (time.isOverForTheCall()) { // OkHttp's own timer is late on a busy machine.
+            if (time.isOverForTheCall()) { // OkHttp's timer may fire late on a busy machine.
                 state.admission().release(next);
                 throw callTimeout();
             }
@@ -123,7 +122,7 @@ final class BalancedCall {
         throw reason == null ? last.failure() : state.failure(last, reason);
     }
 
-    /** The response, unless it came too late. */
+    /** Returns the response, or closes it and throws an exception if the call has timed out. */
     private Response inTime(Response response) throws IOException {
         if (!time.end()) {
             response.close();
@@ -158,7 +157,7 @@ final class BalancedCall {
             attempt.failed(e);
             return attempt;
         } catch (Throwable e) {
-            attempt.abandoned(); // An interceptor's own failure is not the instance's.
+            attempt.abandoned(); // An interceptor's exception does not count against the instance.
             throw e;
         }
         if (StaleConnections.isStale(attempt, response, call)) {

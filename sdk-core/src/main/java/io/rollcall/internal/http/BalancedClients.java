@@ -26,14 +26,14 @@ import okhttp3.Protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates balancing OkHttp clients.
+ * Creates load-balancing OkHttp clients.
  *
- * <p><em>Concurrency:</em> threadsafe. The own client is made once, under this object's monitor.
+ * <p><em>Concurrency:</em> thread-safe. The built-in client is created once, under this object's monitor.
  */
 public final class BalancedClients implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
-    /** A dispatcher with at least these limits was configured on purpose, and is kept. */
+    /** If both limits of a dispatcher are at least this high, the user configured it deliberately, so it is kept. */
     private static final int LARGE_DISPATCHER = 1_024;
 
     private static final int FAILURE_THREADS = 8;
@@ -51,14 +51,15 @@ public final class BalancedClients implements AutoCloseable {
     private @Nullable OkHttpClient own;
     private boolean closed;
 
-    /** Clients whose calls to a service use its balancer. */
+    /** Creates a factory for clients that get the load balancer of each service from {@code balancers}. */
     public BalancedClients(BalancerLookup balancers, ServiceNames names, SdkRuntime runtime, CallConfig config) {
         this.early = new EarlyConnections(runtime);
         this.balancers = balancers;
         this.threads = pool(config.threads(), IDLE_THREAD);
         this.callThreads =
                 VirtualThreads.ARE_USED ? pool(VirtualThreads.named("rollcall-http"), Duration.ZERO) : threads;
-        // Never shut down, so that calls still fail after close(). Its threads exit when they are idle.
+        // This pool is never shut down, because it must still fail calls after close(). Its threads exit when they are
+        // idle.
         this.failures = new ThreadPoolExecutor(
                 FAILURE_THREADS,
                 FAILURE_THREADS,
@@ -84,21 +85,25 @@ public final class BalancedClients implements AutoCloseable {
                 SdkThreads::afterTheEnd);
     }
 
-    /** The state that the calls of these clients share with the calls of other clients. */
+    /** Returns the state that all balanced calls share, including calls through the application's own clients. */
     public CallEnvironment calls() {
         return calls;
     }
 
     /**
-     * The client that ends with this object.
+     * Returns the built-in client, which is closed together with this object.
      *
-     * @throws IllegalStateException if this is closed
+     * @throws IllegalStateException if this object is closed
      */
     public OkHttpClient own() {
         return own(OkHttpClient::new);
     }
 
-    /** @param usual builds a client with the TLS that the own one is to have */
+    /**
+     * Returns the built-in client.
+     *
+     * @param usual builds the client whose TLS configuration the built-in client uses
+     */
     synchronized OkHttpClient own(Supplier<OkHttpClient> usual) {
         if (closed) {
             throw new IllegalStateException("The client is closed.");
@@ -114,9 +119,10 @@ public final class BalancedClients implements AutoCloseable {
     }
 
     /**
-     * A client like {@code base} that balances, and whose limits fit a fleet. All share their connection pools.
+     * Returns a load-balancing copy of {@code base}, with concurrency limits that suit many instances. All such clients
+     * share their connection pools.
      *
-     * @throws IllegalArgumentException if {@code base} has a socket factory of its own
+     * @throws IllegalArgumentException if {@code base} has a custom socket factory
      */
     public OkHttpClient like(OkHttpClient base) {
         return balancing(base).build();
@@ -146,7 +152,10 @@ public final class BalancedClients implements AutoCloseable {
                 .proxySelector(ServiceProxies.of(hosts, base.proxySelector()));
     }
 
-    /** The service that {@code url} names, or null. Hosts that must be looked up in the registry are not found. */
+    /**
+     * Returns the service that {@code url} refers to, or null. This method does not query the registry for unknown
+     * hosts.
+     */
     public @Nullable String serviceOf(URI url) {
         HttpUrl http = HttpUrl.get(url);
         return http == null ? null : hosts.serviceOf(http);
@@ -166,11 +175,11 @@ public final class BalancedClients implements AutoCloseable {
         try {
             threads.execute(task);
         } catch (RejectedExecutionException | OutOfMemoryError e) {
-            task.run(); // This is closed, or the JVM cannot create a thread.
+            task.run(); // The pool is shut down, or the JVM cannot create a thread.
         }
     }
 
-    /** Replaces OkHttp's default limits, under which a whole service would count as one host. */
+    /** Replaces OkHttp's default limits, which would treat a whole service as one host. */
     private Dispatcher forFleets(Dispatcher base) {
         if (Math.min(base.getMaxRequests(), base.getMaxRequestsPerHost()) >= LARGE_DISPATCHER) {
             return base;
@@ -191,7 +200,7 @@ public final class BalancedClients implements AutoCloseable {
                 : new Target(service, true, balancers.policy(service));
     }
 
-    /** Cancels the own client's calls, and ends its threads and connections. */
+    /** Cancels the calls of the built-in client, stops the threads, and closes idle connections. */
     @Override
     public synchronized void close() {
         closed = true;

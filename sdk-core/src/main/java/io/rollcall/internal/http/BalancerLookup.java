@@ -6,22 +6,22 @@ import io.rollcall.registry.RegistryException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Finds the balancers of services. Threadsafe. */
+/** Finds the load balancer of a service. Implementations are thread-safe. */
 public interface BalancerLookup {
 
-    /** The balancer of {@code service}, whose instances may not be known yet. Never blocks. */
+    /** Returns the load balancer of {@code service} without blocking. Its instances may not be known yet. */
     LoadBalancer find(String service);
 
-    /** Returns the policy of {@code service}, without starting to watch it. */
+    /** Returns the policy of {@code service} without starting to watch the service. */
     default ServicePolicy policy(String service) {
         return find(service).policy();
     }
 
     /**
-     * The balancer of {@code service} once its instances are known.
+     * Waits until the instances of {@code service} are known, and returns its load balancer.
      *
-     * @param end makes what ends the wait when it completes; only called if there is a wait
-     * @throws RegistryException if nothing is known of the service
+     * @param end supplies a future whose completion aborts the wait; called only if waiting is necessary
+     * @throws RegistryException if the instances cannot be looked up
      */
     default LoadBalancer await(String service, Supplier<CompletableFuture<?>> end) {
         return find(service);

@@ -26,11 +26,11 @@ import okhttp3.Interceptor;
 import okhttp3.Request;
 import okhttp3.Response;
 
-/** Balances calls to services; all others proceed unchanged. Threadsafe. */
+/** The interceptor that load-balances calls to services. Calls to other hosts proceed unchanged. Thread-safe. */
 record BalancingInterceptor(
         ServiceHosts hosts, BalancerLookup balancers, CallEnvironment calls, EarlyConnections early, ServicePools pools)
         implements Interceptor {
-    /** OkHttp's own limit. */
+    /** The same limit as OkHttp's. */
     private static final int MAX_FOLLOW_UPS = 20;
 
     @Override
@@ -69,7 +69,7 @@ record BalancingInterceptor(
         }
     }
 
-    /** Fails an asynchronous call that never got a place in its bulkhead. */
+    /** Fails an asynchronous call that did not get a bulkhead permit. */
     private void checkNotAborted(Call call, CallerTag caller) throws IOException {
         Reason reason = caller.abortReason();
         if (reason == null) {
@@ -91,7 +91,7 @@ record BalancingInterceptor(
         throw reason == Reason.TIMEOUT || reason == Reason.DEADLINE_EXCEEDED ? CallHistory.asTimeout(failure) : failure;
     }
 
-    /** Gives a cancelled call to a service its {@link ServiceCallException}, unless the application cancelled it. */
+    /** Adds a {@link ServiceCallException} to the failure of a call that was cancelled by a timeout or by shutdown. */
     private IOException explained(IOException e, Call call, CallerTag caller) {
         String service = caller.service();
         if (service == null
@@ -107,7 +107,7 @@ record BalancingInterceptor(
         return e;
     }
 
-    /** The response to the chain's request, or to the last one that it is redirected to. */
+    /** Sends the chain's request, follows redirects, and returns the final response. */
     private Response followed(Chain chain, CallerTag caller) throws IOException {
         Request request = CheckedBody.in(chain.request(), chain.call());
         Response response = send(request, chain);
@@ -129,7 +129,10 @@ record BalancingInterceptor(
         return response;
     }
 
-    /** Returns the exception of a call whose redirect failed, which may have led away from the service. */
+    /**
+     * Returns the exception for a call that failed while following a redirect, possibly to a host that is not a
+     * service.
+     */
     private static IOException redirectFailed(IOException e, Call call, CallerTag caller) {
         String service = caller.service();
         AttemptFailure kind = ConnectionFailures.of(e);
@@ -170,7 +173,7 @@ record BalancingInterceptor(
         return balanced(request, other, chain);
     }
 
-    /** Only the first call of a service waits, within its own limits. */
+    /** Waits for the first lookup of the service, up to the call's time limit. Later calls do not wait. */
     private LoadBalancer awaitBalancer(String service, CallTime time, Call call) throws IOException {
         try {
             return balancers.await(service, time::ended);

@@ -9,11 +9,11 @@ import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt as a separate OkHttp call, with a time limit until its response begins. After a stale connection the call
- * is made again.
+ * Runs one attempt as a clone of the caller's OkHttp call, and enforces the attempt timeout. If the connection is
+ * stale, the request is sent on a new clone.
  *
- * <p><em>Concurrency:</em> runs on one thread; may be cancelled by any. A repeat writes its call and then reads whether
- * it is cancelled, {@link #cancel()} the other way round.
+ * <p><em>Concurrency:</em> runs on one thread, and any thread may cancel it. The running thread writes {@code call}
+ * before it reads {@code cancelled}. {@link #cancel()} does the opposite, so no cancellation is lost.
  */
 final class CallClone {
     private final HttpCall caller;
@@ -25,7 +25,11 @@ final class CallClone {
     private volatile boolean cancelled;
     private volatile boolean superseded;
 
-    /** @param prepare is applied to each OkHttp call before it is executed */
+    /**
+     * Creates the OkHttp call and starts the attempt timeout.
+     *
+     * @param prepare is applied to each OkHttp call before it is executed
+     */
     CallClone(HttpCall caller, Attempt attempt, Consumer<Call> prepare) {
         this.prepare = prepare;
         this.caller = caller;
@@ -53,18 +57,18 @@ final class CallClone {
         call.cancel();
     }
 
-    /** Cancels it because its result is no longer wanted. */
+    /** Cancels the attempt because its result is no longer needed. */
     void supersede() {
         superseded = true;
         cancel();
     }
 
-    /** The attempt, with its result once the call was executed. */
+    /** Returns the attempt, which has a result after {@link #execute} returns. */
     Attempt attempt() {
         return attempt;
     }
 
-    /** Makes the call on this thread. */
+    /** Executes the attempt on the current thread. */
     void execute() {
         Response response;
         try {
@@ -73,7 +77,7 @@ final class CallClone {
             failed(e);
             return;
         } catch (Throwable e) {
-            abandon(); // An interceptor's own failure is not the instance's.
+            abandon(); // An interceptor's exception does not count against the instance.
             throw e;
         }
         if (timer == null || timer.met()) {
@@ -105,7 +109,7 @@ final class CallClone {
         }
     }
 
-    /** There will be no response, and the instance is not at fault. */
+    /** Cancels the attempt without counting a failure against the instance. */
     void abandon() {
         if (timer != null) {
             timer.met();
@@ -122,7 +126,7 @@ final class CallClone {
         } else if (OkHttpFailures.isOutOfTime(e)) {
             attempt.timedOut(e);
         } else if (call.isCanceled() && !caller.isCancelled()) {
-            attempt.cancelled(e); // With all calls of its client.
+            attempt.cancelled(e); // All calls of the client were cancelled.
         } else {
             attempt.failed(e);
         }

@@ -18,9 +18,10 @@ import okio.Timeout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The remaining time of one call, by the policy's limit, by that of the request being served, and by OkHttp's own.
+ * The remaining time of one OkHttp call. It is limited by the policy's timeout, the deadline of the incoming request,
+ * and OkHttp's call timeout.
  *
- * <p><em>Concurrency:</em> any thread of the call may read; only the call's own waits and ends it.
+ * <p><em>Concurrency:</em> any thread may read the remaining time. Only the call's thread waits or stops the timer.
  */
 final class CallTime implements CallBounds {
     private final SdkRuntime runtime;
@@ -47,12 +48,12 @@ final class CallTime implements CallBounds {
         return caller;
     }
 
-    /** Stops counting. False if the limit was reached before. */
+    /** Stops the timer. Returns false if the limit has already expired. */
     boolean end() {
         return timer == null || timer.met();
     }
 
-    /** Completes when the call is cancelled, as it also is when a limit is reached. */
+    /** Returns a future that completes when the call is cancelled or times out. */
     CompletableFuture<?> ended() {
         return limit.isOver() ? CompletableFuture.completedFuture(null) : Cancellation.futureOf(call);
     }
@@ -84,7 +85,7 @@ final class CallTime implements CallBounds {
         return left == Long.MAX_VALUE ? null : Duration.ofNanos(Math.max(0, left));
     }
 
-    /** The time left by all limits; the greatest number without one. */
+    /** Returns the remaining time under all limits, or {@code Long.MAX_VALUE} if there is no limit. */
     private long nanosLeft() {
         Duration bound = limit.bound();
         long own = callNanosLeft();
@@ -95,13 +96,14 @@ final class CallTime implements CallBounds {
                 own == 0 ? Long.MAX_VALUE : own);
     }
 
-    /** Whether OkHttp's own limits of the call were reached. */
+    /** Returns whether OkHttp's call timeout or deadline has expired. */
     boolean isOverForTheCall() {
         return callNanosLeft() == 1;
     }
 
     /**
-     * The time left by OkHttp's own limits of the call, its timeout and its deadline: at least 1, or 0 without a limit.
+     * Returns the remaining time under OkHttp's call timeout and deadline. The result is 0 if there is no limit, and at
+     * least 1 otherwise.
      */
     long callNanosLeft() {
         Timeout limits = call.timeout();
@@ -114,22 +116,22 @@ final class CallTime implements CallBounds {
     }
 
     /**
-     * Waits for so long, or until the call is cancelled.
+     * Sleeps for the given duration or until the call is cancelled.
      *
-     * @throws IOException if its caller cancels it, or the thread is interrupted
+     * @throws IOException if the caller cancels the call or the thread is interrupted
      */
     void pause(Duration wait, Cancellation cancellation) throws IOException {
         ScheduledFuture<?> alarm;
         try {
             alarm = runtime.scheduler().schedule(() -> {}, wait.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            return; // The SDK is closed, and its scheduler with it.
+            return; // Rollcall is closed, so the scheduler has stopped.
         }
         cancellation.then(() -> alarm.cancel(false));
         try {
             alarm.get();
         } catch (CancellationException e) {
-            // The call was cancelled, or the SDK is closed.
+            // The call was cancelled, or Rollcall is closed.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted");

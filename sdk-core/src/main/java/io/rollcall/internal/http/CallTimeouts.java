@@ -11,9 +11,9 @@ import okhttp3.EventListener;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Distinguishes a call that took too long from one that its caller cancelled: OkHttp cancels both, but only the first
- * counts against the instance. OkHttp names its {@code callTimeout} as the reason only when the call fails, so this
- * waits for that.
+ * Distinguishes a call that timed out from a call that the caller cancelled. OkHttp cancels the call in both cases, but
+ * only a timeout counts against the instance. This listener waits for the call to fail, because OkHttp reveals an
+ * expired {@code callTimeout} only then.
  */
 public final class CallTimeouts extends EventListener {
     private final Consumer<Boolean> late;
@@ -23,8 +23,8 @@ public final class CallTimeouts extends EventListener {
     }
 
     /**
-     * Cancels {@code call}, which took longer than its request's {@code timeout}. Returns the call's exception, or null
-     * if the call was not for a service.
+     * Cancels {@code call} because it exceeded the request's {@code timeout}. Returns the call's exception, or null if
+     * the call was not addressed to a service.
      */
     public static @Nullable ServiceCallException cancel(Call call, Duration timeout) {
         call.tag(TimedOut.class, TimedOut::new);
@@ -41,9 +41,7 @@ public final class CallTimeouts extends EventListener {
                                 null);
     }
 
-    /**
-     * Attaches {@code failure} to the exception of the cancelled {@code call}, if OkHttp's call timeout cancelled it.
-     */
+    /** Attaches {@code failure} to the exception of {@code call} if OkHttp's call timeout caused the cancellation. */
     static void attachIfTimedOut(Call call, Supplier<ServiceCallException> failure) {
         call.addEventListener(new EventListener() {
             @Override
@@ -56,7 +54,10 @@ public final class CallTimeouts extends EventListener {
         });
     }
 
-    /** Tells {@code late} whether the cancelled {@code call} took too long, now or when it ends. */
+    /**
+     * Reports to {@code late} whether the cancelled {@code call} timed out. The report may be deferred until the call
+     * ends.
+     */
     static void whenKnown(Call call, Consumer<Boolean> late) {
         if (call.tag(TimedOut.class) != null) {
             late.accept(true);
@@ -70,12 +71,15 @@ public final class CallTimeouts extends EventListener {
         late.accept(OkHttpFailures.isOutOfTime(e));
     }
 
-    /** Not by an {@link IOException}: an interceptor failed. */
+    /**
+     * Handles a cancelled call that ends without an {@link IOException}, which happens if an interceptor throws an
+     * unchecked exception.
+     */
     @Override
     public void callEnd(Call call) {
         late.accept(false);
     }
 
-    /** The tag of a call that took too long. */
+    /** The tag of a call that timed out. */
     private static final class TimedOut {}
 }

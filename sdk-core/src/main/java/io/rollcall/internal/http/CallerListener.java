@@ -9,11 +9,11 @@ import okhttp3.EventListener;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records when a call starts, its caller, and the deadline of the request that the caller serves. This happens on the
- * caller's thread, because OkHttp runs asynchronous calls on other threads. Threadsafe.
+ * Captures the start time of a call, the caller's context, and the deadline of the incoming request. The listener does
+ * this on the caller's thread, because OkHttp runs asynchronous calls on other threads. Thread-safe.
  */
 final class CallerListener extends EventListener {
-    /** The listener of the call that this thread makes now for an attempt. */
+    /** The event listener for the attempt's call that the current thread is creating. */
     private static final ThreadLocal<@Nullable EventListener> OF_ATTEMPT = new ThreadLocal<>();
 
     private final @Nullable CallObserver observer;
@@ -26,7 +26,7 @@ final class CallerListener extends EventListener {
         this.time = time;
     }
 
-    /** Returns {@code listeners}, with one of these before each. */
+    /** Returns a factory that adds a {@code CallerListener} in front of each listener from {@code listeners}. */
     static Factory before(Factory listeners, @Nullable CallObserver observer, TimeSource time) {
         Factory others = listeners instanceof Noting noting ? noting.others() : listeners;
         return new Noting(observer, time, others);
@@ -42,8 +42,9 @@ final class CallerListener extends EventListener {
     }
 
     /**
-     * A copy of {@code caller} for an attempt, which {@code listener} does not see as a call. A listener that was set
-     * on a balanced client does, because it replaces the factory here.
+     * Clones {@code caller} for an attempt, and forwards the clone's events to {@code listener} as events of the
+     * original call. If a derived client has replaced the listener factory, its listener sees the clone as a separate
+     * call.
      */
     static Call copy(Call caller, EventListener listener) {
         OF_ATTEMPT.set(listener == EventListener.NONE ? listener : new AttemptNews(caller, listener));
@@ -54,7 +55,10 @@ final class CallerListener extends EventListener {
         }
     }
 
-    /** The caller of {@code call}; if a derived client has other listeners, the thread that runs the call. */
+    /**
+     * Returns the captured context of the caller. If a derived client has replaced the listener factory, the context is
+     * captured from the current thread.
+     */
     static Caller of(Call call, CallObserver observer) {
         return call.tag(Caller.class, observer::caller);
     }

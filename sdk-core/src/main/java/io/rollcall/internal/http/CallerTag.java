@@ -9,8 +9,8 @@ import okhttp3.Interceptor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of the application's OkHttp call, stored as its tag. Redirects and interceptors may cause one such call to
- * be balanced several times. Threadsafe.
+ * The state of the application's OkHttp call, stored as a tag of that call. Redirects and interceptors may cause one
+ * call to be balanced several times. Thread-safe.
  */
 final class CallerTag {
     private final CallHistory history = new CallHistory();
@@ -29,7 +29,10 @@ final class CallerTag {
         this.deadline = deadline;
     }
 
-    /** Returns the tag of {@code call}. If there is none, the call starts {@code now}, on this thread. */
+    /**
+     * Returns the tag of {@code call}. If there is none, creates a tag with the start time {@code now} and the current
+     * thread's deadline.
+     */
     static CallerTag of(Call call, long now) {
         return of(call, now, Deadline.current());
     }
@@ -42,14 +45,14 @@ final class CallerTag {
         return history;
     }
 
-    /** Returns the deadline of the request that the caller serves. */
+    /** Returns the deadline of the incoming request that the caller is handling. */
     Deadline deadline() {
         return deadline;
     }
 
     /**
-     * Records that the call is balanced for {@code name} now, and returns how much of its timeout is already used. That
-     * is the time since the application started the call, or zero for a further request such as a redirect.
+     * Records that the call is being balanced for the service {@code name}, and returns how many nanoseconds of its
+     * timeout have elapsed. For a follow-up request such as a redirect, the result is zero.
      */
     long balancing(String name, long now) {
         boolean first = !balanced;
@@ -61,29 +64,29 @@ final class CallerTag {
         return first ? now - startNanos : 0;
     }
 
-    /** Records the service that an asynchronous call is for, before it waits in the queue. */
+    /** Records the target service of an asynchronous call before the call is queued. */
     void enqueued(String name) {
         service = name;
     }
 
-    /** Returns the start of the message for {@code call}, which fails because of {@code why}. */
+    /** Returns the start of the exception message for {@code call}, with {@code why} as the explanation. */
     String summary(Call call, String why) {
         return call.request().method() + " " + call.request().url().redact() + " got no response from " + service + ": "
                 + why;
     }
 
-    /** Returns the service that the call is for, or null if none is known yet. */
+    /** Returns the target service of the call, or null if it is not known yet. */
     @Nullable
     String service() {
         return service;
     }
 
-    /** Returns when the call was balanced for the first time. */
+    /** Returns the time at which the call was first balanced. */
     long balancedNanos() {
         return balancedNanos;
     }
 
-    /** Records that this asynchronous call holds a place in its service's bulkhead. */
+    /** Records that this asynchronous call holds a permit of its service's bulkhead. */
     void admit() {
         admitted = true;
     }
@@ -92,7 +95,7 @@ final class CallerTag {
         return admitted;
     }
 
-    /** Records that this asynchronous call runs only to fail. */
+    /** Marks this asynchronous call to fail as soon as it runs. */
     void abort(Reason reason) {
         abortReason = reason;
     }
@@ -102,7 +105,7 @@ final class CallerTag {
         return abortReason;
     }
 
-    /** The listener that the call had before its first attempt. */
+    /** Returns the event listener that the call had before its first attempt. */
     EventListener listener(Interceptor.Chain chain) {
         EventListener known = listener;
         if (known == null) {
@@ -112,7 +115,7 @@ final class CallerTag {
         return known;
     }
 
-    /** Whether the call has made no attempt yet; true once. */
+    /** Returns true on the first invocation and false afterwards. */
     synchronized boolean isFirstAttempt() {
         boolean first = !attempted;
         attempted = true;

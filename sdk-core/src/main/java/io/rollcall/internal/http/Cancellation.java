@@ -6,7 +6,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import okhttp3.Call;
 import okhttp3.EventListener;
 
-/** Runs actions when a call is cancelled. Threadsafe; an action may run twice. */
+/** Runs actions when a call is cancelled. This class is thread-safe, but an action may run twice. */
 public final class Cancellation extends EventListener {
     private final Call call;
     private final List<Runnable> actions = new CopyOnWriteArrayList<>();
@@ -21,14 +21,14 @@ public final class Cancellation extends EventListener {
         return cancellation;
     }
 
-    /** Completes when {@code call} is cancelled. */
+    /** Returns a future that completes when {@code call} is cancelled. */
     public static CompletableFuture<?> futureOf(Call call) {
         CompletableFuture<?> future = new CompletableFuture<>();
         of(call).then(() -> future.complete(null));
         return future;
     }
 
-    /** Runs {@code action} when the call is cancelled, at once if it is already. */
+    /** Runs {@code action} when the call is cancelled, or immediately if it is already cancelled. */
     void then(Runnable action) {
         actions.add(action);
         if (call.isCanceled()) {

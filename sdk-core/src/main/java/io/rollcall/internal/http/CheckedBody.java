@@ -18,15 +18,17 @@ import okio.Sink;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A body of the caller's own class. It may read from a stream, and nothing says so: {@link RequestBody#isOneShot()} is
- * false by default. Once it was written, {@link #isOneShot()} writes it to nowhere, and it must give the same bytes. So
- * whoever wants to send it again still has the response that the caller gets otherwise.
+ * Wraps a custom request body to verify that it can be replayed. A custom body may read from a stream without declaring
+ * it, because {@link RequestBody#isOneShot()} is false by default.
  *
- * <p>If the first writing broke off, the second must begin alike and have the length that was declared. Without a
- * length it is never sent again: the rest of a file of zeros looks like its beginning.
+ * <p>After the first write, {@link #isOneShot()} writes the body to a discarding sink and compares the checksums. This
+ * check runs before a retry, so the caller can still get the previous response if the check fails.
  *
- * <p><em>Concurrency:</em> one thread at a time writes it, since only {@linkplain #isCertain certain} bodies are
- * hedged.
+ * <p>If the first write was incomplete, the replay must start with the same bytes and have the declared length. Without
+ * a declared length, such a body is never replayed, because the remainder of a stream may look like its start.
+ *
+ * <p><em>Concurrency:</em> one thread writes at a time, because only bodies that are {@linkplain #isCertain known to be
+ * replayable} are hedged.
  */
 final class CheckedBody extends RequestBody {
     private static final String OKHTTPS_OWN = RequestBody.Companion.getClass().getName();
@@ -38,10 +40,10 @@ final class CheckedBody extends RequestBody {
     private volatile @Nullable Written first;
 
     /**
-     * The first writing.
+     * The result of writing the body.
      *
-     * @param length of the whole body, or -1 if that is unknown
-     * @param count how many bytes were written, with this {@code checksum}
+     * @param length the length of the whole body, or -1 if it is unknown
+     * @param count the number of bytes that {@code checksum} covers
      */
     private record Written(long length, long count, long checksum) {}
 
@@ -50,7 +52,7 @@ final class CheckedBody extends RequestBody {
         this.call = call;
     }
 
-    /** The {@code request} of {@code call}, with its body checked if that is needed. */
+    /** Returns {@code request} with its body wrapped, or unchanged if the body needs no check. */
     static Request in(Request request, Call call) {
         RequestBody body = request.body();
         return body == null || isCertain(body) || !HttpRequestContext.canBeWrittenAgain(request)
@@ -60,7 +62,10 @@ final class CheckedBody extends RequestBody {
                         .build();
     }
 
-    /** Whether {@code body} certainly gives the same bytes each time: there is none, or it is one of OkHttp's own. */
+    /**
+     * Returns whether {@code body} is known to produce the same bytes on every write. This is true for null and for
+     * OkHttp's replayable built-in bodies.
+     */
     static boolean isCertain(@Nullable RequestBody body) {
         return body == null
                 || body instanceof FormBody
@@ -78,7 +83,7 @@ final class CheckedBody extends RequestBody {
             writeTo(Okio.buffer(Okio.blackhole()));
             return false;
         } catch (IOException | RuntimeException e) {
-            return true; // Other bytes, or a stream that was closed.
+            return true; // The bytes differ, or the stream is closed.
         }
     }
 
@@ -112,11 +117,11 @@ final class CheckedBody extends RequestBody {
         }
     }
 
-    /** Counts and sums up what it passes on. */
+    /** A sink that counts the bytes and computes their checksum. */
     private final class Writing extends ForwardingSink {
         private final CheckedOutputStream sum = new CheckedOutputStream(OutputStream.nullOutputStream(), new CRC32C());
         private final @Nullable Written known = first;
-        /** How many bytes are summed up. */
+        /** The maximum number of bytes that the checksum covers. */
         private final long most = known == null ? Long.MAX_VALUE : known.count;
 
         private long count;
@@ -128,7 +133,8 @@ final class CheckedBody extends RequestBody {
 
         @Override
         public void write(Buffer source, long byteCount) throws IOException {
-            // The bytes leave the source even if this fails: a body that ignores exceptions would offer them again.
+            // Consume the bytes before anything can fail. Otherwise a body that ignores exceptions would write them
+            // again.
             Buffer chunk = new Buffer();
             chunk.write(source, byteCount);
             chunk.copyTo(sum, 0, Math.max(0, Math.min(byteCount, most - count)));
@@ -136,16 +142,18 @@ final class CheckedBody extends RequestBody {
             boolean isWhole = count >= most;
             if (known != null
                     && (call.isCanceled() || (isWhole && sum.getChecksum().getValue() != known.checksum))) {
-                throw new IOException(OTHER); // The rest may be large, or slow.
+                throw new IOException(OTHER); // Stop early, because the rest may be large or slow.
             }
             if (!broken) {
-                broken = true; // A body that then closes what it writes to must not hide the reason by another failure.
+                broken = true; // After a failure, a second failure on close must not hide the cause.
                 super.write(chunk, byteCount);
                 broken = false;
             }
         }
 
-        /** Some bodies close what they write to, but the request must not end before its body was checked. */
+        /**
+         * Does nothing. Some bodies close their sink, but the request must stay open until the checksum is verified.
+         */
         @Override
         public void close() {}
 

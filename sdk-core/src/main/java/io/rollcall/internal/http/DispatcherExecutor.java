@@ -24,17 +24,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the asynchronous calls of a balanced client, each within the bulkhead of its service.
  *
- * <p>OkHttp's dispatcher has one limit for all hosts, and cannot fail a call while it is queued. So the dispatcher gets
- * no limits, and hands each call to this executor immediately. If a call is rejected, or times out or is cancelled in
- * the queue, it is marked and run without a place in the bulkhead. It then fails in the {@link BalancingInterceptor}.
+ * <p>OkHttp's dispatcher has one limit for all hosts and cannot fail a queued call. Rollcall therefore removes the
+ * dispatcher's limits and queues calls in this executor. A call that is rejected, times out or is cancelled in the
+ * queue is marked as aborted. The aborted call runs without a permit and fails in the balancing interceptor.
  *
- * <p>Libraries shut down the executor of a client that they were given, as OkHttp's documentation advises. That has no
- * effect here, because the whole application shares this executor.
+ * <p>Some libraries shut down the executor of the client that they are given, as OkHttp's documentation advises. This
+ * executor ignores shutdown requests, because the whole application shares it.
  *
- * <p><em>Concurrency:</em> threadsafe.
+ * <p><em>Concurrency:</em> thread-safe.
  */
 public final class DispatcherExecutor extends AbstractExecutorService {
-    /** The call that this thread has just started. OkHttp's tasks do not reveal their calls. */
+    /** The call that the current thread has just started. OkHttp's tasks do not expose their calls. */
     private static final ThreadLocal<@Nullable Call> STARTING = new ThreadLocal<>();
 
     /** The bulkhead for tasks whose call is unknown, because a derived client replaced the event listener. */
@@ -46,17 +46,22 @@ public final class DispatcherExecutor extends AbstractExecutorService {
     private final Function<HttpUrl, Target> targets;
     private final CallEnvironment calls;
 
-    /** The service or plain host that a URL names, and its policy. */
+    /** The service or plain host that a URL refers to, and its policy. */
     record Target(String name, boolean isService, ServicePolicy policy) {}
 
-    /** The tag of a request whose caller blocks a thread of its own. By default, no bulkhead limits such calls. */
+    /**
+     * The tag of a request whose caller blocks while waiting for the response. By default, no bulkhead limits such
+     * calls.
+     */
     public enum Blocking {
         CALLER
     }
 
     /**
-     * @param virtual whether {@code threads} are virtual threads
-     * @param failures runs the calls that only have to fail; it never rejects a task
+     * Creates an executor.
+     *
+     * @param virtual whether {@code threads} uses virtual threads
+     * @param failures runs aborted calls so that they fail; must never reject a task
      */
     DispatcherExecutor(
             Executor threads,
@@ -71,13 +76,13 @@ public final class DispatcherExecutor extends AbstractExecutorService {
         this.calls = calls;
     }
 
-    /** Returns the executor for other tasks than calls, which must not wait in a bulkhead. */
+    /** Returns the client's underlying executor, for tasks that are not calls and must not wait in a bulkhead. */
     public static Executor threadsOf(OkHttpClient client) {
         Executor executor = client.dispatcher().executorService();
         return executor instanceof DispatcherExecutor limited ? limited.threads : executor;
     }
 
-    /** Records the call that this thread starts, or that it has none to hand over. */
+    /** Records the call that the current thread is starting, or clears it if {@code call} is null. */
     static void starting(@Nullable Call call) {
         STARTING.set(call);
     }
@@ -108,7 +113,8 @@ public final class DispatcherExecutor extends AbstractExecutorService {
             caller.enqueued(target.name());
         }
         Runnable closed = () -> abort(task, caller, Reason.CLOSED);
-        // A poll of one instance is no call of the application, and must neither wait for one nor displace one.
+        // Blocking calls enter the bulkhead later. Polls of a single instance bypass it so that they do not compete
+        // with the application's calls.
         if (call.request().tag(Blocking.class) != null || call.request().tag(OnlyInstance.class) != null) {
             run(task, calls.bulkheads().unlimited(), closed);
             return;
@@ -126,7 +132,7 @@ public final class DispatcherExecutor extends AbstractExecutorService {
         });
     }
 
-    /** Returns a future that completes with null when {@code call} may start, or with the reason why it fails. */
+    /** Returns a future that completes with null when {@code call} may start, or with the reason for its failure. */
     private CompletableFuture<@Nullable Reason> admission(
             Call call, Bulkheads.Ticket ticket, @Nullable Duration timeout, Deadline deadline) {
         CompletableFuture<@Nullable Reason> result =
@@ -134,7 +140,7 @@ public final class DispatcherExecutor extends AbstractExecutorService {
         if (result.isDone()) {
             return result;
         }
-        // The interceptor reports a call that the application cancelled as such, whatever the reason here.
+        // If the application cancelled the call, the interceptor ignores this reason and reports the cancellation.
         Cancellation.of(call).then(() -> result.complete(Reason.CLOSED));
         TimeLimit limit = TimeLimit.of(timeout, deadline);
         Duration bound = limit.bound();
@@ -156,9 +162,9 @@ public final class DispatcherExecutor extends AbstractExecutorService {
                 }
             });
         } catch (RejectedExecutionException
-                | OutOfMemoryError e) { // The JVM throws the error if it has no thread left.
+                | OutOfMemoryError e) { // The JVM cannot create a thread.
             withoutThread.run();
-            failures.execute(ticket::close); // On this thread, closing would recurse through the whole queue.
+            failures.execute(ticket::close); // Closing on this thread would recurse through the queue.
         }
     }
 

@@ -22,16 +22,20 @@ import okhttp3.EventListener;
 import okhttp3.Request;
 
 /**
- * Connects to new instances before their first call, so that no call waits for the connection of a process that has
- * just begun. Only where calls are made: the first call after a change connects, with its own client, to those of the
- * new instances that it might go to. A thousand callers do so at different times.
+ * Opens connections to new instances ahead of time, so that calls do not wait for a connection to a process that has
+ * just started. The first call after a change triggers connections to the new instances that its route includes. A
+ * random delay keeps many callers from connecting simultaneously.
  *
- * <p><em>Concurrency:</em> threadsafe. Two calls may notice the same change; then one finds the other's connection.
+ * <p><em>Concurrency:</em> thread-safe. If two calls detect the same change, the second finds the pooled connection of
+ * the first.
  */
 final class EarlyConnections {
     private static final int MOST_AT_ONCE = 50;
     private static final long LONGEST_DELAY = Duration.ofSeconds(5).toNanos();
-    /** The delay is at most the time in which a caller makes so many calls: a new instance gets few of them. */
+    /**
+     * The random delay is at most the time that the caller needs to make this many calls. A new instance receives only
+     * a few of those calls.
+     */
     private static final double CALLS = 200;
 
     private final SdkRuntime runtime;
@@ -41,8 +45,8 @@ final class EarlyConnections {
         this.runtime = runtime;
     }
 
-    /** Called for each call. */
-    @SuppressWarnings("ReferenceEquality") // most are the same object
+    /** Checks for new instances at the start of each call. */
+    @SuppressWarnings("ReferenceEquality") // The list is usually the same object.
     void begun(HttpCall call) {
         LoadBalancer balancer = call.state().balancer();
         String service = balancer.service();
@@ -87,7 +91,7 @@ final class EarlyConnections {
                             (long) (runtime.randomness().unit() * window),
                             TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            // The SDK is closed.
+            // Rollcall is closed.
         }
     }
 
@@ -95,13 +99,13 @@ final class EarlyConnections {
         try {
             call.execute().close();
         } catch (Connected e) {
-            // As intended.
+            // The connection is now in the pool.
         } catch (IOException e) {
-            // The first call will find out.
+            // The first real call will detect and report the failure.
         }
     }
 
-    /** A call that ends as soon as it has a connection. OkHttp then keeps the connection for the next one. */
+    /** Creates a call that aborts as soon as it has a connection. OkHttp then keeps the connection in its pool. */
     private static Call connecting(ServiceInstance instance, HttpCall call) {
         Request request = call.requestTo(instance)
                 .get()
@@ -123,7 +127,7 @@ final class EarlyConnections {
         }
     }
 
-    /** Unchecked, because OkHttp would try another address after an IOException. */
+    /** Aborts the call. The exception is unchecked because OkHttp would try another address after an IOException. */
     private static final class Connected extends RuntimeException {
         Connected() {
             super("connected", null, false, false);

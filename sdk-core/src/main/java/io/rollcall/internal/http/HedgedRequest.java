@@ -16,19 +16,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes a hedge send the same request as the first attempt. Interceptors that were added to a balanced client run for
- * each attempt, and a hedge runs them on another thread, where they do not find the caller's credentials.
+ * each attempt. A hedge runs them on another thread, where thread-local credentials are missing.
  *
- * <p>So the hedge waits until the first attempt has sent its headers, and takes over what the application interceptors
- * made of them. Network interceptors run after {@link InstanceExchange} and cannot be corrected. If they change the
- * headers, there is no hedge.
+ * <p>The hedge therefore waits until the first attempt has sent its headers, and copies the changes that the
+ * application interceptors made. Changes by network interceptors cannot be copied, because those interceptors run after
+ * {@link InstanceExchange}. If a network interceptor changes the headers, the call is not hedged.
  *
- * <p><em>Concurrency:</em> threadsafe.
+ * <p><em>Concurrency:</em> thread-safe.
  */
 final class HedgedRequest extends EventListener {
     private static final Logger LOG = LoggerFactory.getLogger(HedgedRequest.class);
     private static final AtomicBoolean WARNED = new AtomicBoolean();
 
-    /** Headers that network interceptors set differently for each attempt: the address, and those of tracers. */
+    /** The headers that network interceptors may set differently for each attempt, namely Host and tracing headers. */
     private static final Pattern PER_ATTEMPT = Pattern.compile(
             "host|traceparent|tracestate|baggage|b3|x-b3-.*|uber-trace-id|x-datadog-.*|x-amzn-trace-id",
             Pattern.CASE_INSENSITIVE);
@@ -37,15 +37,25 @@ final class HedgedRequest extends EventListener {
     private final CompletableFuture<Void> reproducible = new CompletableFuture<>();
     private volatile @Nullable Request intercepted;
 
-    /** The tag of a call from a client that has no interceptors below Rollcall's. Its hedge need not wait. */
+    /**
+     * The tag of a call whose client has no interceptors after Rollcall's. A hedge of such a call does not need to
+     * wait.
+     */
     enum PlainClient {
         TAG
     }
 
-    /** The tag of an attempt's call. It applies only to the first request, not to an authenticator's follow-ups. */
+    /**
+     * The tag that rewrites the first request of an attempt's call. An authenticator's follow-up requests are not
+     * rewritten.
+     */
     private record Rewriter(UnaryOperator<Request> rewrite, AtomicBoolean used) {}
 
-    /** @param first the first attempt's request, before the interceptors */
+    /**
+     * Creates the hedging state of one call.
+     *
+     * @param first the request of the first attempt, before interceptors modify it
+     */
     HedgedRequest(Request first, Call caller) {
         this.first = first;
         if (caller.tag(PlainClient.class) != null) {
@@ -54,7 +64,8 @@ final class HedgedRequest extends EventListener {
     }
 
     /**
-     * Returns the request that {@code call} sends, after its application interceptors have produced {@code request}.
+     * Returns the request to send, given the {@code request} that the application interceptors of {@code call}
+     * produced.
      */
     static Request toSend(Call call, Request request) {
         Rewriter rewriter = call.tag(Rewriter.class);
@@ -63,7 +74,10 @@ final class HedgedRequest extends EventListener {
                 : rewriter.rewrite().apply(request);
     }
 
-    /** Runs {@code hedge} as soon as the first attempt's request can be reproduced, which may be never. */
+    /**
+     * Runs {@code hedge} as soon as the first attempt's request can be reproduced. If that never happens, the hedge
+     * does not run.
+     */
     void whenReproducible(Runnable hedge) {
         reproducible.thenRun(hedge);
     }
@@ -77,14 +91,14 @@ final class HedgedRequest extends EventListener {
         });
     }
 
-    /** Prepares the call of the hedge, whose request was {@code own} before the interceptors. */
+    /** Prepares the call of the hedge. {@code own} is the hedge's request before interceptors modify it. */
     void reproduce(Call call, Request own) {
         Request model = intercepted;
         if (model == null) {
             return;
         }
         Headers.Builder headers = model.headers().newBuilder();
-        for (String name : differences(first.headers(), own.headers())) { // Such as the deadline.
+        for (String name : differences(first.headers(), own.headers())) { // For example, the deadline header.
             headers.removeAll(name);
             own.headers(name).forEach(value -> headers.addUnsafeNonAscii(name, value));
         }

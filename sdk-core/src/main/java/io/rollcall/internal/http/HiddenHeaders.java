@@ -3,8 +3,8 @@ package io.rollcall.internal.http;
 import okhttp3.Response;
 
 /**
- * Response headers to which OkHttp would react by itself: their values are hidden behind a prefix that it does not
- * understand. Values may have any characters, as OkHttp reads them.
+ * Hides response headers that OkHttp would act on. A hidden value gets a prefix that makes it unparseable for OkHttp.
+ * Values may contain non-ASCII characters.
  */
 final class HiddenHeaders {
     private static final String PREFIX = "rollcall-hidden:";
@@ -15,7 +15,7 @@ final class HiddenHeaders {
         return with(response, name, PREFIX + value);
     }
 
-    /** The response as the server sent it. */
+    /** Returns the response with the original value of the header. */
     static Response restored(Response response, String name) {
         String value = response.header(name);
         return value != null && value.startsWith(PREFIX)

@@ -14,21 +14,22 @@ import okhttp3.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all attempts of one call to a service share. Immutable, with threadsafe parts.
+ * The state that all attempts of one OkHttp call to a service share. The record is immutable, and its components are
+ * thread-safe.
  *
- * @param request the caller's request, or the target of its redirect
- * @param chain the chain of the caller's OkHttp call
- * @param listener the caller's
- * @param time the time that is left
- * @param state the call as the balancer sees it
+ * @param request the caller's request, or the request that follows a redirect
+ * @param chain the interceptor chain of the caller's OkHttp call
+ * @param listener the caller's event listener
+ * @param time the remaining time
+ * @param state the client-independent state of the call
  */
 record HttpCall(Request request, Interceptor.Chain chain, EventListener listener, CallTime time, CallState state) {
 
     /**
-     * A call that makes its first attempt now.
+     * Creates the state of a call that is about to make its first attempt.
      *
-     * @param time has begun before, if the service had to be looked up
-     * @param observed receives the attempts and the end, or null
+     * @param time the call's timer, which already includes the wait for the service lookup
+     * @param observed receives the attempts and the result, or null if there is no observer
      */
     static HttpCall begin(
             Request request,
@@ -50,7 +51,7 @@ record HttpCall(Request request, Interceptor.Chain chain, EventListener listener
         return state.calls();
     }
 
-    /** The service's name as the URL has it. */
+    /** Returns the service name as it appears in the URL. */
     String host() {
         return request.url().host();
     }
@@ -59,7 +60,7 @@ record HttpCall(Request request, Interceptor.Chain chain, EventListener listener
         return time.isCancelled();
     }
 
-    /** The request as it goes to {@code instance}, which it carries as its tag. */
+    /** Returns a builder for the request to {@code instance}, with the instance as a tag. */
     Request.Builder requestTo(ServiceInstance instance) {
         HttpUrl url = request.url();
         Request.Builder builder = request.newBuilder()
@@ -69,9 +70,10 @@ record HttpCall(Request request, Interceptor.Chain chain, EventListener listener
     }
 
     /**
-     * Creates connections to {@code instance}. Without TLS, the client's protocol decides about their kind.
+     * Returns the socket factory for {@code instance}. Without TLS, the client's protocol determines the kind of
+     * socket.
      *
-     * @param shared whether those with TLS serve many calls at once
+     * @param shared whether the instance's TLS connections are multiplexed
      */
     InstanceSockets sockets(ServiceInstance instance, boolean shared) {
         return chain.getSocketFactory() instanceof InstanceSockets usual
@@ -81,9 +83,9 @@ record HttpCall(Request request, Interceptor.Chain chain, EventListener listener
     }
 
     /**
-     * An OkHttp call of its own, with the caller's client and settings, that sends {@code sent} to {@code instance}.
+     * Creates a separate OkHttp call that sends {@code sent} to {@code instance} with the caller's client and settings.
      *
-     * @param told the listener that is told what happens in it
+     * @param told the listener that receives the events of the new call
      */
     Call separate(ServiceInstance instance, boolean shared, Request sent, EventListener told) {
         Call call = CallerListener.copy(chain.call(), told);

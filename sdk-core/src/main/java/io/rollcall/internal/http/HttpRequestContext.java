@@ -16,10 +16,12 @@ import okhttp3.RequestBody;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attributes of an OkHttp request for routes: the attributes of its tag of type {@link RequestContext}, then its
- * method, path, query parameters and headers. Headers are the ones that the server will see, including headers that
- * OkHttp adds: the cookie jar's {@code Cookie}, and what the body and the URL give. A header that is sent several times
- * is joined by commas, as Envoy does; a query parameter without a value is empty. Nothing else is copied.
+ * A view of an OkHttp request that provides its attributes for routing. Attributes of the request's {@link
+ * RequestContext} tag take precedence over the method, path, query parameters and headers.
+ *
+ * <p>The headers include those that OkHttp will add, such as {@code Cookie}, {@code Content-Type} and {@code Host}.
+ * Multiple values of a header are joined with commas, as in Envoy. A query parameter without a value yields an empty
+ * string.
  *
  * @param cookies the client's cookie jar
  */
@@ -39,7 +41,7 @@ public record HttpRequestContext(
         return body == null || !(body.isOneShot() || body.isDuplex());
     }
 
-    /** Whether {@code request} has a body that is not empty, as far as that is known before it is written. */
+    /** Returns whether {@code request} has a body that is not known to be empty. */
     static boolean hasContent(Request request) {
         return request.body() != null && !"0".equals(contentLength(request));
     }
@@ -108,7 +110,7 @@ public record HttpRequestContext(
         return values.isEmpty() ? null : values.size() == 1 ? values.get(0) : String.join(",", values);
     }
 
-    /** The value that OkHttp will set, or null if it leaves the header alone. */
+    /** Returns the value that OkHttp will set for the header, or null if OkHttp leaves the header unchanged. */
     private @Nullable String added(String name) {
         return switch (name) {
             case "cookie" -> cookie();
@@ -142,7 +144,7 @@ public record HttpRequestContext(
         try {
             return body == null || body.contentLength() < 0 ? null : Long.toString(body.contentLength());
         } catch (IOException e) {
-            return null; // The call will fail with it.
+            return null; // The call will fail with the same exception.
         }
     }
 

@@ -7,12 +7,13 @@ import okhttp3.Request;
 import okhttp3.Response;
 
 /**
- * The network interceptor of balanced clients: refuses stale connections, and hides headers from OkHttp to which it
- * would react by itself. It is a single interceptor, because each one costs every call a copy of its chain. Immutable.
+ * The network interceptor of balanced clients. It rejects stale connections and hides the response headers that OkHttp
+ * would act on. One interceptor does both jobs, because each interceptor costs every call a copy of the chain.
+ * Immutable.
  *
- * <p>OkHttp itself checks an HTTP/1.1 connection only after ten idle seconds, and takes a millisecond; servers close
- * sooner. HTTP/2 connections are read all the time, so OkHttp knows of their end, but for the moment until its thread
- * has read it. A request whose body can be written only once waits for that moment.
+ * <p>OkHttp checks an HTTP/1.1 connection only after ten idle seconds, but servers may close connections sooner.
+ * OkHttp's check also takes a millisecond. HTTP/2 connections have a reader thread that detects a closed connection
+ * after a short delay. A request whose body may not be replayable waits for that reader to catch up.
  */
 record InstanceExchange(ServiceHosts hosts) implements Interceptor {
     @Override
@@ -26,22 +27,21 @@ record InstanceExchange(ServiceHosts hosts) implements Interceptor {
         Response response =
                 request.url().host().indexOf('_') < 0 ? chain.proceed(request) : ServerAddress.proceed(chain, request);
         if (chain.call().isCanceled()) {
-            // If that was while the request was written, OkHttp does not end the request: its connection would stay in
-            // use.
+            // If a call is cancelled while its request is being written, OkHttp does not release the connection.
             response.close();
             throw new IOException("Canceled");
         }
         return RetryAfter.hidden(Redirects.hidden(response, request, hosts), request);
     }
 
-    /** The response as the instance sent it, with the headers that were hidden from OkHttp. */
+    /** Restores the response headers that were hidden from OkHttp. */
     static Response restored(Response response) {
         return RetryAfter.restored(Redirects.restored(response));
     }
 
     /**
-     * Refuses to write a request to a connection that its server has closed, unless it can certainly be sent twice. An
-     * interceptor may have wrapped its body.
+     * Throws an exception if the server has closed the connection. The check is skipped for requests that are certainly
+     * safe to retry. An interceptor may have replaced the body, so the body is inspected again here.
      */
     private static void refuseStale(Connection connection, Request request) throws IOException {
         boolean shared = InstanceSockets.isShared(connection);
@@ -60,7 +60,7 @@ record InstanceExchange(ServiceHosts hosts) implements Interceptor {
         }
     }
 
-    /** A pooled connection was found closed; nothing was written to it. */
+    /** Signals that a pooled connection was found closed before the request was written. */
     static final class StaleConnectionException extends IOException {
         private StaleConnectionException() {
             super("the server has closed the idle connection");

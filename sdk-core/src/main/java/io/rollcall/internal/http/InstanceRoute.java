@@ -14,15 +14,15 @@ import okhttp3.Interceptor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Directs a call to an instance without touching its URL, so that cookies, caches, redirects, the Host header and the
- * name in the certificate belong to the service. Proxies are for other hosts and are not used. Connections are only
- * made to addresses in the allowed networks, whatever a name resolves to.
+ * Directs a call to an instance without changing its URL. Cookies, caches, redirects, the Host header and certificate
+ * checks therefore all use the service name. Calls to instances bypass proxies, and connect only to addresses in the
+ * allowed networks.
  *
- * <p>Each setting on a chain copies the chain, for every call. So some settings are made once, for the client: its
- * {@linkplain InstanceSockets sockets} and {@linkplain ServiceProxies proxies}.
+ * <p>Changing a setting on a chain copies the chain on every call. To avoid that cost, the {@linkplain InstanceSockets
+ * socket factory} and the {@linkplain ServiceProxies proxy selector} are set once on the client.
  *
- * <p>An instance's certificate is checked against the service's name, or against the name in its metadata
- * {@value #TLS_NAME}; never against its address, where anything could listen.
+ * <p>An instance's certificate must match the service name, or the name in the instance's {@value #TLS_NAME} metadata.
+ * It is never checked against the instance's address, because any server could be listening there.
  */
 final class InstanceRoute {
     static final String TLS_NAME = "tls.name";
@@ -54,10 +54,10 @@ final class InstanceRoute {
     }
 
     /**
-     * Resolves {@code service} to the addresses of an instance, and other hosts with {@code usual}. OkHttp only shares
-     * connections between calls with equal Dns objects, so each instance has its own connections.
+     * Resolves {@code service} to the addresses of one instance, and resolves other hosts with {@code usual}. OkHttp
+     * shares connections only between calls with equal Dns objects, so each instance gets separate connections.
      *
-     * @param port the instance's port; what distinguishes instances on one host
+     * @param port the instance's port, which distinguishes instances on the same host
      */
     private record InstanceDns(String service, String host, int port, AllowedNetworks networks, Dns usual)
             implements Dns {
@@ -74,7 +74,8 @@ final class InstanceRoute {
             return named;
         }
 
-        // Written out: the JVM makes a record's own methods at their first call, which would be the first request.
+        // Implemented by hand, because the JVM generates a record's methods on first use, which would slow down the
+        // first request.
 
         @Override
         public boolean equals(@Nullable Object other) {
@@ -92,7 +93,10 @@ final class InstanceRoute {
         }
     }
 
-    /** Equal for equal names, so that connections are shared. */
+    /**
+     * Verifies the certificate against the {@code certified} name. Verifiers for the same names are equal, which lets
+     * OkHttp reuse connections.
+     */
     private record CertifiedName(String service, String certified, HostnameVerifier usual) implements HostnameVerifier {
         @Override
         public boolean verify(String hostname, SSLSession session) {

@@ -21,47 +21,49 @@ import okhttp3.Connection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A socket to an instance, which detects two states of its connection that OkHttp does not detect.
+ * A socket to an instance that detects two connection states that OkHttp misses.
  *
  * <ul>
- *   <li>HTTP/1.1: whether the other side has ended the connection while it was idle. Only the socket of a channel tells
- *       without waiting. An interrupted caller closes it, which is right for a connection of one call at a time.
- *   <li>HTTP/2, whose sockets are others for that reason: whether the connection is silent. A network element may
- *       forget it without closing it, and requests then get no response. OkHttp tests a connection after a read
- *       timeout, but not after a cancelled call, and policies bound calls by cancelling them.
+ *   <li>For HTTP/1.1, it detects that the server has closed an idle connection. This non-blocking check requires a
+ *       {@link SocketChannel}. An interrupt closes the channel, which is acceptable because the connection serves only
+ *       one call at a time.
+ *   <li>For HTTP/2, it detects a half-open connection, for example after a firewall has dropped its state. OkHttp tests
+ *       a connection after a read timeout but not after a cancellation, and Rollcall enforces timeouts by cancelling
+ *       calls. HTTP/2 uses plain sockets, so that an interrupt does not close a shared connection.
  * </ul>
  *
- * <p>OkHttp asks the socket whether it is closed before each new use of the connection. The socket of a silent
- * connection claims to be closed. So the connection gets no new calls, running calls continue, and OkHttp closes it
- * when the last call has ended.
+ * <p>OkHttp calls {@link #isClosed()} before it reuses a connection. An unresponsive socket reports itself as closed,
+ * so its connection gets no new calls. Running calls continue, and OkHttp closes the connection after the last call.
  *
- * <p><em>Concurrency:</em> threadsafe, but for {@link #wasIdle()} and {@link #hasEnded()}: they are for the call that
- * has the connection.
+ * <p><em>Concurrency:</em> thread-safe, except that only the call that holds the connection may use {@link #wasIdle()}
+ * and {@link #hasEnded()}.
  */
 final class InstanceSocket extends DelegatingSocket {
     /**
-     * How long silence means nothing if no caller has waited for a response until its timeout. The same as OkHttp's
-     * limit for a ping.
+     * How long a connection may receive nothing before it counts as unresponsive, unless a call times out first. OkHttp
+     * uses the same timeout for pings.
      */
     static final Duration PATIENCE = Duration.ofSeconds(1);
 
     /**
-     * Requests that follow a response so soon are not checked. The check would cost a caller without pauses a tenth of
-     * its time, and could not detect such an early end reliably.
+     * Requests that follow a response within this time skip the stale check. The check would slow back-to-back requests
+     * by 10%, and could not reliably detect such a recent close.
      */
     private static final long PAUSE_NANOS = 50_000;
 
-    /** How often a request looks for the reader at most: about a tenth of a second. */
+    /** The maximum number of times that a request polls the reader thread, which takes about 100 ms. */
     private static final int MAX_LOOKS = 1_000;
 
-    /** A reader that has read for so long is busy with other responses, and no longer with what had arrived. */
+    /**
+     * After reading for this long, the reader thread has consumed the earlier data and is busy with other responses.
+     */
     private static final long BUSY_NANOS = Duration.ofMillis(1).toNanos();
 
     private final @Nullable SocketChannel channel;
     private final TimeSource time;
     private boolean served;
     private volatile long heardNanos;
-    /** Since when the connection's writer waits for the socket, or 0. */
+    /** The time at which the current write started, or 0 if no write is in progress. */
     private volatile long writingNanos;
 
     private volatile boolean reading;
@@ -69,14 +71,18 @@ final class InstanceSocket extends DelegatingSocket {
     private volatile @Nullable Silence silence;
 
     /**
-     * The requests without a response.
+     * A period in which requests got no response.
      *
-     * @param sinceNanos when the first request was sent; over if anything arrived since
-     * @param limitNanos until when the connection is used all the same
+     * @param sinceNanos when the first unanswered request was sent; any data that arrives later ends the period
+     * @param limitNanos when the connection stops accepting new calls
      */
     private record Silence(long sinceNanos, long limitNanos) {}
 
-    /** @param channel the channel of {@code socket}, or null */
+    /**
+     * Wraps {@code socket}.
+     *
+     * @param channel the channel of {@code socket}, or null if it has none
+     */
     InstanceSocket(Socket socket, @Nullable SocketChannel channel, TimeSource time) throws IOException {
         super(socket);
         this.channel = channel;
@@ -88,14 +94,14 @@ final class InstanceSocket extends DelegatingSocket {
         return new InstanceSocket(channel.socket(), channel, time);
     }
 
-    /** The socket of {@code connection}, or null if there is none or it has another type. */
+    /** Returns the {@code InstanceSocket} of {@code connection}, or null if there is none. */
     static @Nullable InstanceSocket of(@Nullable Connection connection) {
         Socket socket = connection == null ? null : connection.socket();
         if (socket == null || socket instanceof InstanceSocket) {
             return (InstanceSocket) socket;
         }
         try {
-            return socket.getOption(Self.OPTION); // A TLS socket passes this on to the one below it.
+            return socket.getOption(Self.OPTION); // A TLS socket delegates this to the underlying socket.
         } catch (IOException | UnsupportedOperationException e) {
             return null;
         }
@@ -127,8 +133,8 @@ final class InstanceSocket extends DelegatingSocket {
     }
 
     /**
-     * HTTP/1.1: whether the rest of a response is still to come. OkHttp asks only before another call uses the
-     * connection, which it permits too early if the response was dropped.
+     * Sets whether part of an HTTP/1.1 response is still unread. The socket then reports itself as closed, because
+     * OkHttp might otherwise reuse the connection of a leaked response.
      */
     void unread(boolean now) {
         unread = now;
@@ -139,8 +145,8 @@ final class InstanceSocket extends DelegatingSocket {
     }
 
     /**
-     * Closes the connection if the other side takes nothing. Over HTTP/2, a cancelled call would wait for that, and all
-     * others of the connection with it.
+     * Closes the connection if a write has been blocked for too long. With HTTP/2, a blocked write would stall the
+     * cancelled call and all other calls on the connection.
      */
     void endWrite() {
         long since = writingNanos;
@@ -148,7 +154,7 @@ final class InstanceSocket extends DelegatingSocket {
             try {
                 close();
             } catch (IOException e) {
-                // Its writer fails all the same.
+                // The blocked write fails anyway.
             }
         }
     }
@@ -163,10 +169,10 @@ final class InstanceSocket extends DelegatingSocket {
     }
 
     /**
-     * A request got no response.
+     * Records that a request got no response.
      *
-     * @param sentNanos when the request was sent, or earlier
-     * @param late whether the caller's time limit was reached, so that silence counts at once
+     * @param sentNanos a time no later than when the request was sent
+     * @param late whether the caller's time limit expired, in which case there is no grace period
      */
     synchronized void unanswered(long sentNanos, boolean late) {
         Silence known = silence;
@@ -177,9 +183,10 @@ final class InstanceSocket extends DelegatingSocket {
     }
 
     /**
-     * Called before each request of HTTP/1.1: whether the connection was idle since the one before. Leaves the bound of
-     * each read to OkHttp, which watches it as well: with one of its own, a channel's read asks the system seven times,
-     * else once.
+     * Returns whether the connection has been idle since the previous request. Called before each HTTP/1.1 request.
+     *
+     * <p>This method also disables the socket's read timeout, because OkHttp enforces that timeout itself. With a
+     * socket timeout, each read from a channel takes seven system calls instead of one.
      */
     boolean wasIdle() throws IOException {
         setSoTimeout(0);
@@ -188,15 +195,15 @@ final class InstanceSocket extends DelegatingSocket {
         return idle;
     }
 
-    /** The connection was made before its first request. */
+    /** Marks a connection that was opened ahead of time as idle. */
     void idles() {
         served = true;
     }
 
     /**
-     * Whether the other side has ended the connection, or has sent unrequested data, such as a 408 or the end of TLS.
-     * Does not wait. Also true if the state is unknown. Do not use the connection after a result of true, because the
-     * received data is lost.
+     * Checks without blocking whether the server has closed the connection or sent unsolicited data, such as a 408
+     * response. Also returns true if the state is unknown. Do not use the connection after a result of true, because
+     * the check consumes data.
      */
     boolean hasEnded() {
         if (channel == null) {
@@ -215,8 +222,8 @@ final class InstanceSocket extends DelegatingSocket {
     }
 
     /**
-     * HTTP/2: waits until the connection's reader has seen what had arrived, such as its end. It has when it waits for
-     * more, or has closed the connection.
+     * Waits until the HTTP/2 reader thread has processed all received data. The reader has caught up when it blocks for
+     * more data or has closed the connection.
      */
     void awaitReader() {
         long start = time.nanoTime();
@@ -229,11 +236,11 @@ final class InstanceSocket extends DelegatingSocket {
         try {
             return !super.isClosed() && (!reading || super.getInputStream().available() > 0);
         } catch (IOException e) {
-            return false; // Closed meanwhile.
+            return false; // The socket was closed concurrently.
         }
     }
 
-    /** The socket itself, as an option of it. */
+    /** A socket option whose value is the {@code InstanceSocket} itself. */
     private record Self(String name, Class<InstanceSocket> type) implements SocketOption<InstanceSocket> {
         static final Self OPTION = new Self("INSTANCE_SOCKET", InstanceSocket.class);
     }
@@ -275,7 +282,7 @@ final class InstanceSocket extends DelegatingSocket {
         }
     }
 
-    /** The exception of other sockets that are closed while in use. */
+    /** Converts a channel's exception to the exception that a plain socket throws if it is closed while in use. */
     private static IOException asOfASocket(ClosedChannelException e) {
         IOException usual = e instanceof ClosedByInterruptException
                 ? new InterruptedIOException("interrupted")

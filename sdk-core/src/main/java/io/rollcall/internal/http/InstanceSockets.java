@@ -14,8 +14,8 @@ import okhttp3.Connection;
 import okhttp3.Protocol;
 
 /**
- * Makes sockets that connect to an instance's port in place of the URL's. The port comes with the address, in its name:
- * one factory serves all instances, and other hosts too. Immutable.
+ * Creates sockets that connect to the instance's port instead of the URL's port. The port is encoded in the host name
+ * of the resolved address, so one factory can serve all instances and other hosts. Immutable.
  */
 final class InstanceSockets extends UnconnectedSockets {
     /** Host names never contain spaces. */
@@ -24,28 +24,32 @@ final class InstanceSockets extends UnconnectedSockets {
     private final TimeSource time;
     private final boolean shared;
 
-    /** @param shared whether connections serve many calls at once, like HTTP/2's */
+    /**
+     * Creates a socket factory.
+     *
+     * @param shared whether connections are multiplexed, as with HTTP/2
+     */
     InstanceSockets(TimeSource time, boolean shared) {
         this.time = time;
         this.shared = shared;
     }
 
-    /** Whether many calls use {@code connection} at once. */
+    /** Returns whether {@code connection} is multiplexed. */
     static boolean isShared(Connection connection) {
         return connection.protocol() == Protocol.HTTP_2 || connection.protocol() == Protocol.H2_PRIOR_KNOWLEDGE;
     }
 
-    /** Whether its connections serve many calls at once. */
+    /** Returns whether this factory creates sockets for multiplexed connections. */
     boolean isShared() {
         return shared;
     }
 
-    /** The address of an instance that {@code service} resolves to, with the instance's port. */
+    /** Returns {@code address} with a host name that encodes the service and the instance's port. */
     static InetAddress named(String service, int port, InetAddress address) throws UnknownHostException {
         return InetAddress.getByAddress(service + PORT + port, address.getAddress());
     }
 
-    /** {@code endpoint} with the port that its name has, if it is an instance's. */
+    /** Returns {@code endpoint} with the port that is encoded in its host name, or unchanged if no port is encoded. */
     static SocketAddress retargeted(SocketAddress endpoint) {
         if (!(endpoint instanceof InetSocketAddress address) || address.getAddress() == null) {
             return endpoint;

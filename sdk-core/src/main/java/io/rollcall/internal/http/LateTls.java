@@ -16,18 +16,22 @@ import okhttp3.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
- * OkHttp's usual TLS, prepared for the first call that needs it: reading all trusted certificates takes a quarter of a
- * process's first call. OkHttp indexes them when a client is built, so a second client is built then, which makes all
- * calls from there on.
+ * Defers OkHttp's default TLS setup until a call needs it. Loading the trusted certificates would otherwise take 25% of
+ * the time of the first call. OkHttp indexes the certificates when a client is built, so this class builds a second
+ * client on first use. The second client then makes all calls.
  *
- * <p><em>Concurrency:</em> threadsafe. The second client is built once, under this object's monitor.
+ * <p><em>Concurrency:</em> thread-safe. The second client is built once, under this object's monitor.
  */
 final class LateTls implements X509TrustManager {
     private final Supplier<OkHttpClient> usual;
     private volatile OkHttpClient.@Nullable Builder settings;
     private volatile @Nullable OkHttpClient secure;
 
-    /** @param usual builds a client whose TLS is wanted */
+    /**
+     * Creates the trust manager.
+     *
+     * @param usual builds the client whose TLS configuration is used
+     */
     LateTls(Supplier<OkHttpClient> usual) {
         this.usual = usual;
     }
@@ -36,7 +40,10 @@ final class LateTls implements X509TrustManager {
         return client.sslSocketFactory(Tls.of(LateTls::context, this).socketFactory(), this);
     }
 
-    /** Only for callers that ask the client for its sockets: its calls have those of {@link #secure}. */
+    /**
+     * Returns the default context for code that uses the client's socket factory directly. Calls use the factory of
+     * {@link #secure} instead.
+     */
     private static SSLContext context() {
         try {
             return SSLContext.getDefault();
@@ -45,14 +52,14 @@ final class LateTls implements X509TrustManager {
         }
     }
 
-    /** The client with these settings, to which this was {@linkplain #addTo added}. */
+    /** Builds the client from {@code settings}, which must have been passed to {@link #addTo}. */
     OkHttpClient client(OkHttpClient.Builder settings) {
         OkHttpClient client = new Client(settings);
         this.settings = settings;
         return client;
     }
 
-    /** {@code chain} for a request that may need TLS. */
+    /** Returns {@code chain} with TLS initialized, for a request that may need it. */
     static Interceptor.Chain preparedIn(Interceptor.Chain chain) {
         return chain.getX509TrustManagerOrNull() instanceof LateTls late
                 ? chain.withSslSocketFactory(late.secure().sslSocketFactory(), late.trust())
@@ -85,7 +92,7 @@ final class LateTls implements X509TrustManager {
         trust().checkServerTrusted(chain, type);
     }
 
-    /** None while the first client is built. */
+    /** Returns no issuers while the first client is being built, to avoid loading the certificates. */
     @Override
     public X509Certificate[] getAcceptedIssuers() {
         return settings == null ? new X509Certificate[0] : trust().getAcceptedIssuers();

@@ -19,14 +19,14 @@ final class OkHttpFailures {
 
     private OkHttpFailures() {}
 
-    /** Connecting, or a single read or write, took too long. */
+    /** Returns whether a connect, read or write operation timed out. */
     static boolean isTimeout(IOException e) {
         return e instanceof SocketTimeoutException;
     }
 
     /**
-     * The caller's thread was interrupted, or OkHttp's limit for the whole call was reached. The socket of an
-     * interrupted thread is closed, which can cause any exception.
+     * Returns whether the caller's thread was interrupted or OkHttp's call timeout expired. An interrupt closes the
+     * socket, which can cause any kind of exception.
      */
     static boolean isInterrupted(IOException e) {
         return e instanceof InterruptedIOException
@@ -34,12 +34,12 @@ final class OkHttpFailures {
                 : Thread.currentThread().isInterrupted();
     }
 
-    /** OkHttp's bound of the whole call was reached. */
+    /** Returns whether OkHttp's call timeout expired. */
     static boolean isOutOfTime(IOException e) {
         return isInterrupted(e) && "timeout".equals(e.getMessage());
     }
 
-    /** The exception of a request that was cancelled because it took too long; {@code e} says how it ended. */
+    /** Creates the exception for a request that was cancelled because of a timeout, with {@code e} as the cause. */
     static IOException timeout(@Nullable String message, IOException e) {
         IOException timeout = new SocketTimeoutException(message);
         timeout.initCause(e);
@@ -47,8 +47,8 @@ final class OkHttpFailures {
     }
 
     /**
-     * The instance has not begun to serve the request. While its body is written, the connection's end may be noticed
-     * first; the refusal is then suppressed.
+     * Returns whether the server refused the HTTP/2 stream without processing the request. If the connection closes
+     * while the body is being written, the refusal may appear as a suppressed exception.
      */
     static boolean isRefusedStream(IOException e) {
         return isRefusal(e) || Stream.of(e.getSuppressed()).anyMatch(OkHttpFailures::isRefusal);
@@ -58,7 +58,7 @@ final class OkHttpFailures {
         return (STREAM_RESET + "REFUSED_STREAM").equals(e.getMessage());
     }
 
-    /** The other side may only have closed an idle connection. */
+    /** Returns whether the failure is consistent with the server closing an idle connection. */
     static boolean isLostConnection(IOException e) {
         boolean otherReset = String.valueOf(e.getMessage()).startsWith(STREAM_RESET)
                 && !isRefusedStream(e)

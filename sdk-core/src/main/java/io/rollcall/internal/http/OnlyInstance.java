@@ -3,7 +3,7 @@ package io.rollcall.internal.http;
 import io.rollcall.model.ServiceInstance;
 
 /**
- * The tag of a request to a service that goes to this instance alone: nothing is balanced, repeated or counted. The
- * allowed networks and the name in the certificate are those of other calls.
+ * The tag of a request that must go to one specific instance. Such a request is not balanced, retried or counted. The
+ * allowed networks and the certificate check still apply.
  */
 public record OnlyInstance(ServiceInstance instance) {}

@@ -9,23 +9,25 @@ import okhttp3.ResponseBody;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Redirects of instances, and to services, by OkHttp's rules for which request comes next. A redirect is a complete
- * response of the instance that sent it; its target gets a separate call, which is balanced if the target is a service.
+ * Follows redirects from instances and redirects to services, using OkHttp's rules to build the next request. A
+ * redirect counts as a complete response of the instance that sent it. The next request is a separate call, which is
+ * load-balanced if its target is a service.
  *
- * <p>OkHttp would follow them inside of the attempt, where every failure looks like the instance's. So {@link #hidden}
- * hides their {@code Location} from it, and {@link #restored} brings it back.
+ * <p>OkHttp would follow a redirect within the attempt, so a failure of the target would count against the instance. To
+ * prevent that, {@link #hidden} hides the {@code Location} header from OkHttp, and {@link #restored} restores it.
  */
 final class Redirects {
     private static final String HEADER = "Location";
 
     private Redirects() {}
 
-    /** The request that {@code response} to {@code request} redirects to, or null if it is the last. */
+    /** Returns the request that follows a redirect, or null if {@code response} is final. */
     static @Nullable Request next(Request request, Response response, Interceptor.Chain chain, ServiceHosts hosts) {
         if (!response.isRedirect()) {
             return null;
         }
-        // An instance's scheme may differ from the caller's, and OkHttp may have followed others by itself.
+        // For a service, use the caller's request, because the instance's scheme may differ. For other hosts, OkHttp
+        // may already have followed redirects.
         return next(hosts.serviceOf(request.url()) == null ? response.request() : request, response, chain);
     }
 
@@ -63,7 +65,7 @@ final class Redirects {
                 && one.scheme().equals(other.scheme());
     }
 
-    /** Returns {@code response} with the redirect that led to it. */
+    /** Returns {@code response} with {@code redirect} as its prior response. */
     static Response following(Response redirect, Response response) {
         return withPrior(response, withoutBody(redirect));
     }
@@ -81,12 +83,12 @@ final class Redirects {
                 .build();
     }
 
-    /** The response as the server sent it. */
+    /** Restores the original {@code Location} header. */
     static Response restored(Response response) {
         return HiddenHeaders.restored(response, HEADER);
     }
 
-    /** {@code response} to {@code request} as OkHttp may see it: without redirects of instances, and to services. */
+    /** Hides the {@code Location} header from OkHttp if the redirect comes from an instance or points to a service. */
     static Response hidden(Response response, Request request, ServiceHosts hosts) {
         String location = response.isRedirect() ? response.header(HEADER) : null;
         if (location == null) {

@@ -9,9 +9,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cancels a call unless its response begins in time.
+ * Cancels a call if its response headers do not arrive in time.
  *
- * <p><em>Concurrency:</em> threadsafe. It is either met or missed, once.
+ * <p><em>Concurrency:</em> thread-safe. The timer is either stopped or expires, but never both.
  */
 final class ResponseTimer {
     private enum State {
@@ -24,7 +24,7 @@ final class ResponseTimer {
     private final Runnable cancel;
     private final @Nullable ScheduledFuture<?> alarm;
 
-    /** Starts to count; runs {@code cancel} if the time runs out. */
+    /** Starts a timer that runs {@code cancel} on expiry. */
     ResponseTimer(Runnable cancel, Duration after, ScheduledExecutorService scheduler) {
         this.cancel = cancel;
         this.alarm = alarm(after, scheduler);
@@ -34,7 +34,7 @@ final class ResponseTimer {
         try {
             return scheduler.schedule(this::miss, after.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            return null; // The SDK is closed, and its scheduler with it; OkHttp's own timeouts remain.
+            return null; // Rollcall is closed. OkHttp's own timeouts still apply.
         }
     }
 
@@ -44,7 +44,7 @@ final class ResponseTimer {
         }
     }
 
-    /** The call has ended, or its response begun. False if that was too late. */
+    /** Stops the timer. Returns false if it has already expired. */
     boolean met() {
         boolean met = state.compareAndSet(State.RUNNING, State.MET) || state.get() == State.MET;
         if (alarm != null) {

@@ -7,33 +7,35 @@ import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The response header {@code Retry-After} (RFC 9110, section 10.2.3).
+ * Keeps OkHttp from acting on the {@code Retry-After} response header (RFC 9110, section 10.2.3).
  *
- * <p>OkHttp acts on its value by itself: after 503 with {@code Retry-After: 0} it sends the request again at once, to
- * the same instance, whatever the method, outside of all budgets; a number too great for it ends the call with an
- * unchecked exception. So {@link #hidden} hides such values from OkHttp, and {@link #restored} brings them back.
+ * <p>After a 503 response with {@code Retry-After: 0}, OkHttp immediately retries on the same instance, regardless of
+ * the method and the retry budget. OkHttp also cannot parse values beyond the range of an {@code int}. {@link #hidden}
+ * hides such values from OkHttp, and {@link #restored} restores them.
  */
 final class RetryAfter {
     private static final String HEADER = RetryAfterHeader.HEADER;
     private static final int UNAVAILABLE = 503;
-    /** Of numbers that are certainly an {@code int}. */
+    /** Any number with this many digits fits in an {@code int}. */
     private static final int MAX_DIGITS = 9;
 
     private RetryAfter() {}
 
-    /** The response as the instance sent it. */
+    /** Restores the original {@code Retry-After} header. */
     static Response restored(Response response) {
         return response.code() == UNAVAILABLE ? HiddenHeaders.restored(response, HEADER) : response;
     }
 
-    /** The response with another value; null keeps its own. */
+    /**
+     * Sets the {@code Retry-After} header to {@code value}. Returns the response unchanged if {@code value} is null.
+     */
     static Response replaced(@Nullable String value, Response response) {
         return value == null
                 ? response
                 : response.newBuilder().header(HEADER, value).build();
     }
 
-    /** {@code response} to {@code request} as OkHttp may see it. */
+    /** Hides the {@code Retry-After} header of an instance's response if OkHttp would act on its value. */
     static Response hidden(Response response, Request request) {
         if (response.code() != UNAVAILABLE || request.tag(ServiceInstance.class) == null) {
             return response;

@@ -4,9 +4,10 @@ import io.rollcall.loadbalancer.Selection;
 import okhttp3.Connection;
 
 /**
- * An instance's protocol over TLS, which is negotiated after the socket was created. So the first connection gets a
- * socket for HTTP/2, and later ones the kind that the previous connection needed. Kept in the
- * {@linkplain Selection#memory balancer's memory} of the instance. Threadsafe.
+ * Remembers whether an instance uses HTTP/2 over TLS. The protocol is negotiated only after the socket is created. The
+ * first connection therefore gets a socket for HTTP/2, and later connections get the kind that the previous connection
+ * needed. This object is stored in the {@linkplain Selection#memory load balancer's state} for the instance.
+ * Thread-safe.
  */
 final class SecureProtocol {
     private volatile boolean shared = true;
@@ -22,7 +23,7 @@ final class SecureProtocol {
         }
     }
 
-    /** Whether many calls use a connection at once. */
+    /** Returns whether connections to the instance are multiplexed. */
     boolean isShared() {
         return shared;
     }

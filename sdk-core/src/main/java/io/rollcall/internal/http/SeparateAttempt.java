@@ -20,14 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An attempt that is a separate OkHttp call, and its hedge: the same request to another instance, sent when the first
- * attempt is slow, if {@link RetryDecision#hedge} allows it. The first response without a retryable status wins, and
- * the other attempt is cancelled without an effect on its instance.
+ * Runs an attempt as a separate OkHttp call, with an optional hedge. If the attempt is slow and {@link
+ * RetryDecision#hedge} allows it, the hedge sends the same request to another instance. The first response with a
+ * non-retryable status wins. The other attempt is cancelled and does not count against its instance.
  *
- * <p>The first attempt runs on the caller's thread, the hedge on one of the SDK's.
+ * <p>The first attempt runs on the caller's thread. The hedge runs on one of Rollcall's threads.
  *
- * <p><em>Concurrency:</em> the running attempts, the best result so far and whether one has won are guarded by this
- * object's monitor.
+ * <p><em>Concurrency:</em> all mutable state is guarded by this object's monitor.
  */
 final class SeparateAttempt {
     private static final Logger LOG = LoggerFactory.getLogger(SeparateAttempt.class);
@@ -44,9 +43,9 @@ final class SeparateAttempt {
     }
 
     /**
-     * The attempt whose response counts, or the last failed attempt.
+     * Runs the attempt and its hedge. Returns the attempt with the best response, or the last attempt that failed.
      *
-     * @param cancellation the caller's
+     * @param cancellation signals that the caller's call was cancelled
      */
     Attempt run(Attempt attempt, Cancellation cancellation) throws IOException {
         cancellation.then(this::cancelAll);
@@ -100,7 +99,7 @@ final class SeparateAttempt {
                             delay.getAsLong(),
                             TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            return null; // The SDK is closed, and its scheduler with it.
+            return null; // Rollcall is closed, so the scheduler has stopped.
         }
     }
 
@@ -112,8 +111,8 @@ final class SeparateAttempt {
     }
 
     /**
-     * Whether attempts may be hedged. An upgrade such as a WebSocket's may not: that would open a connection that both
-     * sides believe in, only to break it.
+     * Returns whether the call may be hedged. Upgrade requests such as WebSockets are not hedged, because the losing
+     * attempt would establish a session and then drop it.
      */
     static boolean isHedged(HttpCall call) {
         return call.request().header("Upgrade") == null
@@ -121,7 +120,10 @@ final class SeparateAttempt {
                 && RetryDecision.isHedged(call.state().request(), call.state().policy());
     }
 
-    /** On a thread of the SDK: OkHttp's dispatcher is bounded, and this call's caller holds a slot. */
+    /**
+     * Starts the hedge on one of Rollcall's threads. The hedge bypasses OkHttp's dispatcher, where it could wait behind
+     * its own caller.
+     */
     private void hedge(Selection first, HedgedRequest request) {
         CallClone hedge = beginHedge(first, request);
         if (hedge == null) {
@@ -155,7 +157,7 @@ final class SeparateAttempt {
         return begin(hedge, made -> request.reproduce(made, hedge.request()));
     }
 
-    /** One attempt has ended, with or without a response. */
+    /** Records the result of an attempt, and cancels the other attempt if this one wins. */
     private void ended(CallClone ended) {
         Attempt attempt = ended.attempt();
         boolean wins;
@@ -177,7 +179,9 @@ final class SeparateAttempt {
         }
     }
 
-    /** Keeps the better result: a response is better than a failure, and a later result better than an earlier one. */
+    /**
+     * Keeps the better attempt and returns the worse one. A response beats a failure. Otherwise the later result wins.
+     */
     private @Nullable Attempt worse(Attempt attempt) {
         Attempt before = best;
         boolean better = before == null || attempt.response() != null || before.response() == null;
@@ -213,7 +217,7 @@ final class SeparateAttempt {
         return best;
     }
 
-    /** The caller waits no longer. */
+    /** Cancels all attempts because the caller has stopped waiting. */
     private void giveUp() {
         Attempt loser;
         synchronized (this) {
@@ -224,7 +228,7 @@ final class SeparateAttempt {
         discard(loser);
     }
 
-    /** Also the winner, whose body may still be read. */
+    /** Cancels all attempts, including the winner, whose body may still be streaming. */
     private synchronized void cancelAll() {
         calls.forEach(CallClone::cancel);
     }

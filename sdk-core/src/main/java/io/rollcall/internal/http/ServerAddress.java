@@ -7,8 +7,9 @@ import okhttp3.Request;
 import okhttp3.Response;
 
 /**
- * Calls each server by its own address, as without a balancer: Ollama on loopback refuses requests for other names.
- * With TLS the service's name stays, as the certificate belongs to it, and so does a {@code Host} of the caller's own.
+ * Sets the {@code Host} header to the instance's address instead of the service name. Some servers require this, such
+ * as Ollama on a loopback address. The header stays unchanged for TLS requests, because the certificate is issued for
+ * the service name. A {@code Host} header that the caller set is also kept.
  */
 public final class ServerAddress implements Interceptor {
 
@@ -39,7 +40,10 @@ public final class ServerAddress implements Interceptor {
                 .equals(request.url().host());
     }
 
-    /** A redirect within a server stays one within the service: otherwise it would lose the caller's credentials. */
+    /**
+     * Rewrites a redirect to the instance's own address so that it points to the service. Otherwise the next request
+     * would lose the caller's credentials.
+     */
     private static Response redirected(Response response, String location) {
         return response.newBuilder()
                 .headers(response.headers()

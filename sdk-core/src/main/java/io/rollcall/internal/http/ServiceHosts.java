@@ -18,12 +18,12 @@ import okhttp3.HttpUrl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which hosts are names of services: declared or followed services, services that were {@linkplain #learn
- * found} in the registry, and all other hosts without a dot except {@code localhost}. IP addresses have dots or colons.
- * Names are compared without case, like hosts.
+ * Determines which hosts are service names. A host is a service name if the service is declared, watched, or was
+ * {@linkplain #learn found} in the registry. Any other host without a dot is also a service name, except {@code
+ * localhost} and IPv6 addresses. Names are compared case-insensitively.
  *
- * <p><em>Concurrency:</em> threadsafe. The latest request of names from the registry is guarded by this object's
- * monitor; all calls that wait for names share it.
+ * <p><em>Concurrency:</em> thread-safe. Concurrent calls share one registry request for the service names. That request
+ * is guarded by this object's monitor.
  */
 final class ServiceHosts {
     private static final Pattern SINGLE_LABEL = Pattern.compile("[a-z0-9_-]{1,128}");
@@ -48,13 +48,13 @@ final class ServiceHosts {
         names.declared().forEach(service -> found.put(service.toLowerCase(Locale.ROOT), service));
     }
 
-    /** The service that {@code url} names, or null. */
+    /** Returns the service that {@code url} refers to, or null. */
     @Nullable
     String serviceOf(HttpUrl url) {
         return namesSocket(url) ? null : serviceOf(url.host());
     }
 
-    /** Whether {@code url} would name a service if it had no port. */
+    /** Returns whether {@code url} would refer to a service if it had no port. */
     boolean isServiceWithPort(HttpUrl url) {
         return namesSocket(url) && serviceOf(url.host()) != null;
     }
@@ -65,7 +65,7 @@ final class ServiceHosts {
 
     private @Nullable String serviceOf(String host) {
         if (host.indexOf(':') >= 0) {
-            return null; // An IPv6 address, although a service may have such a name.
+            return null; // Treat it as an IPv6 address, even if a service has this name.
         }
         String service = found.get(host);
         if (service != null) {
@@ -82,16 +82,16 @@ final class ServiceHosts {
         return SINGLE_LABEL.matcher(host).matches() && !host.equals(LOCALHOST) ? host : null;
     }
 
-    /** The service that {@code url} names by what the {@linkplain #learn registry} knows, or null. */
+    /** Returns the service that {@code url} refers to according to the {@linkplain #learn registry}, or null. */
     @Nullable
     String learnedServiceOf(HttpUrl url, CompletableFuture<?> end) {
         return namesSocket(url) ? null : learn(url.host(), end);
     }
 
     /**
-     * The service that the registry knows by the name {@code host} in another case, or with dots, or null. For hosts
-     * that are otherwise unknown. Requests the names from the registry at most every five seconds, and waits for them
-     * until {@code end} completes.
+     * Looks up an unknown host among the service names in the registry, ignoring case. Returns null if there is no
+     * match. The names are fetched at most once every five seconds. The wait for the registry is aborted when {@code
+     * end} completes.
      */
     @Nullable
     String learn(String host, CompletableFuture<?> end) {
@@ -118,7 +118,7 @@ final class ServiceHosts {
             Thread.currentThread().interrupt();
             return List.of();
         } catch (ExecutionException | CompletionException | RejectedExecutionException e) {
-            return List.of(); // The call fails as it would have without this.
+            return List.of(); // The call then fails with its original exception.
         }
     }
 

@@ -5,19 +5,19 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * The sources of known service names. URLs only have hosts in lower case, so a name with capital letters must be found
- * without them.
+ * The sources of known service names. OkHttp converts hosts to lower case, so these sources are needed to find names
+ * that contain upper-case letters.
  *
  * @param declared the configured services
- * @param followed the services that are followed now
- * @param registered requests the names from the registry, and blocks
+ * @param followed the services that are currently watched
+ * @param registered fetches the names from the registry, and blocks while doing so
  */
 public record ServiceNames(
         Collection<String> declared,
         Supplier<? extends Collection<String>> followed,
         Supplier<? extends Collection<String>> registered) {
 
-    /** No other names than these. */
+    /** Returns a source that contains only the given names. */
     public static ServiceNames declared(Collection<String> services) {
         return new ServiceNames(services, List::of, List::of);
     }

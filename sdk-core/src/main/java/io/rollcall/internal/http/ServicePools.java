@@ -12,10 +12,11 @@ import okhttp3.ConnectionPool;
 import okhttp3.Interceptor;
 
 /**
- * A connection pool for each service. OkHttp scans a pool for every call, so many small pools cost less than one large
- * pool. If all pools together hold too many idle connections, those of the least recently called services are closed.
+ * Maintains one connection pool per service. OkHttp scans a pool on every call, so many small pools are cheaper than
+ * one large pool. If the total number of idle connections is too high, the idle connections of the least recently
+ * called services are closed.
  *
- * <p><em>Concurrency:</em> threadsafe. Finding an existing pool takes no lock. The total is checked on the executor,
+ * <p><em>Concurrency:</em> thread-safe. Finding an existing pool takes no lock. The total is checked on the executor
  * after every {@value #CALLS_PER_CHECK} calls.
  */
 final class ServicePools {
@@ -31,7 +32,11 @@ final class ServicePools {
     private final Map<String, ServicePool> pools = new ConcurrentHashMap<>();
     private final AtomicLong calls = new AtomicLong();
 
-    /** @param maxIdle how many idle connections the pools of all services keep together */
+    /**
+     * Creates the pools.
+     *
+     * @param maxIdle the maximum number of idle connections across all services
+     */
     ServicePools(Duration keepAlive, int maxIdle, Executor executor) {
         this.keepAlive = keepAlive;
         this.maxIdle = maxIdle;
@@ -75,7 +80,7 @@ final class ServicePools {
         if (excess <= 0) {
             return;
         }
-        // Calls continue meanwhile, so the sort needs a copy of the keys.
+        // Concurrent calls update lastCall, so the sort needs a copy of the values.
         List<Map.Entry<Long, ConnectionPool>> oldestFirst = pools.values().stream()
                 .map(pool -> Map.entry(pool.lastCall, pool.connections))
                 .sorted(Comparator.comparingLong(Map.Entry::getKey))

@@ -10,9 +10,10 @@ import okhttp3.HttpUrl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects no proxy for services, and the usual proxies for all other hosts. Threadsafe if the usual selector is.
+ * A proxy selector that uses no proxy for services and delegates for all other hosts. Thread-safe if the delegate is.
  *
- * <p>OkHttp shares connections between calls of equal selectors only, so those of clients with the same base are equal.
+ * <p>Selectors with the same delegate are equal, because OkHttp shares connections only between calls with equal
+ * selectors.
  */
 final class ServiceProxies extends ProxySelector {
     private final ServiceHosts hosts;
@@ -23,7 +24,11 @@ final class ServiceProxies extends ProxySelector {
         this.usual = usual;
     }
 
-    /** @param usual the usual selector; may also be a ServiceProxies, if the base client already balances */
+    /**
+     * Wraps a proxy selector.
+     *
+     * @param usual the selector for other hosts; it is unwrapped if it belongs to a client that is already balanced
+     */
     static ServiceProxies of(ServiceHosts hosts, ProxySelector usual) {
         return new ServiceProxies(hosts, usual instanceof ServiceProxies known ? known.usual : usual);
     }

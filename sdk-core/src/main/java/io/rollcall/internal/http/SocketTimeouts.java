@@ -8,13 +8,15 @@ import okhttp3.OkHttpClient;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the default read and write timeouts from overriding a longer timeout that the user configured. Values that the
- * user set on the client are never changed. Stateless.
+ * Keeps OkHttp's default read and write timeouts from cutting short a longer timeout that the user configured. Timeouts
+ * that the user set on the client are never changed.
  */
 public final class SocketTimeouts {
     private static final int OKHTTP_DEFAULT_MILLIS = 10_000;
 
-    /** OkHttp's default plus a millisecond, so that 10 s set on a derived client can be distinguished from it. */
+    /**
+     * OkHttp's default plus one millisecond, which distinguishes the default from an explicit 10 s on a derived client.
+     */
     private static final int DEFAULT_MILLIS = OKHTTP_DEFAULT_MILLIS + 1;
 
     /** The tag of a request that has no read or write timeout by default, as in the JDK's client. */
@@ -24,7 +26,7 @@ public final class SocketTimeouts {
 
     private SocketTimeouts() {}
 
-    /** Marks the timeouts that {@code base}, which is not yet balanced, has left at OkHttp's defaults. */
+    /** Marks each timeout that the unbalanced client {@code base} has left at OkHttp's default. */
     static void markDefaults(OkHttpClient base, OkHttpClient.Builder balanced) {
         if (base.readTimeoutMillis() == OKHTTP_DEFAULT_MILLIS) {
             balanced.readTimeout(Duration.ofMillis(DEFAULT_MILLIS));
@@ -34,7 +36,7 @@ public final class SocketTimeouts {
         }
     }
 
-    /** Returns {@code chain} without its default timeouts, if its request asks for that. */
+    /** Disables the default timeouts if the request has the {@link Unlimited} tag. */
     static Interceptor.Chain forRequest(Interceptor.Chain chain) {
         return chain.request().tag(Unlimited.class) == null ? chain : withDefaults(chain, 0);
     }

@@ -4,18 +4,18 @@ import java.io.IOException;
 import okhttp3.Response;
 
 /**
- * Whether an attempt failed only because its pooled connection was stale. Then it does not count: the instance is not
- * at fault, and the request may be sent to it again at once. This requires that the request is repeatable or certainly
- * was not processed.
+ * Detects attempts that failed only because a pooled connection was stale. Such a failure does not count against the
+ * instance, and the request is immediately sent on another connection. This applies only if the request is safe to
+ * retry or was certainly not processed.
  */
 final class StaleConnections {
     private static final int REQUEST_TIMEOUT = 408;
-    /** More connections than a pool usually keeps for one instance: each repeat uses one. */
+    /** The maximum number of stale connections to try. A pool usually holds fewer connections to one instance. */
     private static final int MAX_STALE = 100;
 
     private StaleConnections() {}
 
-    /** Whether {@code attempt} got no response for that reason. */
+    /** Returns whether {@code attempt} got no response because its connection was stale. */
     static boolean isStale(Attempt attempt, IOException e, HttpCall call) {
         AttemptEvents events = attempt.events();
         if (!events.hasConnection()
@@ -27,7 +27,7 @@ final class StaleConnections {
         }
         boolean untouched = !events.isSent() && OkHttpFailures.isLostConnection(e);
         if (!events.hasReusedConnection()) {
-            return untouched && attempt.repeats() == 0; // A server that is about to end has accepted it.
+            return untouched && attempt.repeats() == 0; // A stopping server may have accepted it.
         }
         if (untouched) {
             return true;
@@ -39,9 +39,9 @@ final class StaleConnections {
     }
 
     /**
-     * Whether {@code response} may be the end of an idle connection, rather than of this request: some servers send 408
-     * (Request Timeout) before they close one, and it may cross a request. The server may also have read the request,
-     * so only a repeatable request is sent again.
+     * Returns whether {@code response} may only announce that an idle connection is being closed. Some servers send 408
+     * (Request Timeout) before they close a connection, and that response can race with a new request. The server may
+     * still have read the request, so the request must be safe to retry.
      */
     static boolean isStale(Attempt attempt, Response response, HttpCall call) {
         return response.code() == REQUEST_TIMEOUT

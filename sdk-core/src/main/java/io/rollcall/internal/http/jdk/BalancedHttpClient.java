@@ -29,15 +29,20 @@ import okhttp3.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link HttpClient} for code that is written against the JDK's, whose calls are made by an OkHttp client that
- * balances: retries, deadlines, names in certificates and outcomes are the same for both.
+ * An implementation of the JDK's {@link HttpClient} that delegates to a load-balancing OkHttp client. Retries,
+ * deadlines, certificate checks and outcomes work as they do with OkHttp.
  *
- * <p>What differs from the JDK's implementation: redirects, proxies, cookies, TLS, authentication and protocols are the
- * OkHttp client's, and {@link #sslContext()} is not known; a request's {@code version} is ignored; {@code GET} and
- * {@code HEAD} take no body; there are no push promises and no WebSocket builder. A body of unknown length is
- * replayable only up to 1 MiB.
+ * <p>This client differs from the JDK's implementation as follows:
  *
- * <p>Threadsafe. It owns nothing: it ends with the OkHttp client.
+ * <ul>
+ *   <li>The OkHttp client controls redirects, proxies, cookies, TLS, authentication and protocols.
+ *   <li>{@link #sslContext()}, push promises and WebSockets are not supported.
+ *   <li>A request's {@code version} is ignored.
+ *   <li>{@code GET} and {@code HEAD} requests cannot have a body.
+ *   <li>A body of unknown length is replayable only up to 1 MiB.
+ * </ul>
+ *
+ * <p>This class is thread-safe. It holds no resources and is usable as long as the OkHttp client is.
  */
 public final class BalancedHttpClient extends HttpClient {
     private static final Pattern DOT_SEGMENT = Pattern.compile("/(\\.|%2[eE]){1,2}(/|$)");
@@ -54,22 +59,24 @@ public final class BalancedHttpClient extends HttpClient {
         this.context = context;
     }
 
-    /** A client that calls through {@code client}. */
+    /** Returns a client that delegates to {@code client}. */
     public static BalancedHttpClient over(OkHttpClient client) {
         return new BalancedHttpClient(client, null, false);
     }
 
-    /** The same client for calls with these attributes and this key for routes, in addition to the request's own. */
+    /**
+     * Returns a copy of this client that adds the routing attributes and hash key of {@code context} to each request.
+     */
     public BalancedHttpClient with(RequestContext context) {
         return new BalancedHttpClient(client, context, blocking);
     }
 
-    /** Returns the same client for a caller that waits for each {@code sendAsync}, such as Spring's RestClient. */
+    /** Returns a copy of this client for callers that block on each {@code sendAsync}, such as Spring's RestClient. */
     public BalancedHttpClient blocking() {
         return new BalancedHttpClient(client, context, true);
     }
 
-    /** For code that wants to build a client: whatever it says, it gets this one. */
+    /** Returns a builder that ignores all settings and builds this client, for APIs that accept only a builder. */
     public Builder asBuilder() {
         return (Builder) Proxy.newProxyInstance(
                 BalancedHttpClient.class.getClassLoader(),
@@ -80,13 +87,13 @@ public final class BalancedHttpClient extends HttpClient {
     }
 
     /**
-     * Sends {@code request} and waits for the response, with the body that {@code handler} makes of it.
+     * Sends {@code request} and blocks until the response is available.
      *
-     * @throws java.net.http.HttpTimeoutException if the request's timeout or one of the policy expires
+     * @throws java.net.http.HttpTimeoutException if the request's timeout or a timeout of the policy expires
      * @throws io.rollcall.http.ServiceCallException if a call to a service gets no response for another reason
-     * @throws IOException if the call fails otherwise
-     * @throws IllegalArgumentException if the request has a URL that is not http or https, or whose path OkHttp would
-     *     shorten, or a body its method cannot have
+     * @throws IOException if any other I/O error occurs
+     * @throws IllegalArgumentException if the URL is not http or https, the path contains {@code .} or {@code ..}
+     *     segments, or the method does not allow a body
      */
     @Override
     public <T> HttpResponse<T> send(HttpRequest request, BodyHandler<T> handler)
@@ -102,7 +109,7 @@ public final class BalancedHttpClient extends HttpClient {
         }
     }
 
-    /** Sends {@code request} without waiting. Cancelling the future cancels the call. */
+    /** Sends {@code request} asynchronously. Cancelling the future cancels the call. */
     @Override
     public <T> CompletableFuture<HttpResponse<T>> sendAsync(HttpRequest request, BodyHandler<T> handler) {
         Request.Builder builder = new Request.Builder()
@@ -120,14 +127,17 @@ public final class BalancedHttpClient extends HttpClient {
         return exchange;
     }
 
-    /** The same as without {@code pushes}: nothing is pushed. */
+    /** Sends {@code request} asynchronously. {@code pushes} is ignored, because push promises are not supported. */
     @Override
     public <T> CompletableFuture<HttpResponse<T>> sendAsync(
             HttpRequest request, BodyHandler<T> handler, @Nullable PushPromiseHandler<T> pushes) {
         return sendAsync(request, handler);
     }
 
-    /** OkHttp resolves dot segments: the server would be asked for another resource than the application wrote. */
+    /**
+     * Rejects paths with dot segments. OkHttp would normalize them and request a different path than the application
+     * specified.
+     */
     private static URI checked(URI uri) {
         String path = uri.getRawPath();
         if (path != null && DOT_SEGMENT.matcher(path).find()) {
@@ -140,7 +150,7 @@ public final class BalancedHttpClient extends HttpClient {
 
     private static void headers(HttpRequest request, Request.Builder builder) {
         HttpHeaders headers = request.headers();
-        // OkHttp rejects characters outside of ASCII. The JDK's client sends a question mark for each.
+        // OkHttp rejects non-ASCII characters. The JDK's client replaces each of them with a question mark.
         headers.map()
                 .forEach((name, values) -> values.forEach(value ->
                         builder.addHeader(name, NOT_ASCII.matcher(value).replaceAll("?"))));
@@ -149,7 +159,7 @@ public final class BalancedHttpClient extends HttpClient {
         }
     }
 
-    /** Empty: cookies are the OkHttp client's. */
+    /** Returns empty, because the OkHttp client handles cookies. */
     @Override
     public Optional<CookieHandler> cookieHandler() {
         return Optional.empty();
@@ -169,30 +179,30 @@ public final class BalancedHttpClient extends HttpClient {
         return client.followSslRedirects() ? Redirect.ALWAYS : Redirect.NORMAL;
     }
 
-    /** The OkHttp client's own selector, for calls that are not to a service. */
+    /** Returns the OkHttp client's proxy selector, which applies to hosts that are not services. */
     @Override
     public Optional<ProxySelector> proxy() {
         return Optional.of(client.proxySelector());
     }
 
     /**
-     * Unknown: OkHttp only stores socket factories.
+     * Not supported, because OkHttp does not store the SSL context.
      *
      * @throws UnsupportedOperationException always
      */
     @Override
     public SSLContext sslContext() {
         throw new UnsupportedOperationException(
-                "sslContext: not known. Next: take it from where the OkHttp client was built.");
+                "sslContext() is not supported. Next: use the SSLContext that the OkHttp client was built with.");
     }
 
-    /** The platform's defaults. */
+    /** Returns default SSL parameters. */
     @Override
     public SSLParameters sslParameters() {
         return new SSLParameters();
     }
 
-    /** Empty: authentication is the OkHttp client's. */
+    /** Returns empty, because the OkHttp client handles authentication. */
     @Override
     public Optional<Authenticator> authenticator() {
         return Optional.empty();
@@ -203,7 +213,7 @@ public final class BalancedHttpClient extends HttpClient {
         return client.protocols().contains(Protocol.HTTP_2) ? Version.HTTP_2 : Version.HTTP_1_1;
     }
 
-    /** The executor of the OkHttp client's dispatcher. */
+    /** Returns the executor of the OkHttp client's dispatcher. */
     @Override
     public Optional<Executor> executor() {
         return Optional.of(DispatcherExecutor.threadsOf(client));

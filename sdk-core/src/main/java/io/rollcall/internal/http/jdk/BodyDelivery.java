@@ -10,10 +10,10 @@ import okhttp3.Call;
 import okio.BufferedSource;
 
 /**
- * Reads a response's body for its subscriber, as much as that requests.
+ * Delivers a response body to its subscriber, with backpressure.
  *
- * <p><em>Concurrency:</em> one thread reads, and waits while nothing is requested; any thread may request or cancel.
- * The demand and the end are guarded by this object's monitor.
+ * <p><em>Concurrency:</em> one thread reads the body and waits while there is no demand. Any thread may request or
+ * cancel. The mutable state is guarded by this object's monitor.
  */
 final class BodyDelivery implements Flow.Subscription {
     private static final int CHUNK = 16 * 1024;
@@ -25,14 +25,18 @@ final class BodyDelivery implements Flow.Subscription {
     private boolean ended;
     private boolean invalid;
 
-    /** @param call is cancelled with the subscription: a read waits for the next byte, which may never come */
+    /**
+     * Creates a subscription.
+     *
+     * @param call is cancelled together with the subscription, to unblock a pending read
+     */
     BodyDelivery(BufferedSource source, BodySubscriber<?> subscriber, Call call) {
         this.source = source;
         this.subscriber = subscriber;
         this.call = call;
     }
 
-    /** Returns when the body is read, or the subscriber has cancelled. */
+    /** Delivers the body, and returns when it is complete or the subscriber has cancelled. */
     void run() {
         subscriber.onSubscribe(this);
         try {
@@ -63,7 +67,7 @@ final class BodyDelivery implements Flow.Subscription {
         }
     }
 
-    /** @return false if the subscriber has cancelled */
+    /** Waits for demand. Returns false if the subscriber has cancelled. */
     private synchronized boolean awaitDemand() throws InterruptedException {
         while (demand == 0 && !ended) {
             wait();

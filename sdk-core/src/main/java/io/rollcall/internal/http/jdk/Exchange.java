@@ -20,12 +20,12 @@ import okhttp3.Callback;
 import okhttp3.Response;
 
 /**
- * One call, and the future of its response. The future completes when the handler has made its value of the body, which
- * may be before the body has been read.
+ * One call and the future of its response. The future completes when the body subscriber provides its value, which may
+ * happen before the whole body is read.
  *
- * <p><em>Concurrency:</em> the call runs on a thread of OkHttp's dispatcher, which also reads the body as fast as its
- * subscriber requests it. The subscriber makes its value on another one, and the future completes there, since both may
- * wait for the body, as a mapped input stream or a stage that reads one does. The first to complete the future wins.
+ * <p><em>Concurrency:</em> the call runs on a thread of OkHttp's dispatcher, which also reads the body. The
+ * subscriber's value is obtained and the future is completed on another thread, because both steps may block until the
+ * body is read.
  */
 final class Exchange<T> extends CompletableFuture<HttpResponse<T>> implements Callback {
     private final Call call;
@@ -82,18 +82,18 @@ final class Exchange<T> extends CompletableFuture<HttpResponse<T>> implements Ca
 
     @Override
     public void onFailure(Call failed, IOException e) {
-        if (responded.complete(null)) { // Otherwise the request's timeout has cancelled the call, and reports that.
+        if (responded.complete(null)) { // Otherwise the request timeout has already failed the future.
             completeExceptionally(JdkFailures.of(e));
         }
     }
 
-    /** Dependent stages are plain futures. */
+    /** Returns a plain future, so that cancelling a dependent stage does not cancel the call. */
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
         return new CompletableFuture<>();
     }
 
-    /** Ends the call too. */
+    /** Cancels this future and the call. */
     @Override
     public boolean cancel(boolean mayInterruptIfRunning) {
         boolean cancelled = super.cancel(mayInterruptIfRunning);

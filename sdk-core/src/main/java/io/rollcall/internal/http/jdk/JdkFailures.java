@@ -8,7 +8,7 @@ import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** OkHttp's failures as the exceptions of the JDK's client. */
+/** Converts OkHttp's exceptions to the exceptions of the JDK's client. */
 final class JdkFailures {
     private JdkFailures() {}
 
@@ -26,7 +26,11 @@ final class JdkFailures {
         return timeout;
     }
 
-    /** @param call what happened, or null if the request was not for a service */
+    /**
+     * Creates the exception for an expired request timeout.
+     *
+     * @param call the details of the call, or null if the request was not addressed to a service
+     */
     static HttpTimeoutException timedOut(Duration timeout, @Nullable ServiceCallException call) {
         HttpTimeoutException timedOut = new HttpTimeoutException(
                 call == null ? "timeout: no response within " + timeout : String.valueOf(call.getMessage()));
@@ -34,7 +38,7 @@ final class JdkFailures {
         return timedOut;
     }
 
-    /** The cause of a failed call, as {@code send} throws it. */
+    /** Returns the exception for {@code send} to throw. Unchecked exceptions are rethrown directly. */
     static IOException toThrow(@Nullable Throwable cause) {
         if (cause instanceof IOException failure) {
             return failure;

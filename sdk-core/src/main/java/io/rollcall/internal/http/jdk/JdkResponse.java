@@ -11,10 +11,10 @@ import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A response with its body.
+ * A JDK response that is built from an OkHttp response.
  *
  * @param uri the final URI, after redirects
- * @param previousResponse the redirect that led to it
+ * @param previousResponse the redirect that preceded this response
  */
 record JdkResponse<T>(
         HttpRequest request,
@@ -38,7 +38,7 @@ record JdkResponse<T>(
                 before == null ? Optional.empty() : Optional.of(of(request, before, null)));
     }
 
-    /** Empty: OkHttp does not expose it. */
+    /** Returns empty, because OkHttp does not expose the SSL session. */
     @Override
     public Optional<SSLSession> sslSession() {
         return Optional.empty();

@@ -6,7 +6,7 @@ import java.net.http.HttpResponse.ResponseInfo;
 import okhttp3.Protocol;
 import okhttp3.Response;
 
-/** A response before its body. */
+/** The status and headers of a response whose body has not been read yet. */
 record JdkResponseInfo(Response response) implements ResponseInfo {
 
     @Override

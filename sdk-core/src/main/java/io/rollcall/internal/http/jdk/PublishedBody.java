@@ -18,21 +18,26 @@ import okhttp3.RequestBody;
 import okio.BufferedSink;
 import org.jspecify.annotations.Nullable;
 
-/** A publisher's bytes as an OkHttp body: each piece is requested when the previous one is written. */
+/**
+ * Adapts a JDK body publisher to an OkHttp request body. Each buffer is requested after the previous buffer is written.
+ */
 final class PublishedBody extends RequestBody {
     private static final Set<String> NEEDS_BODY = Set.of("POST", "PUT", "PATCH", "PROPPATCH", "REPORT");
     private static final RequestBody EMPTY = RequestBody.create(new byte[0]);
 
     private final BodyPublisher publisher;
     private final BodyRecorder recorder = new BodyRecorder();
-    /** Ends a writing that waits for the publisher, which may be silent for ever. */
+    /** Completes on cancellation, to unblock a write that is waiting for the publisher. */
     final CompletableFuture<Void> cancelled = new CompletableFuture<>();
 
     private PublishedBody(BodyPublisher publisher) {
         this.publisher = publisher;
     }
 
-    /** The body of {@code request}; an empty one if there is none and its method needs one. */
+    /**
+     * Returns the body of {@code request}. If there is none, returns an empty body for methods that require a body, and
+     * null otherwise.
+     */
     static @Nullable RequestBody of(HttpRequest request) {
         BodyPublisher publisher = request.bodyPublisher().orElse(null);
         if (publisher == null || publisher.contentLength() == 0) {
@@ -41,7 +46,7 @@ final class PublishedBody extends RequestBody {
         return new PublishedBody(publisher);
     }
 
-    /** Null: the type is among the request's headers. */
+    /** Returns null, because the content type is already in the request headers. */
     @Override
     public @Nullable MediaType contentType() {
         return null;
@@ -52,7 +57,9 @@ final class PublishedBody extends RequestBody {
         return Math.max(-1, publisher.contentLength());
     }
 
-    /** A publisher of unknown length may read from a stream, which can be read once. */
+    /**
+     * Treats a publisher of unknown length as one-shot until its bytes are recorded, because it may read from a stream.
+     */
     @Override
     public boolean isOneShot() {
         return publisher.contentLength() < 0 && !recorder.isRecorded();
@@ -84,7 +91,7 @@ final class PublishedBody extends RequestBody {
         }
     }
 
-    /** Passes a publisher's pieces to a subscriber of responses, which takes lists. */
+    /** Adapts the publisher's buffers to a response body subscriber, which expects lists of buffers. */
     private final class Pieces implements Flow.Subscriber<ByteBuffer> {
         private final BodySubscriber<?> to;
         private volatile @Nullable Throwable failure;
