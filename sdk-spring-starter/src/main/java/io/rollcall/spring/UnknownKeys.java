@@ -58,7 +58,7 @@ class UnknownKeys implements SmartInitializingSingleton {
         ConfigurationProperty property = source.getConfigurationProperty(name);
         Origin origin = property == null ? null : property.getOrigin();
         return name + ": unknown property" + (origin == null ? "" : " in " + origin)
-                + " (expected: one of those in docs/integrations/spring.md"
+                + " (expected: one of those in docs/reference/configuration.md"
                 + known.nearest(name)
                         .map(nearest -> "; did you mean " + nearest + "?).")
                         .orElse(").")

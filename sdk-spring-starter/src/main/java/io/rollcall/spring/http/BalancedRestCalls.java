@@ -41,7 +41,7 @@ record BalancedRestCalls(BalancedCalls calls, ClientHttpRequestFactory library, 
         private static String logged(String problem) {
             LoggerFactory.getLogger(BalancedRestCalls.class).info("""
                     RestClients call services over Spring's HTTP library, which sends no hedged requests: Rollcall's own \
-                    client needs a newer OkHttp. {}. Next: see "Versions" in docs/integrations/spring.md.""", problem);
+                    client needs a newer OkHttp. {}. Next: see docs/integrations/spring-versions.md.""", problem);
             return problem;
         }
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The tables of docs/guides/calls.md that compare clients, and the faults of docs/integrations/grpc.md, name tests that exist, in every
+ * The tables of docs/guides/calls.md that compare clients, and the faults of docs/project/tested-integrations.md, name tests that exist, in every
  * row.
  */
 class CallsPageTest {
@@ -21,7 +21,7 @@ class CallsPageTest {
     private static final Pattern NAMED = Pattern.compile("`(\\w+Test)#(\\w+)`");
 
     @ParameterizedTest
-    @CsvSource({"guides/calls.md, ## Beside a plain, 30", "integrations/grpc.md, ## What a channel survives, 10"})
+    @CsvSource({"guides/calls.md, ## Beside a plain, 30", "project/tested-integrations.md, ### Tested channel faults, 10"})
     void everyRowNamesTestsThatExist(String page, String from, int least) throws IOException {
         List<String> rows = rows(page, from);
 
@@ -42,7 +42,7 @@ class CallsPageTest {
         String page = Files.readString(ROOT.resolve("docs").resolve(name));
         return page.substring(page.indexOf(from))
                 .lines()
-                .filter(line -> line.startsWith("| ") && !line.contains("| shown by |"))
+                .filter(line -> line.startsWith("| ") && !line.matches("(?i).*\\| (shown|tested) by \\|"))
                 .toList();
     }
 }

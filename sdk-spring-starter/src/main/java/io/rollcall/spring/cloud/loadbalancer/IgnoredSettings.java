@@ -28,7 +28,7 @@ class IgnoredSettings implements SmartInitializingSingleton {
             LOG.warn(
                     "{}: without effect (expected: only for services that Spring still balances). Rollcall balances the"
                             + " others by its own policies. Next: see \"Coming from Eureka, Consul or Nacos\" in"
-                            + " docs/integrations/spring.md, or list the services in rollcall.loadbalancer.exclude.",
+                            + " docs/integrations/spring-cloud.md, or list the services in rollcall.loadbalancer.exclude.",
                     String.join(", ", ignored));
         }
     }

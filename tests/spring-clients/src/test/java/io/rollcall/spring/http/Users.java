@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Service;
 import org.springframework.web.client.RestClient;
 
-/** A client of another service, like the one in docs/integrations/spring.md. */
+/** A client of another service, like the one in docs/integrations/spring-clients.md. */
 @Service
 class Users {
     private final RestClient http;
