@@ -38,7 +38,7 @@
       <artifactId>awaitility</artifactId>
     </dependency>
 
-    <!-- The registry of the example in docs/registries/README.md. -->
+    <!-- The registry of the example in docs/registries/custom.md. -->
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * How many calls fail through Rollcall, and how many through a Service, while something happens to their pods. Writes
- * the table in docs/registries/kubernetes.md to {@code target/cluster.md}.
+ * the table in docs/project/tested-registries.md to {@code target/cluster.md}.
  */
 @Tag("slow")
 @Tag("cluster")

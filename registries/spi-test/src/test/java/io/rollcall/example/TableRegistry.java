@@ -31,7 +31,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shared SQL table as a registry, as a user of Rollcall writes it: see docs/registries/README.md. The database's clock ends
+ * A shared SQL table as a registry, as a user of Rollcall writes it: see docs/registries/custom.md. The database's clock ends
  * the leases, since those of the instances differ.
  */
 final class TableRegistry implements RegistryBackend {

@@ -105,11 +105,11 @@ class ConsulComparisonTest extends Comparison {
     @Override
     Map<String, String> intended() {
         return Map.of(
-                "Name (has a dot and spaces|is long)", "service names are those of",
-                "Port is .*", "Ports are 1 to 65535",
-                "Address (has a dot and spaces|is long)", "addresses are host names or IP addresses",
-                "Address is (missing|null|empty)", "A missing address is the node's",
-                "/v1/agent/check/pass/service:orders-1.*", "An unknown check gets 404",
-                "an update: Output is long", "Outputs of checks end after 200 characters");
+                "Name (has a dot and spaces|is long)", "Service names must follow",
+                "Port is .*", "Ports must be between 1 and 65535",
+                "Address (has a dot and spaces|is long)", "Addresses must be valid host names or IP addresses",
+                "Address is (missing|null|empty)", "A missing address defaults to the node's",
+                "/v1/agent/check/pass/service:orders-1.*", "An unknown check gets a 404",
+                "an update: Output is long", "The output of a check is truncated to 200 characters");
     }
 }

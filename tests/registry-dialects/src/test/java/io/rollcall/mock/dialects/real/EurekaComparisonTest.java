@@ -144,10 +144,10 @@ class EurekaComparisonTest extends Comparison {
     @Override
     Map<String, String> intended() {
         return Map.of(
-                "then PUT \\S+/status(\\?value=SLEEPING)? .*", "An unknown status gets 400",
-                "/port \\$ is .*", "Ports are 1 to 65535",
-                "hostName (has a dot and spaces|is long|is a number)", "hosts are host names or IP addresses",
+                "then PUT \\S+/status(\\?value=SLEEPING)? .*", "An unknown status gets a 400",
+                "/port \\$ is .*", "Ports must be between 1 and 65535",
+                "hostName (has a dot and spaces|is long|is a number)", "Hosts must be valid host names or IP addresses",
                 "(homePageUrl|statusPageUrl|healthCheckUrl|vipAddress|secureVipAddress|lastDirtyTimestamp) is empty",
-                        "An empty text counts as missing");
+                        "An empty string is treated as a missing value");
     }
 }

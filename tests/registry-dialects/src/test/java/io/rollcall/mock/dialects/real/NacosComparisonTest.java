@@ -115,9 +115,9 @@ class NacosComparisonTest extends Comparison {
     @Override
     Map<String, String> intended() {
         return Map.of(
-                "/metadata version is null", "Metadata without a value is empty",
-                "metadata is (a list|a text)|/metadata version is a list", "broken metadata gets 400, not 500",
-                "ip is (a list|a number)|port is 0.0", "Ports are 1 to 65535",
-                "serviceName is a list", "service names are those of");
+                "/metadata version is null", "A metadata key without a value gets an empty string",
+                "metadata is (a list|a text)|/metadata version is a list", "Malformed metadata gets a 400 response",
+                "ip is (a list|a number)|port is 0.0", "Ports must be between 1 and 65535",
+                "serviceName is a list", "Service names must follow");
     }
 }
