@@ -1,4 +1,6 @@
-/** Registers services, keeps their leases, and discovers others. */
+/**
+ * Provides service registration, service discovery and load-balanced calls. Start with {@link io.rollcall.Rollcall}.
+ */
 module io.rollcall.core {
     requires transitive io.rollcall.loadbalancer;
     requires transitive io.rollcall.registry;

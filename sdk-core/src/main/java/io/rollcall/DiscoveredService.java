@@ -33,9 +33,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service to call: its instances, and the load balancer over them. Obtained from {@link Rollcall#service(String)},
- * which returns the same object for the same name. Use it for protocols other than HTTP; for HTTP there is
- * {@link Rollcall#httpClient()}.
+ * A remote service, with its known instances and a load balancer for them. {@link Rollcall#service(String)} returns the
+ * same object for the same name. Use this class with other protocols or with your own client. For HTTP, {@link
+ * Rollcall#httpClient()} is simpler.
  *
  * <pre>{@code
  * DiscoveredService users = rollcall.service("user-service");
@@ -45,13 +45,15 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Only the first look-up of a service may block, for at most {@link RollcallBuilder#lookupTimeout(Duration)} and no
- * longer than the call, or the request being served, may take; event loops wait for {@link #ready()} instead. After
- * that the known snapshot is served, and refreshed in the background. There is one exception. If Consul cannot watch
- * all services, the first use of a service that was idle for 30 s waits up to 1 s for a refresh, and so does
- * {@code ready()}.
+ * <p>The first lookup of a service may block for up to {@link RollcallBuilder#lookupTimeout(Duration)}. The wait ends
+ * earlier if the deadline of the call or of the incoming request passes. Code on an event loop should use {@link
+ * #ready()} to avoid blocking. After the first lookup, Rollcall uses the cached instances and refreshes them in the
+ * background.
  *
- * <p>Threadsafe.
+ * <p>If Consul cannot watch all services, Rollcall pauses the watch of a service that has been idle for 30 s. The next
+ * use of that service, including {@code ready()}, waits up to 1 s for a refresh.
+ *
+ * <p>This class is thread-safe.
  *
  * @since 0.1
  */
@@ -68,19 +70,19 @@ public final class DiscoveredService {
         this.entry = discovery.follow(name);
     }
 
-    /** The service's name. */
+    /** Returns the name of this service. */
     public String name() {
         return name;
     }
 
     /**
-     * Chooses an instance for a request without attributes or key.
+     * Chooses an instance for a request that has no attributes and no hash key.
      *
      * <p>Rollcall does not learn the outcome of the call, so a dead instance keeps its share of the calls until the
      * registry removes it. Prefer {@link #select(RequestContext)}, and report the outcome.
      *
      * @throws NoInstanceException if no instance is eligible
-     * @throws RegistryException if nothing is known of the service yet because the registry could not be reached
+     * @throws RegistryException if the first lookup of the service fails or times out
      */
     public ServiceInstance choose() {
         return balancer().choose();
@@ -93,69 +95,74 @@ public final class DiscoveredService {
      * registry removes it. Prefer {@link #select(RequestContext)}, and report the outcome.
      *
      * @throws NoInstanceException if no instance is eligible
-     * @throws RegistryException if nothing is known of the service yet because the registry could not be reached
+     * @throws RegistryException if the first lookup of the service fails or times out
      */
     public ServiceInstance choose(RequestContext request) {
         return balancer().choose(request);
     }
 
     /**
-     * Chooses an instance for {@code request} that is not {@code excluded}, such as one that a client has no connection
-     * to; empty if there is none. It may be one of the route's fallbacks. The call is not counted.
+     * Chooses an instance for {@code request}, skipping the instances that match {@code excluded}. For example, a
+     * client can exclude instances to which it has no connection. The instance may come from a fallback of the route.
+     * The call is not counted as in flight.
      *
-     * @throws RegistryException if nothing is known of the service yet because the registry could not be reached
+     * @return the instance, or empty if no eligible instance remains
+     * @throws RegistryException if the first lookup of the service fails or times out
      */
     public Optional<ServiceInstance> choose(RequestContext request, Predicate<ServiceInstance> excluded) {
         return balancer().choose(request, excluded);
     }
 
     /**
-     * Selects an instance for {@code request}. The call counts as in flight until its outcome is reported to the
-     * selection.
+     * Selects an instance for {@code request}. The call counts as in flight until you report its outcome to the
+     * returned {@link Selection}.
      *
      * @throws NoInstanceException if no instance is eligible
-     * @throws RegistryException if nothing is known of the service yet because the registry could not be reached
+     * @throws RegistryException if the first lookup of the service fails or times out
      */
     public Selection select(RequestContext request) {
         return balancer().select(request);
     }
 
     /**
-     * Selects the instance that was {@linkplain #choose(RequestContext) chosen} earlier for {@code request}; empty if
-     * the instance has left since. For frameworks that choose an instance and call it in two steps, where the second
-     * may never come.
+     * Selects an instance that {@link #choose(RequestContext)} returned earlier for {@code request}. Use this method in
+     * frameworks that choose an instance in one step and may or may not call it in a later step.
      *
-     * @throws RegistryException if nothing is known of the service yet because the registry could not be reached
+     * @return the selection, or empty if the instance has been removed since it was chosen
+     * @throws RegistryException if the first lookup of the service fails or times out
      */
     public Optional<Selection> select(RequestContext request, ServiceInstance chosen) {
         return balancer().select(request, chosen);
     }
 
     /**
-     * Reports the load that {@code instance} stated outside of a call, such as on a page of its own: the requests that
-     * it has from all its callers. Strategies that compare loads use it for a second. Never blocks; does nothing if the
-     * instance has left.
+     * Records the load that {@code instance} reported outside of a call, for example on a metrics endpoint. Load-aware
+     * strategies use the value for one second. This method never blocks, and does nothing if the instance has been
+     * removed.
      *
-     * @throws IllegalArgumentException if it is negative
+     * @param requestsInFlight the number of requests that the instance is handling for all of its callers
+     * @throws IllegalArgumentException if {@code requestsInFlight} is negative
      */
     public void reportedLoad(ServiceInstance instance, int requestsInFlight) {
         current().balancer().reportedLoad(instance, requestsInFlight);
     }
 
     /**
-     * Makes a call with a client of your own, for HTTP or another protocol. Instances, retries and their budget,
-     * circuit breakers and events are as in {@link Rollcall#httpClient()}.
+     * Makes a load-balanced call with your own client, over HTTP or any other protocol. Instance selection, retries,
+     * the retry budget, circuit breakers and events work as they do for {@link Rollcall#httpClient()}.
      *
      * <pre>{@code
-     * Reply reply = users.call(CallRequest.repeatable("GET cart"), attempt -> client.send(attempt.instance().authority(), "GET cart"));
+     * Reply reply = users.call(CallRequest.repeatable("GET cart"), attempt ->
+     *         client.send(attempt.instance().authority(), "GET cart"));
      * }</pre>
      *
-     * @param sender makes each attempt, on this thread
-     * @return the reply of the last attempt
-     * @throws io.rollcall.http.ServiceCallException if the call gets no response, except after a timeout
-     * @throws IOException after a timeout: a {@link java.net.SocketTimeoutException}, or the client's own timeout
-     *     exception. {@link io.rollcall.http.ServiceCallException#find} returns the details. Exceptions of the sender's
-     *     own code, which may be unchecked, are thrown unchanged.
+     * <p>Exceptions from the sender's own code, including unchecked exceptions, are rethrown unchanged.
+     *
+     * @param sender sends each attempt on the calling thread
+     * @return the response to the last attempt
+     * @throws io.rollcall.http.ServiceCallException if the call gets no response for a reason other than a timeout
+     * @throws IOException if the call times out. The exception is a {@link java.net.SocketTimeoutException} or the
+     *     client's own timeout exception. {@link io.rollcall.http.ServiceCallException#find} returns the details.
      */
     public <R extends @Nullable Object> R call(CallRequest request, AttemptSender<R> sender) throws IOException {
         DelegatedCall call = new DelegatedCall(current().balancer(), request, calls);
@@ -168,10 +175,11 @@ public final class DiscoveredService {
     }
 
     /**
-     * Makes a call as {@link #call} does, with a client that does not block. This does not block either.
+     * Makes a load-balanced call with an asynchronous client. This method is the non-blocking version of {@link #call}.
      *
-     * @param sender begins each attempt; attempts after the first may begin on another thread
-     * @return fails as {@link #call} does. Cancelling it cancels the stage of the attempt that runs
+     * @param sender starts each attempt, and may be called on another thread for attempts after the first
+     * @return a future for the response, which fails with the exceptions that {@link #call} throws. Cancelling the
+     *     future cancels the running attempt.
      */
     public <R extends @Nullable Object> CompletableFuture<R> callAsync(
             CallRequest request, AttemptSender<? extends CompletionStage<R>> sender) {
@@ -180,67 +188,90 @@ public final class DiscoveredService {
                 .start(followed.isReady() ? null : followed.ready());
     }
 
-    /** Explains the choice for a request without attributes or key, as {@link #explain(RequestContext)} does. */
+    /**
+     * Explains how an instance would be chosen for a request that has no attributes and no hash key.
+     *
+     * @see #explain(RequestContext)
+     */
     public Explanation explain() {
         return explain(RequestContext.empty());
     }
 
-    /** Explains which instance {@code request} would go to now, and why the others are ruled out. Selects nothing. */
+    /**
+     * Explains which instance would receive {@code request} now, and why the other instances would not. This method
+     * does not select an instance.
+     */
     public Explanation explain(RequestContext request) {
         return balancer().explain(request);
     }
 
-    /** The snapshot in force: the instances, its age, and its source. */
+    /**
+     * Returns the current snapshot of this service, which contains the instances, their age and their source. Waits for
+     * the first lookup if necessary.
+     *
+     * @throws RegistryException if the first lookup of the service fails or times out
+     */
     public ServiceSnapshot snapshot() {
         return balancer().snapshot();
     }
 
     /**
-     * Returns the cached snapshot, or empty if the first lookup has not succeeded yet. Never blocks, and does not count
-     * as a use of the service, so it suits monitoring.
+     * Returns the cached snapshot, or empty if the first lookup has not succeeded yet. This method is suitable for
+     * monitoring, because it never blocks and does not count as a use of the service.
      */
     public Optional<ServiceSnapshot> cachedSnapshot() {
         CachedService followed = current();
         return followed.isKnown() ? Optional.of(followed.balancer().snapshot()) : Optional.empty();
     }
 
-    /** All known instances, whatever their status. Unmodifiable. */
+    /**
+     * Returns an unmodifiable list of all known instances, regardless of their status. Waits for the first lookup if
+     * necessary.
+     *
+     * @throws RegistryException if the first lookup of the service fails or times out
+     */
     public List<ServiceInstance> instances() {
         return snapshot().instances();
     }
 
     /**
-     * Returns the instances that {@code request} could go to now, on its first attempt or on a retry. Selects nothing
-     * and never blocks. The list is unmodifiable, and empty until the service is {@linkplain #ready() known}.
+     * Returns the instances that could receive {@code request} now, on the first attempt or on a retry. This method
+     * never blocks and does not select an instance. The list is unmodifiable, and is empty until the service is
+     * {@linkplain #ready() ready}.
      */
     public List<ServiceInstance> eligibleInstances(RequestContext request) {
         return current().balancer().eligibleInstances(request);
     }
 
     /**
-     * Instances in {@link #instances()} that the registry no longer lists as up: it appears to have lost its data, or
-     * their leases ran out together with most others, and they are probably alive. Each is retained for at most
-     * {@link RollcallBuilder#retainLostInstances(Duration)}, and dropped when it refuses a connection. See also
-     * {@link ServiceSnapshot#unconfirmed()}.
+     * Returns the instances that Rollcall still uses although the registry no longer lists them as UP. Rollcall retains
+     * instances if the registry appears to have lost its data, or if most leases expire together. In both cases the
+     * instances are probably still running.
+     *
+     * <p>An instance is retained for at most {@link RollcallBuilder#retainLostInstances(Duration)}, and is dropped as
+     * soon as it refuses a connection. Retained instances are included in {@link #instances()}.
+     *
+     * @see ServiceSnapshot#unconfirmed()
      */
     public List<ServiceInstance> retained() {
         return current().retained();
     }
 
     /**
-     * Completes with a snapshot of this service as soon as it can be used without waiting. Never blocks. Fails with a
-     * {@link RegistryException} if the look-up in progress fails; the next call then starts another.
+     * Returns a stage that completes with a snapshot as soon as this service can be used without blocking. If the
+     * current lookup fails, the stage fails with a {@link RegistryException}. Calling this method again then starts a
+     * new lookup. This method never blocks.
      */
     public CompletionStage<ServiceSnapshot> ready() {
         return current().ready();
     }
 
     /**
-     * Waits until at least {@code count} instances are up.
+     * Waits until at least {@code count} instances are UP.
      *
-     * @return the snapshot that has them
-     * @throws RegistryException of kind TIMEOUT if there are fewer after {@code timeout}, or if the thread is
-     *     interrupted; the message lists the known instances
+     * @return the first snapshot that has enough instances
+     * @throws RegistryException with kind {@code TIMEOUT} if {@code timeout} passes first or the thread is interrupted.
+     *     The message lists the known instances.
      */
     public ServiceSnapshot awaitInstances(int count, Duration timeout) {
         CachedService followed = current();
@@ -249,33 +280,38 @@ public final class DiscoveredService {
     }
 
     /**
-     * Notifies {@code subscriber} of every change of the instances from now on, one at a time, on a thread of the SDK.
-     * It must not block. If it throws, the exception is logged, and the next change is still delivered.
+     * Subscribes to future changes of this service's instances. Changes are delivered one at a time on a Rollcall
+     * thread, so the subscriber must not block. If the subscriber throws an exception, Rollcall logs it and still
+     * delivers the next change.
      *
-     * @return the running subscription; closing it ends the notifications
+     * @return a subscription that you can close to stop the notifications
      */
     public Subscription onChange(Consumer<ServiceChangedEvent> subscriber) {
         return current().subscribe(subscriber);
     }
 
-    /** The policy in force. */
+    /** Returns the active policy of this service. */
     public ServicePolicy policy() {
         return current().balancer().policy();
     }
 
-    /** Applies a policy to new calls; calls in flight keep theirs. */
+    /** Replaces the policy of this service. Calls that are already in flight keep the previous policy. */
     public void setPolicy(ServicePolicy policy) {
         CachedService followed = current();
         followed.pin();
         followed.balancer().setPolicy(policy);
     }
 
-    /** The balancer, once the first snapshot is known; waits for it, as long as the request being served may take. */
+    /** Returns the balancer, waiting for the first snapshot at most until the deadline of the incoming request. */
     private LoadBalancer balancer() {
         return balancer(() -> endAfter(Deadline.current().left()));
     }
 
-    /** @param end makes what ends the wait, if there is one */
+    /**
+     * Returns the balancer, waiting for the first snapshot if necessary.
+     *
+     * @param end supplies a future that stops the wait when it completes
+     */
     LoadBalancer balancer(Supplier<CompletableFuture<?>> end) {
         CachedService followed = entry;
         if (!followed.isReady()) {
@@ -290,7 +326,7 @@ public final class DiscoveredService {
         return left == null ? end : end.completeOnTimeout(null, left.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** A new entry if the service was forgotten meanwhile. */
+    /** Returns the cache entry of this service, and creates a new entry if the service was evicted. */
     CachedService current() {
         CachedService followed = entry;
         if (!followed.isKnown()) {

@@ -8,11 +8,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A library on the class path is not the one that the SDK needs, because another dependency or a BOM decides its
- * version: OkHttp, okio, resilience4j or Jackson. The message names each library with the jar and version found, and
- * the version expected.
+ * Thrown if the class path contains an incompatible version of OkHttp, okio, resilience4j or Jackson. This usually
+ * happens because another dependency or a BOM overrides the version. For each library, the message shows the jar, the
+ * version found and the version expected.
  *
- * <p>Immutable.
+ * <p>This class is immutable.
  *
  * @since 0.1
  */
@@ -28,7 +28,11 @@ public final class IncompatibleLibraryException extends RollcallException {
         this.remedy = remedy;
     }
 
-    /** @throws IncompatibleLibraryException if one of these libraries is incompatible */
+    /**
+     * Checks the versions of the given libraries.
+     *
+     * @throws IncompatibleLibraryException if any of the libraries is incompatible
+     */
     static void check(Set<Library> needed) {
         List<Incompatibility> found = needed.stream()
                 .flatMap(library -> library.incompatibility().stream())
@@ -36,8 +40,8 @@ public final class IncompatibleLibraryException extends RollcallException {
         if (!found.isEmpty()) {
             throw new IncompatibleLibraryException(
                     found.stream().map(Incompatibility::problem).collect(Collectors.joining("\n")),
-                    "put this first into the dependencyManagement of your pom; mvn dependency:tree shows where the"
-                            + " other version comes from:\n"
+                    "add the following at the top of dependencyManagement in your pom. Run mvn dependency:tree to see"
+                            + " where the other version comes from.\n"
                             + found.stream().map(Incompatibility::pomLines).collect(Collectors.joining())
                             + "With Gradle, add to the dependencies:\n"
                             + found.stream().map(Incompatibility::gradleLines).collect(Collectors.joining()),
@@ -45,12 +49,12 @@ public final class IncompatibleLibraryException extends RollcallException {
         }
     }
 
-    /** What is wrong, a line for each library: the jars and versions that were found, and what is expected. */
+    /** Returns one line for each incompatible library, with the jars and versions found and the version expected. */
     public String problem() {
         return problem;
     }
 
-    /** What to do, with the lines for Maven and Gradle. */
+    /** Returns instructions that fix the problem, including snippets for Maven and Gradle. */
     public String remedy() {
         return remedy;
     }

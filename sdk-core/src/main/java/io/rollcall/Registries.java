@@ -31,8 +31,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registries of one {@link Rollcall}: nearly always one, and during a migration more. Each has its own endpoints,
- * circuit breakers and threads, so that registries never wait for each other. Threadsafe.
+ * The registries that a {@link Rollcall} is connected to. There is usually one registry, but a migration or a fallback
+ * adds more. Each registry has its own endpoints, circuit breakers and threads, so a slow registry cannot delay
+ * another. This class is thread-safe.
  */
 final class Registries implements AutoCloseable {
     private final List<Connected> connected = new ArrayList<>();
@@ -45,9 +46,9 @@ final class Registries implements AutoCloseable {
     }
 
     /**
-     * Connects to each, lazily.
+     * Creates a client for each registry, without opening a connection.
      *
-     * @throws IllegalArgumentException if a URL is refused, or an instance is to be registered where that is impossible
+     * @throws IllegalArgumentException if a URL is invalid, or a read-only registry is configured for registration
      */
     Registries(RollcallBuilder from, SdkThreads threads, Listeners listeners) {
         ObjIntConsumer<String> refused = (service, count) -> listeners.notify(
@@ -74,14 +75,14 @@ final class Registries implements AutoCloseable {
         }
     }
 
-    /** Where snapshots are stored, if they are. */
+    /** Returns the snapshot directory of the next registry, or null if snapshots are not stored. */
     private @Nullable SnapshotDirectory directory(
             RollcallBuilder from, List<RegistryBackend> endpoints, AllowedInstances allowed) {
         Path path = from.snapshotDirectory;
         if (path == null) {
             return null;
         }
-        // The first registry's files are in the directory itself.
+        // The first registry uses the configured directory, and each further registry uses a subdirectory.
         Path own = connected.isEmpty() ? path : path.resolve("registry-" + (connected.size() + 1));
         List<String> names = endpoints.stream().map(RegistryBackend::toString).toList();
         return new SnapshotDirectory(own, names, from.snapshotMaxAge, from.time, allowed);
@@ -91,17 +92,17 @@ final class Registries implements AutoCloseable {
         return discovering().map(Connected::source).toList();
     }
 
-    /** The endpoints of each registry in which services are discovered, without credentials. */
+    /** Returns the endpoints of each registry that is used for discovery, without credentials. */
     List<String> read() {
         return discovering().map(Connected::endpoints).toList();
     }
 
-    /** Whether some registry finds the instances of a service under every spelling of its name. */
+    /** Returns whether at least one registry treats service names as case-insensitive. */
     boolean anyIgnoresCase() {
         return discovering().anyMatch(one -> one.registry().ignoresCase());
     }
 
-    /** Whether every spelling of a service's name has the same instances. */
+    /** Returns whether all registries treat service names as case-insensitive. */
     boolean allIgnoreCase() {
         return discovering().allMatch(one -> one.registry().ignoresCase());
     }
@@ -110,7 +111,10 @@ final class Registries implements AutoCloseable {
         return connected.stream().filter(one -> one.role().discovers());
     }
 
-    /** Registers this process in each registry that accepts registrations, or else in the first one, which refuses. */
+    /**
+     * Creates a registrar for each registry that accepts registrations. If all registries are read-only, uses the first
+     * registry, so that registering fails with a clear message.
+     */
     Registrars registrars(RollcallBuilder from, SdkRuntime runtime, Listeners listeners) {
         List<Connected> registering = connected.stream()
                 .filter(one -> one.role().registers() && canRegister(one.registry()))
@@ -122,7 +126,7 @@ final class Registries implements AutoCloseable {
                     one.registry(),
                     runtime.withIo(one.source().io()),
                     first ? from.registration() : from.registration().withoutFailFast(),
-                    // The threads for requests may all hang, or wait for the address themselves.
+                    // Address detection needs its own thread, because all I/O threads may be blocked.
                     from.ownAddress(SdkThreads.newThreads("rollcall-address")),
                     own));
         }
@@ -133,7 +137,10 @@ final class Registries implements AutoCloseable {
         return registry.capabilities().contains(Capability.REGISTRATION);
     }
 
-    /** Registering needs one registry with that capability; everything else needs it in all but the fallback. */
+    /**
+     * Returns the capabilities that all registries share, ignoring the fallback. Registration is an exception, because
+     * one registry that supports it is enough.
+     */
     Set<Capability> capabilities() {
         Set<Capability> common = EnumSet.allOf(Capability.class);
         boolean registers = false;
@@ -150,7 +157,8 @@ final class Registries implements AutoCloseable {
     }
 
     /**
-     * The names of all services in all registries, sorted; those of the fallback if another registry fails.
+     * Returns the sorted names of the services in all registries. The fallback is queried only if another registry
+     * fails.
      *
      * @throws RegistryException if no registry responds
      */

@@ -18,15 +18,17 @@ import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of {@link RollcallBuilder} about the connection to the registry; the builder documents each value. Not
- * threadsafe.
+ * The registry connection settings of a {@link RollcallBuilder}, which documents each value. This class is not
+ * thread-safe.
  */
 final class RegistrySettings {
-    /** A comma before another URL or at the end. Other commas belong to passwords or to lists of host:port. */
+    /**
+     * Matches a comma that precedes another URL or ends the string. Commas in passwords and host lists do not match.
+     */
     private static final String BETWEEN_URLS = ",(?=\\s*([A-Za-z][A-Za-z0-9+.-]*:(?![0-9])|$))";
 
     private final List<String> urls = new ArrayList<>();
-    /** The URLs of each further registry. */
+    /** Maps the URLs of each additional registry to its role. */
     private final Map<List<String>, Role> further = new LinkedHashMap<>();
 
     private final List<String> fallback = new ArrayList<>();
@@ -36,7 +38,7 @@ final class RegistrySettings {
     Duration requestTimeout = Duration.ofSeconds(2);
     private @Nullable Tls tls;
 
-    /** What a registry is used for. */
+    /** The purposes for which a registry is used. */
     record Role(boolean registers, boolean discovers, boolean isFallback) {
         static final Role REGISTERS = new Role(true, false, false);
         static final Role DISCOVERS = new Role(false, true, false);
@@ -68,7 +70,7 @@ final class RegistrySettings {
         List<String> urls = new ArrayList<>();
         for (String some : several) {
             for (String url : some.split(BETWEEN_URLS, -1)) {
-                // A scheme alone, as in "kubernetes:", is a registry that the machine knows, but not a URI to Java.
+                // Java cannot parse a bare scheme such as "kubernetes:" as a URI, so append an empty path.
                 urls.add(url.strip().replaceFirst("^([A-Za-z][A-Za-z0-9+.-]*:)$", "$1///"));
             }
         }
@@ -82,9 +84,9 @@ final class RegistrySettings {
     /**
      * Sets the credentials.
      *
-     * @param kind the builder's name for them
-     * @param of makes the credentials, once the clock is known
-     * @throws IllegalArgumentException if credentials of another kind were set
+     * @param kind the name of the builder method that sets the credentials
+     * @param of creates the credentials from the configured clock
+     * @throws IllegalArgumentException if credentials of another kind are already set
      */
     void credentials(String kind, Function<TimeSource, Credentials> of) {
         if (!credentialsKind.isEmpty() && !credentialsKind.equals(kind)) {
@@ -100,10 +102,10 @@ final class RegistrySettings {
     }
 
     /**
-     * All registries, the preferred one first and the fallback last. The credentials apply only to that one; other
-     * registries have credentials in their URLs.
+     * Creates the backends of all registries, with the primary registry first and the fallback last. The builder's
+     * credentials apply only to the primary registry. Other registries take their credentials from their URLs.
      *
-     * @param refused receives a service and the number of its entries that were not valid instances
+     * @param refused receives a service name and the number of invalid entries of that service
      * @throws IllegalArgumentException if there is no endpoint, or no provider for an endpoint
      */
     List<Opened> open(TimeSource time, ObjIntConsumer<String> refused) {
@@ -132,15 +134,15 @@ final class RegistrySettings {
     }
 
     /**
-     * The first endpoint without user info, and with its first host only. Call it after {@link #open}, which validates
-     * the URLs.
+     * Returns the first host of the first endpoint as a URI without user info. Call {@link #open} first, because it
+     * validates the URLs.
      */
     URI firstEndpoint() {
         URI first = Backends.withoutUserInfo(URI.create(urls.get(0)));
         return URI.create(first.toString().replaceFirst("^([^/]*//[^,/?#]*),[^/?#]*", "$1"));
     }
 
-    /** Whether the first endpoint is an agent on this host. */
+    /** Returns whether the first endpoint is an agent on this host. */
     boolean isAgent() {
         return Backends.isAgent(urls.get(0));
     }

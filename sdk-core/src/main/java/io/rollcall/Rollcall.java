@@ -58,28 +58,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The entry point of the SDK: registers instances of this process, discovers those of others, and balances calls to
- * them. Create one for each registry and process, and close it when the process ends.
+ * The entry point for service registration, service discovery and client-side load balancing. Create one {@code
+ * Rollcall} per registry in each process, and close it when the process shuts down.
  *
  * <pre>{@code
  * try (Rollcall rollcall = Rollcall.connect("http://localhost:8848")) {
  *     rollcall.register(ServiceInstance.named("order-service").port(8080).build());
- *     ServiceInstance instance = rollcall.service("user-service").choose();
+ *
+ *     Request request = new Request.Builder().url("http://user-service/users/42").build();
+ *     try (Response response = rollcall.httpClient().newCall(request).execute()) {
+ *         System.out.println(response.body().string());
+ *     }
  * }
  * }</pre>
  *
- * <p>A registry that is down is not an error: registrations and look-ups are retried until it is back, unless
- * {@link RollcallBuilder#failFast} is set.
+ * <p>Rollcall starts even if the registry is down, and retries registrations and lookups in the background. To make
+ * registration fail instead, set {@link RollcallBuilder#failFast}.
  *
- * <p>Threadsafe.
+ * <p>This class is thread-safe.
  *
- * @see RollcallBuilder all options
+ * @see RollcallBuilder
  * @see DiscoveredService
  * @see Registration
  * @since 0.1
  */
 public final class Rollcall implements AutoCloseable {
-    /** Without the drain delay and the wait for outgoing calls. */
+    /** The time allowed for closing, in addition to the drain delay and the wait for outgoing calls. */
     private static final Duration LONGEST_CLOSE = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(Rollcall.class);
@@ -159,7 +163,7 @@ public final class Rollcall implements AutoCloseable {
                 .build();
     }
 
-    /** Starts what must not run before the constructor has finished. */
+    /** Starts the background tasks, which must not run before the constructor has finished. */
     void open(RollcallBuilder from) {
         discoversFrom().forEach(url -> listeners.notify(RollcallListener::onRegistryRead, new RegistryReadEvent(url)));
         localCaller.open();
@@ -174,50 +178,56 @@ public final class Rollcall implements AutoCloseable {
     }
 
     /**
-     * Connects to the registry at {@code url}, or at several of its endpoints separated by commas, with the defaults of
-     * {@link #builder()}.
+     * Creates a {@code Rollcall} with default settings for the registry at {@code url}. This method does not wait for
+     * the registry. Use {@link #builder()} to change the settings.
      *
-     * @throws IllegalArgumentException if there is no backend for the URL's scheme; the message lists the known schemes
+     * @param url the URL of the registry, or a comma-separated list of its endpoints
+     * @throws IllegalArgumentException if no backend supports the scheme of the URL. The message lists the supported
+     *     schemes.
      */
     public static Rollcall connect(String url) {
         return builder().registry(url).build();
     }
 
-    /** Connects as {@link #connect(String)} does. */
+    /**
+     * Creates a {@code Rollcall} with default settings for the registry at {@code url}.
+     *
+     * @see #connect(String)
+     */
     public static Rollcall connect(URI url) {
         return connect(url.toString());
     }
 
-    /** A builder, to change the defaults. */
+    /** Returns a new builder with default settings. */
     public static RollcallBuilder builder() {
         return new RollcallBuilder();
     }
 
     /**
-     * Registers {@code instance} and keeps it registered until the registration or this object is closed. Returns at
-     * once; registering is retried in the background until it succeeds. Host, id and generation are filled in if the
-     * instance does not set them.
+     * Registers {@code instance} and keeps it registered until the registration or this {@code Rollcall} is closed. By
+     * default, this method returns immediately, and Rollcall retries in the background until the registry accepts the
+     * instance. If the instance has no host, id or generation, Rollcall fills them in.
      *
-     * @throws RegistryException if the registry takes no registrations, see {@link #capabilities()}, or if
+     * @throws RegistryException if the registry {@linkplain #capabilities() does not accept registrations}, or if
      *     {@link RollcallBuilder#failFast} is set and the first attempt fails
-     * @throws IllegalStateException if this is closed, or the same instance is registered already
+     * @throws IllegalStateException if this {@code Rollcall} is closed, or the instance is already registered
      */
     public Registration register(ServiceInstance instance) {
         return register(instance, RegistrationOptions.defaults());
     }
 
     /**
-     * Registers {@code instance} with options of its own: where a process registers several services, a health check
-     * can belong to one of them.
+     * Registers {@code instance} with options that apply only to this registration. For example, a process that
+     * registers several services can give each service its own health check.
      *
      * <pre>{@code
-     * rollcall.register(orders, own -> own.healthCheck("db", ordersDb::ping));
-     * rollcall.register(users, own -> own.healthCheck("ldap", ldap::ping));
+     * rollcall.register(orders, options -> options.healthCheck("db", ordersDb::ping));
+     * rollcall.register(users, options -> options.healthCheck("ldap", ldap::ping));
      * }</pre>
      *
      * @throws RegistryException if {@link RollcallBuilder#failFast} is set and the first attempt fails
-     * @throws IllegalStateException if this is closed, or the same instance is registered already
-     * @throws IllegalArgumentException if a check has the name of a check of the process
+     * @throws IllegalStateException if this {@code Rollcall} is closed, or the instance is already registered
+     * @throws IllegalArgumentException if a health check has the same name as a process-wide health check
      */
     public Registration register(ServiceInstance instance, Consumer<RegistrationOptions.Builder> options) {
         RegistrationOptions.Builder builder = RegistrationOptions.builder();
@@ -226,39 +236,41 @@ public final class Rollcall implements AutoCloseable {
     }
 
     /**
-     * Registers {@code instance} as {@link #register(ServiceInstance, Consumer)} does.
+     * Registers {@code instance} with options that apply only to this registration.
      *
      * @throws RegistryException if {@link RollcallBuilder#failFast} is set and the first attempt fails
-     * @throws IllegalStateException if this is closed, or the same instance is registered already
-     * @throws IllegalArgumentException if a check has the name of a check of the process
+     * @throws IllegalStateException if this {@code Rollcall} is closed, or the instance is already registered
+     * @throws IllegalArgumentException if a health check has the same name as a process-wide health check
+     * @see #register(ServiceInstance, Consumer)
      */
     public Registration register(ServiceInstance instance, RegistrationOptions options) {
         return registrations.register(instance, options);
     }
 
     /**
-     * What the registry can do. If it does not accept registrations, {@link #register(ServiceInstance)} fails. For
-     * other missing capabilities there are substitutes, which {@link Capability} describes.
+     * Returns the features that the registry supports. If the registry does not support registration, {@link
+     * #register(ServiceInstance)} fails. {@link Capability} describes how Rollcall works around other missing features.
      */
     public Set<Capability> capabilities() {
         return registries.capabilities();
     }
 
     /**
-     * The registries in which services are discovered: {@link RollcallBuilder#registry} first. Each is a text with its
-     * endpoints, separated by commas and without credentials.
+     * Returns the registries that are used for discovery, starting with the {@linkplain RollcallBuilder#registry
+     * primary registry}. Each element is a comma-separated list of one registry's endpoints, without credentials.
      */
     public List<String> discoversFrom() {
         return registries.read();
     }
 
-    /** All registrations of this process that have not ended. */
+    /** Returns the active registrations of this process. */
     public List<Registration> registrations() {
         return registrations.registrations();
     }
 
     /**
-     * The address of the probe endpoint, see {@link RollcallBuilder#probes(InetSocketAddress)}, or null without one.
+     * Returns the address of the {@linkplain RollcallBuilder#probes(InetSocketAddress) probe server}, or null if probes
+     * are disabled.
      */
     public @Nullable InetSocketAddress probeAddress() {
         ProbeServer server = probes;
@@ -266,11 +278,13 @@ public final class Rollcall implements AutoCloseable {
     }
 
     /**
-     * The service {@code name}. Never blocks: the first call starts to look it up and follows it from then on. If the
-     * registry ignores case, as Eureka, Consul and DNS do, all spellings of a name return the same service.
+     * Returns the service with the given name. The first call for a name starts a lookup in the background, and
+     * Rollcall then watches the service for changes. This method never blocks.
      *
-     * @throws IllegalArgumentException if the name is not 1 to 128 characters of {@code A-Za-z0-9._:@-}
-     * @throws IllegalStateException if this is closed
+     * <p>Service names are case-insensitive if the registry ignores case, as Eureka, Consul and DNS do.
+     *
+     * @throws IllegalArgumentException if the name is not 1 to 128 characters from {@code A-Za-z0-9._:@-}
+     * @throws IllegalStateException if this {@code Rollcall} is closed
      */
     public DiscoveredService service(String name) {
         DiscoveredService known = services.get(name);
@@ -287,7 +301,7 @@ public final class Rollcall implements AutoCloseable {
         return other == null ? created : other;
     }
 
-    /** Returns the spelling that the application declared, or else the one that it used first. */
+    /** Returns the capitalization of {@code name} that the application declared or, failing that, used first. */
     private String usualSpelling(String name) {
         if (!registries.allIgnoreCase()) {
             return name;
@@ -298,125 +312,153 @@ public final class Rollcall implements AutoCloseable {
     }
 
     /**
-     * The names of the followed services, sorted. Services are followed once they were called, looked up or prefetched.
+     * Returns the sorted names of the services that Rollcall is watching. Rollcall starts to watch a service when the
+     * service is first called, looked up or prefetched.
      */
     public List<String> followed() {
         return discovery.services().stream().sorted().toList();
     }
 
     /**
-     * The service that {@code url} names, by the same rules as for {@link #httpClient()}, except that names with a dot
-     * are not looked up in the registry. Never blocks. For adapters that {@linkplain DiscoveredService#call make calls}
-     * by another HTTP client.
+     * Returns the service that {@code url} refers to, or empty if the host is not a service name. Use this method in
+     * adapters that {@linkplain DiscoveredService#call make calls} with another HTTP client.
      *
-     * @param url absolute; other schemes than http and https name no service
+     * <p>The rules of {@link #httpClient()} apply, except that host names with a dot are not looked up in the registry.
+     * This method never blocks.
+     *
+     * @param url an absolute URL. Only http and https URLs can refer to a service.
      */
     public Optional<DiscoveredService> serviceOf(URI url) {
         return Optional.ofNullable(clients.serviceOf(url)).map(this::service);
     }
 
     /**
-     * Replaces the policies of all services for new calls; calls in flight keep theirs. If a service's policy is the
-     * same as in the previous policies, nothing changes for this service: a policy set with
-     * {@link DiscoveredService#setPolicy} stays in force.
+     * Replaces the policies of all services. Calls that are already in flight keep their previous policy.
+     *
+     * <p>A service is not affected if its policy is the same in the old and the new {@code ServicePolicies}. Such a
+     * service also keeps a policy that was set with {@link DiscoveredService#setPolicy}.
      */
     public void setPolicies(ServicePolicies policies) {
         balancers.setPolicies(policies);
     }
 
     /**
-     * The names of all services in the registry, sorted. Requests them each time, and blocks.
+     * Returns the sorted names of all services in the registry. Each call sends a request to the registry and blocks
+     * until the response arrives.
      *
-     * @throws RegistryException if the request fails, or the thread is interrupted
+     * @throws RegistryException if the request fails or the thread is interrupted
      */
     public List<String> services() {
         try {
-            // A blocked request does not notice an interrupt, but its caller does.
+            // Blocking socket I/O ignores interrupts, so send the request on another thread and wait interruptibly.
             return CompletableFuture.supplyAsync(registries::services, SdkThreads.newThreads("rollcall-services"))
                     .get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new RegistryException(RegistryException.Kind.TIMEOUT, "Interrupted while services were listed.", e);
+            throw new RegistryException(RegistryException.Kind.TIMEOUT, "Interrupted while listing services.", e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RegistryException cause ? cause : new IllegalStateException(e.getCause());
         }
     }
 
     /**
-     * An HTTP client whose calls to {@code http://user-service/…} are balanced over the instances of that service, and
-     * retried on another instance if that is safe. Always the same client; it is closed with this object.
+     * Returns an OkHttp client that balances calls to URLs such as {@code http://user-service/…} across the instances
+     * of the service. The client retries a failed request on another instance if that is safe. This method always
+     * returns the same client, which is closed together with this {@code Rollcall}.
      *
-     * <p>A host is treated as a service name if it has no dot and is neither {@code localhost} nor an IP address, or if
-     * a service of that name was declared with {@link RollcallBuilder#service} or {@link RollcallBuilder#prefetch}, is
-     * followed, or is in the registry and the host not in DNS. Names are compared without case. Other hosts are called
-     * directly, and so are URLs with a port, unless {@link RollcallBuilder#portInUrl} ignores ports. Request headers,
-     * method, path and query are attributes for routes; a request's tag of type
-     * {@link io.rollcall.model.RequestContext} takes precedence.
+     * <p>The client treats a host as a service name, ignoring case, in any of these cases:
      *
-     * <p>The URL keeps the service's name, and so do the Host header, cookies, and the name expected in the certificate
-     * of a {@linkplain ServiceInstance#secure() secure} instance, unless its metadata {@code tls.name} names another.
-     * No proxy is used. The response's request has the instance as its tag of type {@link ServiceInstance}. A request
-     * with such a tag goes to that instance first, as long as the registry knows it.
+     * <ul>
+     *   <li>The host contains no dot, and is neither {@code localhost} nor an IP address.
+     *   <li>The name was declared with {@link RollcallBuilder#service} or {@link RollcallBuilder#prefetch}.
+     *   <li>Rollcall already watches a service with that name.
+     *   <li>The registry has a service with that name, and DNS cannot resolve the host.
+     * </ul>
      *
-     * <p>The service's {@link ServicePolicy} sets the timeouts, retries and hedging. A request is retried only if that
-     * is safe. If responses caused the retries, the last response is returned. A call without a response fails with a
-     * {@link io.rollcall.http.ServiceCallException}, or after a timeout with a {@link java.net.SocketTimeoutException}
-     * that is caused by one. The connect timeout is 2 s. The read and write timeouts are 10 s, unless the policy has a
-     * longer timeout. A call is in flight until its response's body is closed.
+     * <p>The client calls all other hosts directly. URLs with an explicit port are also called directly, unless {@link
+     * RollcallBuilder#portInUrl} is set to ignore the port.
      *
-     * @throws IllegalStateException if this is closed
-     * @throws IncompatibleLibraryException if the application has an older OkHttp than 5.4
+     * <p><b>Routing.</b> Routes can match the headers, method, path and query of the request. A request tag of type
+     * {@link io.rollcall.model.RequestContext} overrides these attributes. If the request has a {@link ServiceInstance}
+     * tag and the registry still lists that instance, the first attempt goes to that instance. To find out which
+     * instance responded, read the {@code ServiceInstance} tag of the response's request.
+     *
+     * <p><b>Host names and TLS.</b> The URL, the Host header and cookies use the service name. The certificate of a
+     * {@linkplain ServiceInstance#secure() secure} instance must match the service name, unless the instance sets
+     * another name in its {@code tls.name} metadata. Calls to instances never use a proxy.
+     *
+     * <p><b>Timeouts and retries.</b> The {@link ServicePolicy} of the service configures timeouts, retries and
+     * hedging. The connect timeout is 2 s. The read and write timeouts are 10 s, unless the policy has a longer
+     * timeout. A call counts as in flight until its response body is closed.
+     *
+     * <p><b>Failures.</b> If the retries were caused by error responses, the client returns the last response. A call
+     * that gets no response throws a {@link io.rollcall.http.ServiceCallException}. A call that times out throws a
+     * {@link java.net.SocketTimeoutException} whose cause is a {@code ServiceCallException}.
+     *
+     * @throws IllegalStateException if this {@code Rollcall} is closed
+     * @throws IncompatibleLibraryException if the OkHttp version is older than 5.4
      */
     public OkHttpClient httpClient() {
         return okHttpClients().own();
     }
 
     /**
-     * A client that balances as {@link #httpClient()} does and otherwise equals {@code base}: it shares its threads,
-     * interceptors and TLS. Interceptors of {@code base} run once for each call; those added to the returned client run
-     * once for each attempt. The caller remains responsible for closing {@code base}. OkHttp's limits are for single
-     * hosts, so the returned client has Rollcall's connection pool, and each service's
-     * {@link io.rollcall.loadbalancer.policy.Bulkhead} limits its asynchronous calls.
+     * Returns a load-balancing copy of {@code base} that works like {@link #httpClient()}. The copy shares the threads,
+     * interceptors and TLS settings of {@code base}. You remain responsible for closing {@code base}.
      *
-     * @throws IllegalArgumentException if {@code base} has a socket factory of its own
-     * @throws IncompatibleLibraryException if the application has an older OkHttp than 5.4
+     * <p>Interceptors of {@code base} run once per call. Interceptors that you add to the returned client run once per
+     * attempt.
+     *
+     * <p>OkHttp's limits are designed for single hosts, so the returned client uses Rollcall's connection pool. The
+     * {@link io.rollcall.loadbalancer.policy.Bulkhead} of each service limits the asynchronous calls to that service.
+     *
+     * @throws IllegalArgumentException if {@code base} has a custom socket factory
+     * @throws IncompatibleLibraryException if the OkHttp version is older than 5.4
      */
     public OkHttpClient httpClient(OkHttpClient base) {
         return okHttpClients().like(base);
     }
 
     private BalancedClients okHttpClients() {
-        if (Library.OKHTTP.incompatibility().isPresent()) { // Some ask for the client with each call.
+        if (Library.OKHTTP.incompatibility().isPresent()) { // Keep this check cheap, as it may run for every call.
             IncompatibleLibraryException.check(EnumSet.of(Library.OKIO, Library.OKHTTP));
         }
         return clients;
     }
 
     /**
-     * The balanced client as the JDK's {@link HttpClient}, for code written against that: calls go through
-     * {@link #httpClient()}. There is no read timeout, as in the JDK. docs/guides/calls.md lists which settings of the JDK's
-     * API have no effect, because the OkHttp client decides them.
+     * Returns a load-balancing {@link HttpClient} for code that uses the JDK's HTTP API. The client sends its requests
+     * through {@link #httpClient()}. Like the JDK's own client, it has no read timeout. Some settings of the JDK's API
+     * have no effect, and docs/guides/calls.md lists them.
      *
-     * @throws IllegalStateException if this is closed
+     * @throws IllegalStateException if this {@code Rollcall} is closed
      */
     public HttpClient javaHttpClient() {
         return BalancedHttpClient.over(httpClient());
     }
 
     /**
-     * Like {@link #javaHttpClient()}, but all requests also have these attributes and this key.
+     * Returns a load-balancing {@link HttpClient} that adds the attributes and the hash key of {@code context} to every
+     * request.
      *
-     * @throws IllegalStateException if this is closed
+     * @throws IllegalStateException if this {@code Rollcall} is closed
+     * @see #javaHttpClient()
      */
     public HttpClient javaHttpClient(RequestContext context) {
         return BalancedHttpClient.over(httpClient()).with(context);
     }
 
     /**
-     * Drains and removes all registrations, waits for outgoing calls (see
-     * {@link RollcallBuilder#outgoingCallsTimeout}), then ends the watches, threads and connections of this object.
-     * Blocks until that is done, for a limited time. A second call waits for the first. If the thread is interrupted,
-     * this method returns at once, and closing continues in the background.
+     * Shuts Rollcall down gracefully, in three steps:
+     *
+     * <ol>
+     *   <li>Drains and deregisters all instances of this process.
+     *   <li>Waits for outgoing calls, for up to {@link RollcallBuilder#outgoingCallsTimeout}.
+     *   <li>Stops all watches, threads and connections.
+     * </ol>
+     *
+     * <p>This method blocks until the shutdown completes or times out. A concurrent call waits for the same shutdown.
+     * If the thread is interrupted, this method returns immediately and the shutdown continues in the background.
      */
     @Override
     public void close() {
@@ -428,8 +470,8 @@ public final class Rollcall implements AutoCloseable {
         registrations.close();
         if (!calls.await(outgoingCallsTimeout) && !outgoingCallsTimeout.isZero()) {
             LOG.warn(
-                    "Calls to other services still run {} after this process has left the registry; they are cancelled."
-                            + " Next: set time limits, close their responses, or raise outgoingCallsTimeout.",
+                    "Cancelling outgoing calls that are still running {} after this process deregistered."
+                            + " Next: set call timeouts, close all responses, or raise outgoingCallsTimeout.",
                     outgoingCallsTimeout);
         }
         localCaller.close();
@@ -474,7 +516,7 @@ public final class Rollcall implements AutoCloseable {
         return balancer;
     }
 
-    /** Removes the state of forgotten services, so that the next look-up starts anew. */
+    /** Removes the state of evicted services, so that the next lookup starts from scratch. */
     private final class ForgottenServices implements RollcallListener {
         @Override
         public void onServiceForgotten(ServiceForgottenEvent event) {

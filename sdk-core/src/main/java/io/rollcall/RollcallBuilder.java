@@ -41,7 +41,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a {@link Rollcall}. Only {@link #registry} is required.
+ * A builder for {@link Rollcall}. The only required setting is {@link #registry}.
  *
  * <pre>{@code
  * Rollcall rollcall = Rollcall.builder()
@@ -51,7 +51,10 @@ import org.jspecify.annotations.Nullable;
  *         .build();
  * }</pre>
  *
- * <p>Not threadsafe.
+ * <p>Durations must be positive unless a method allows zero, and must not exceed 365 days. Methods throw an {@link
+ * IllegalArgumentException} for other durations.
+ *
+ * <p>This class is not thread-safe.
  *
  * @since 0.1
  */
@@ -106,9 +109,9 @@ public final class RollcallBuilder {
     RollcallBuilder() {}
 
     /**
-     * The URL of the registry, or the URLs of several endpoints of one registry, as arguments or in one string
-     * separated by commas. Endpoints are used in random order; when one fails, the next is tried. A URL may contain
-     * user and password; they are never printed.
+     * Sets the URL of the primary registry. If the registry has several endpoints, pass them as separate arguments or
+     * as one comma-separated string. Rollcall tries the endpoints in random order, and moves to the next endpoint after
+     * a failure. A URL may contain a user name and a password, which are never logged.
      */
     public RollcallBuilder registry(String... urls) {
         registry.add(urls);
@@ -116,10 +119,14 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Another registry in which this process also registers, while a fleet moves from one registry to the other: its
-     * URL, or the URLs of its endpoints. Each call adds a registry. The registries are independent: a registration is
-     * up if it is up in any of them. Credentials are part of the URL. {@link #tls} and {@link #requestTimeout} apply to
-     * all registries, {@link #failFast} only to the one set with {@link #registry}.
+     * Adds another registry in which this process registers its instances. Use this method while you migrate from one
+     * registry to another. Each call adds one registry. A registration counts as up if it is up in at least one
+     * registry.
+     *
+     * <p>Put the credentials for the additional registry into its URL. {@link #tls} and {@link #requestTimeout} apply
+     * to all registries. {@link #failFast} applies only to the {@linkplain #registry primary registry}.
+     *
+     * @param urls the endpoints of the additional registry
      */
     public RollcallBuilder alsoRegisterIn(String... urls) {
         registry.addFurther(RegistrySettings.Role.REGISTERS, urls);
@@ -127,9 +134,12 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Another registry in which services are also discovered; URLs are as for {@link #alsoRegisterIn}. The lists are
-     * merged: an instance in several lists counts once, with its values in {@link #registry}, or else in the registry
-     * that was added first. A registry that fails, hangs or lost its data does not affect the instances of the others.
+     * Adds another registry in which Rollcall discovers services. Rollcall merges the instances from all registries,
+     * and counts each instance once. If registries disagree about an instance, the {@linkplain #registry primary
+     * registry} takes precedence, followed by the other registries in the order they were added. A failure of one
+     * registry does not affect the instances from other registries.
+     *
+     * @param urls the endpoints of the additional registry, including any credentials
      */
     public RollcallBuilder alsoDiscoverFrom(String... urls) {
         registry.addFurther(RegistrySettings.Role.DISCOVERS, urls);
@@ -137,24 +147,32 @@ public final class RollcallBuilder {
     }
 
     /**
-     * How processes find each other while {@link #registry} is out of reach, such as {@code gossip://10.0.0.1} within a
-     * site. URLs are as for {@link #alsoRegisterIn}. This process registers there all the time, if that is possible, so
-     * that it is found at once; a registration is up if it is up in either. Instances that only the fallback knows
-     * count from the time when a request to the registry fails until it has responded for a minute. Each call adds an
-     * endpoint. Default: none.
+     * Sets a fallback registry that lets processes find each other while the {@linkplain #registry primary registry} is
+     * unreachable. A typical fallback is gossip within one site, such as {@code gossip://10.0.0.1}. Each call adds
+     * endpoints to the same fallback. By default, there is no fallback.
+     *
+     * <p>If the fallback accepts registrations, this process is always registered there, so that failover is immediate.
+     * A registration counts as up if it is up in either registry. Rollcall starts to use the fallback's instances when
+     * a request to the primary registry fails. It stops using them after the primary registry has responded for one
+     * minute.
+     *
+     * @param urls the endpoints of the fallback, including any credentials
      */
     public RollcallBuilder fallback(String... urls) {
         registry.addFallback(urls);
         return this;
     }
 
-    /** Whether a registry was set, for code that sets a registry only if there is none yet. */
+    /**
+     * Returns whether a registry URL has been set. Frameworks can use this method to decide whether to apply a default
+     * URL.
+     */
     public boolean hasRegistry() {
         return registry.named();
     }
 
     /**
-     * The bearer token for the registry.
+     * Sets the bearer token for requests to the registry.
      *
      * @throws IllegalArgumentException if credentials of another kind are already set
      */
@@ -163,8 +181,8 @@ public final class RollcallBuilder {
     }
 
     /**
-     * The source of the bearer token for the registry. It is called for each request, so it must be quick and
-     * threadsafe.
+     * Sets a supplier of the bearer token for requests to the registry. The supplier is called for each request, so it
+     * must be fast and thread-safe.
      *
      * @throws IllegalArgumentException if credentials of another kind are already set
      */
@@ -174,8 +192,9 @@ public final class RollcallBuilder {
     }
 
     /**
-     * A file with the bearer token for the registry. It is checked for changes at most once a second, and at once when
-     * the registry responds with 401: then the request is sent once more with the new token.
+     * Sets a file that contains the bearer token for requests to the registry. Rollcall checks the file for changes at
+     * most once per second. If the registry responds with 401, Rollcall reads the file immediately and retries the
+     * request once with the new token.
      *
      * @throws IllegalArgumentException if credentials of another kind are already set
      */
@@ -185,10 +204,10 @@ public final class RollcallBuilder {
     }
 
     /**
-     * The user and password for the registry.
+     * Sets the user name and password for the registry.
      *
-     * @throws IllegalArgumentException if the user contains a colon, or either a control character, or if credentials
-     *     of another kind were set before
+     * @throws IllegalArgumentException if {@code user} contains a colon, if either value contains a control character,
+     *     or if credentials of another kind are already set
      */
     public RollcallBuilder basic(String user, String password) {
         Credentials basic = Credentials.basic(user, password);
@@ -197,26 +216,29 @@ public final class RollcallBuilder {
     }
 
     /**
-     * The sources of the user and the password for the registry. They are called for each request that needs them, so
-     * they must be quick and threadsafe.
+     * Sets suppliers of the user name and password for the registry. The suppliers are called for each request that
+     * needs credentials, so they must be fast and thread-safe.
      *
-     * @throws IllegalArgumentException if credentials of another kind were set before
+     * @throws IllegalArgumentException if credentials of another kind are already set
      */
     public RollcallBuilder basic(Supplier<String> user, Supplier<String> password) {
         registry.credentials("basic", clock -> Credentials.basic(user, password));
         return this;
     }
 
-    /** The TLS of connections to the registry; calls to instances do not use it. Default: the TLS of the JVM. */
+    /**
+     * Sets the TLS configuration for connections to the registry. Calls to service instances are not affected. By
+     * default, Rollcall uses the JVM's TLS configuration.
+     */
     public RollcallBuilder tls(Tls tls) {
         registry.tls(tls);
         return this;
     }
 
     /**
-     * The TLS of connections to the registry, as {@link #tls(Tls)}.
+     * Configures TLS for connections to the registry. Calls to service instances are not affected.
      *
-     * @throws IllegalArgumentException if a file cannot be read or used
+     * @throws IllegalArgumentException if a certificate or key file is unreadable or invalid
      */
     public RollcallBuilder tls(Consumer<Tls.Builder> tls) {
         Tls.Builder builder = Tls.builder();
@@ -224,23 +246,31 @@ public final class RollcallBuilder {
         return tls(builder.build());
     }
 
-    /** The interval between heartbeats. Default: what the registry asks for in its lease. */
+    /**
+     * Sets the interval between heartbeats. Rollcall caps the interval at half the TTL of the lease. By default,
+     * Rollcall uses the interval that the registry requests.
+     */
     public RollcallBuilder heartbeat(Duration period) {
         heartbeat = DurationChecks.positive("heartbeat", period);
         return this;
     }
 
-    /** How long a closing registration is DRAINING before it is removed. Zero to remove it at once. Default: 1 s. */
+    /**
+     * Sets how long an instance stays DRAINING before it is deregistered. The delay gives callers time to stop sending
+     * requests. Zero deregisters the instance immediately. The default is 1 s.
+     */
     public RollcallBuilder drainDelay(Duration delay) {
         drainDelay = DurationChecks.notNegative("drainDelay", delay);
         return this;
     }
 
     /**
-     * How long {@link Rollcall#close()} waits for outgoing calls to other services after this process has left the
-     * registry, because requests that it still serves may need them. New calls are accepted meanwhile. The wait ends
-     * when no call has run for 200 ms; without any call since closing began, there is no wait. Event streams and
-     * WebSockets are not waited for. Zero to cancel all calls at once. Default: 10 s.
+     * Sets how long {@link Rollcall#close()} waits for outgoing calls after this process has deregistered. Incoming
+     * requests that are still running may depend on these calls, so Rollcall also accepts new calls during the wait.
+     * Zero cancels all calls immediately. The default is 10 s.
+     *
+     * <p>The wait ends early when no call has been in flight for 200 ms. If no call has been in flight since the
+     * shutdown started, Rollcall does not wait. Rollcall never waits for event streams or WebSockets.
      */
     public RollcallBuilder outgoingCallsTimeout(Duration timeout) {
         outgoingCallsTimeout = DurationChecks.notNegative("outgoingCallsTimeout", timeout);
@@ -248,8 +278,11 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Sets the host of instances that do not set one. Default: detected, see {@link #preferredNetworks}. A detected
-     * address is replaced if no network interface has had it for two renewals. A configured host never changes.
+     * Sets the host to register for instances that do not specify a host. By default, Rollcall detects the address of
+     * this machine, and {@link #preferredNetworks} can guide the choice.
+     *
+     * <p>If a detected address is missing from all network interfaces for two heartbeat intervals, Rollcall registers a
+     * new address. A configured host never changes.
      */
     public RollcallBuilder host(String host) {
         this.host = ServiceInstance.named("host").host(host).port(1).build().host();
@@ -257,8 +290,8 @@ public final class RollcallBuilder {
     }
 
     /**
-     * The network interface ({@code eth1}) from which this process's own address is taken if no preferred network has
-     * one. Default: none.
+     * Sets the network interface, such as {@code eth1}, whose address this process registers. An address in one of the
+     * {@link #preferredNetworks} takes precedence. By default, no interface is preferred.
      */
     public RollcallBuilder networkInterface(String name) {
         networkInterface = name;
@@ -266,8 +299,10 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Networks in CIDR form ({@code 10.0.0.0/8}) from which this process's own address is taken, in order of
-     * preference.
+     * Adds networks from which Rollcall picks the address that this process registers. By default, no network is
+     * preferred.
+     *
+     * @param cidrs networks in CIDR notation, such as {@code 10.0.0.0/8}, in order of preference
      */
     public RollcallBuilder preferredNetworks(String... cidrs) {
         preferredNetworks.addAll(List.of(cidrs));
@@ -275,31 +310,37 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Networks in CIDR form ({@code 10.0.0.0/8}, {@code fd00::/8}); only instances in these networks are called. So a
-     * wrong or hostile entry in the registry cannot direct calls elsewhere. Instances at other addresses are ignored.
-     * Host names are resolved for each new connection of {@link Rollcall#httpClient()}, which only uses addresses
-     * within the networks. Other clients resolve names themselves.
+     * Restricts calls to instances in the given networks. The restriction prevents a wrong or malicious registry entry
+     * from sending calls elsewhere. Rollcall ignores instances with other addresses. Each call of this method adds
+     * networks. By default, all ordinary addresses are allowed, including loopback.
      *
-     * <p>Unspecified, multicast and broadcast addresses are never called. Link-local addresses ({@code 169.254.0.0/16},
-     * {@code fe80::/10}), which include the metadata services of clouds, are only called if you add a network within
-     * these two ranges. Several calls add up. Default: all other networks, including loopback.
+     * <p>If an instance has a host name, {@link Rollcall#httpClient()} resolves the name for each new connection and
+     * uses only allowed addresses. Other clients resolve host names themselves, without this check.
      *
-     * @throws IllegalArgumentException if a network is not in CIDR form
+     * <p>Rollcall never calls unspecified, multicast or broadcast addresses. Link-local addresses ({@code
+     * 169.254.0.0/16} and {@code fe80::/10}) are blocked by default, because cloud metadata services use them. To allow
+     * link-local addresses, add a network that lies within one of these two ranges.
+     *
+     * @param cidrs networks in CIDR notation, such as {@code 10.0.0.0/8} or {@code fd00::/8}
+     * @throws IllegalArgumentException if a network is not in CIDR notation
      */
     public RollcallBuilder allowedNetworks(String... cidrs) {
         calls = calls.withNetworks(calls.networks().and(cidrs));
         return this;
     }
 
-    /** The time after which a service is fetched again if nothing was pushed. Default: 1 min. */
+    /**
+     * Sets how long Rollcall caches the instances of a service before fetching them again. Each update that the
+     * registry pushes restarts this period. The default is 1 minute.
+     */
     public RollcallBuilder discoveryTtl(Duration ttl) {
         discoveryTtl = DurationChecks.positive("discoveryTtl", ttl);
         return this;
     }
 
     /**
-     * How long the first look-up of a service may block its caller. It ends earlier if the registry fails. Default: 10
-     * s, since a new JVM with a fifth of a processor takes 5 s for it.
+     * Sets how long the first lookup of a service may block the caller. The wait ends earlier if the registry request
+     * fails. The default is 10 s, because the lookup can take 5 s in a new JVM that is limited to 0.2 CPUs.
      */
     public RollcallBuilder lookupTimeout(Duration timeout) {
         lookupTimeout = DurationChecks.positive("lookupTimeout", timeout);
@@ -307,10 +348,12 @@ public final class RollcallBuilder {
     }
 
     /**
-     * How long instances are retained after a restarted registry lost them, or after their leases expired together with
-     * most others. A retained instance that refuses a connection is dropped at once. Only time in which the registry
-     * responds counts: a registry that fails again removes no instance. Zero to retain no instances. Default: 30 s, the
-     * usual lease.
+     * Sets how long Rollcall keeps using instances that the registry appears to have lost. A registry can lose
+     * instances when it restarts, or when most leases expire together during a network failure. Zero disables
+     * retention. The default is 30 s, which is the typical lease TTL.
+     *
+     * <p>A retained instance is dropped as soon as it refuses a connection. The retention timer runs only while the
+     * registry responds, so a registry outage does not remove instances.
      */
     public RollcallBuilder retainLostInstances(Duration bound) {
         retainLostInstances = DurationChecks.notNegative("retainLostInstances", bound);
@@ -318,22 +361,28 @@ public final class RollcallBuilder {
     }
 
     /**
-     * The directory for snapshots, one file for each service, from which a process can start while the registry is
-     * unreachable. Several processes may share it; it should be on a local disk and not writable by others. Default:
-     * snapshots are not stored.
+     * Sets a directory in which Rollcall stores the known instances of each service. With these snapshot files, a
+     * process can start while the registry is unreachable. Several processes may share the directory. It should be on a
+     * local disk, and other users should not be able to write to it. By default, snapshots are not stored.
      */
     public RollcallBuilder snapshotDirectory(Path directory) {
         snapshotDirectory = directory;
         return this;
     }
 
-    /** The age up to which a file in {@link #snapshotDirectory} is used. Default: 24 h. */
+    /**
+     * Sets the maximum age of a file in the {@link #snapshotDirectory}. Rollcall ignores older files. The default is 24
+     * hours.
+     */
     public RollcallBuilder snapshotMaxAge(Duration age) {
         snapshotMaxAge = DurationChecks.positive("snapshotMaxAge", age);
         return this;
     }
 
-    /** Services to look up at the start, in the background, and to follow from then on even without instances. */
+    /**
+     * Adds services that Rollcall looks up in the background at startup. Rollcall keeps watching these services even if
+     * they have no instances.
+     */
     public RollcallBuilder prefetch(String... services) {
         for (String service : services) {
             prefetched.add(ServiceInstance.named(service).port(1).build().service());
@@ -342,10 +391,11 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Declares that this process is an instance of {@code service}. Rollcall then follows this service to know the
-     * other callers: {@link io.rollcall.loadbalancer.policy.InstancesPerCaller} gives every called instance equally
-     * many callers, and zone-aware balancing uses the real share of callers in each zone. Default: not declared; each
-     * caller decides by itself.
+     * Declares that this process is an instance of {@code service}. Rollcall then watches that service to learn how
+     * many callers there are and where they run. By default, each caller balances without this information.
+     *
+     * <p>{@link io.rollcall.loadbalancer.policy.InstancesPerCaller} uses the information to give every target instance
+     * the same number of callers. Zone-aware balancing uses it to compute the actual share of callers in each zone.
      */
     public RollcallBuilder ownService(String service) {
         prefetch(service);
@@ -354,8 +404,8 @@ public final class RollcallBuilder {
     }
 
     /**
-     * How long the registry may be silent during a request. A whole request may take five times as long, since a
-     * process with a small share of a processor is slow itself. Default: 2 s.
+     * Sets how long a request to the registry may go without receiving data. The whole request may take five times as
+     * long, which leaves room for processes with a low CPU limit. The default is 2 s.
      */
     public RollcallBuilder requestTimeout(Duration timeout) {
         registry.requestTimeout = DurationChecks.positive("requestTimeout", timeout);
@@ -363,8 +413,8 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Whether {@link Rollcall#register(ServiceInstance)} throws if the first attempt fails. Default: no, registering is
-     * retried until it succeeds.
+     * Sets whether {@link Rollcall#register(ServiceInstance)} waits for the first attempt and throws an exception if it
+     * fails. The default is false, so Rollcall retries in the background until registration succeeds.
      */
     public RollcallBuilder failFast(boolean failFast) {
         this.failFast = failFast;
@@ -372,9 +422,9 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Whether this is closed when the JVM ends (SIGTERM, {@code System.exit}, the last thread's end), so that instances
-     * drain and are deregistered first. Set it to false if something else closes it, such as a Spring context. Default:
-     * true.
+     * Sets whether a JVM shutdown hook closes the {@link Rollcall}, so that instances are drained and deregistered
+     * before the process exits. The hook runs on SIGTERM, on {@code System.exit}, and when the last non-daemon thread
+     * ends. Disable the hook if a container such as Spring closes the {@code Rollcall}. The default is true.
      */
     public RollcallBuilder closeOnShutdown(boolean close) {
         closeOnShutdown = close;
@@ -382,36 +432,43 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Adds a health check of this process, such as {@code dataSource::getConnection}. It is up unless it throws, or
-     * returns false, null or a {@linkplain HealthCheck.Result failure}. While not all checks are up, no registration is
-     * reported as UP: its status is DOWN while a check is down, else STARTING until each check has a result. A status
-     * other than UP that was set with {@link Registration#setStatus} is kept. A check that concerns one of several
-     * registrations is better added to {@linkplain RegistrationOptions.Builder#healthCheck(String, HealthCheck) that
-     * registration}.
+     * Adds a health check that applies to all registrations of this process, such as {@code dataSource::getConnection}.
+     * The check fails if it throws an exception, or returns false, null or a {@linkplain HealthCheck.Result failed
+     * result}.
      *
-     * @param name unique among the checks
-     * @throws IllegalArgumentException if the name is taken
+     * <p>Instances are reported as UP only while all checks are up. If any check is down, the status is DOWN.
+     * Otherwise, the status is STARTING until every check has a result. Health checks never override a status other
+     * than UP that you set with {@link Registration#setStatus}.
+     *
+     * <p>To check only one registration, use {@link RegistrationOptions.Builder#healthCheck(String, HealthCheck)}.
+     *
+     * @param name a unique name for the check
+     * @throws IllegalArgumentException if another check has the same name
      */
     public RollcallBuilder healthCheck(String name, HealthCheck check) {
         registrationOptions.healthCheck(name, check);
         return this;
     }
 
-    /** How often health checks run. Default: 5 s. */
+    /** Sets how often health checks run. The default is 5 s. */
     public RollcallBuilder healthInterval(Duration interval) {
         healthConfig = healthConfig.interval(interval);
         return this;
     }
 
-    /** How long one run of a health check may take. Default: 1 s. */
+    /** Sets how long a health check may run before it is interrupted and counted as failed. The default is 1 s. */
     public RollcallBuilder healthTimeout(Duration timeout) {
         healthConfig = healthConfig.timeout(timeout);
         return this;
     }
 
     /**
-     * How many consecutive results change the status of a check: {@code rise} successes to up, {@code fall} failures to
-     * down. The very first result takes effect at once. Default: 2 and 3.
+     * Sets how many consecutive results change the status of a health check. The first result of a check always takes
+     * effect immediately.
+     *
+     * @param rise the number of consecutive successes that mark a check as up. The default is 2.
+     * @param fall the number of consecutive failures that mark a check as down. The default is 3.
+     * @throws IllegalArgumentException if either value is less than 1
      */
     public RollcallBuilder healthThresholds(int rise, int fall) {
         healthConfig = healthConfig.thresholds(rise, fall);
@@ -419,29 +476,33 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Serves an orchestrator's probes on {@code port} of the loopback address, as {@link #probes(InetSocketAddress)}
-     * does.
+     * Serves liveness, readiness and drain endpoints on {@code port} of the loopback address.
+     *
+     * @see #probes(InetSocketAddress)
      */
     public RollcallBuilder probes(int port) {
         return probes(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
     }
 
     /**
-     * Serves an orchestrator's probes, for processes without a web server of their own:
+     * Serves liveness, readiness and drain endpoints for an orchestrator such as Kubernetes. Use this method if the
+     * process has no web server. By default, probes are disabled.
      *
      * <ul>
-     *   <li>{@code GET /healthz/live}: 200 while this SDK's scheduler runs. Depends neither on the registry nor on
-     *       health checks: 503 means that a restart helps.
-     *   <li>{@code GET /healthz/ready}: 200 while there are registrations and all {@linkplain Registration#isUp() are
-     *       up}, else 503 with JSON that lists which are not, and why.
-     *   <li>{@code POST /drain}, from this host only: sets all registrations DRAINING, and responds with 200 when the
-     *       registry has acknowledged that and the drain delay has passed. A later close does not wait again.
+     *   <li>{@code GET /healthz/live} responds with 200 while Rollcall's scheduler is running. The result does not
+     *       depend on the registry or on health checks, so 503 means that the process should be restarted.
+     *   <li>{@code GET /healthz/ready} responds with 200 if there is at least one registration and all registrations
+     *       {@linkplain Registration#isUp() are up}. Otherwise, it responds with 503 and a JSON body that gives the
+     *       reasons.
+     *   <li>{@code POST /drain} sets all registrations to DRAINING. It responds with 200 after the registry has
+     *       acknowledged the change and the drain delay has passed. A later close does not repeat the delay. This
+     *       endpoint accepts requests only from the local host.
      * </ul>
      *
-     * <p>Anyone who can connect to the address can read the first two; kubelet needs the address of the pod. Default:
-     * no probes.
+     * <p>The two health endpoints require no authentication. For the kubelet to reach them, listen on the address of
+     * the pod.
      *
-     * @param address where to listen; port 0 for any free port, see {@link Rollcall#probeAddress}
+     * @param address the address to listen on. Port 0 picks a free port, which {@link Rollcall#probeAddress} returns.
      */
     public RollcallBuilder probes(InetSocketAddress address) {
         probes = address;
@@ -449,8 +510,8 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Changes the policy for calls to {@code service}. The change starts from the service's previous policy, or else
-     * from the default policy set so far.
+     * Modifies the policy for calls to {@code service}. The builder passed to {@code change} starts with the current
+     * policy of the service. If the service has no policy yet, the builder starts with the current default policy.
      */
     public RollcallBuilder service(String service, Consumer<ServicePolicy.Builder> change) {
         ServicePolicy.Builder builder = policies.of(service).toBuilder();
@@ -465,13 +526,15 @@ public final class RollcallBuilder {
         return this;
     }
 
-    /** The policy for services without their own policy. Default: {@link ServicePolicy#defaults()}. */
+    /**
+     * Sets the policy for services that have no policy of their own. The default is {@link ServicePolicy#defaults()}.
+     */
     public RollcallBuilder defaultPolicy(ServicePolicy policy) {
         policies = new ServicePolicies(policy, policies.services());
         return this;
     }
 
-    /** Changes the policy for services without their own policy. */
+    /** Modifies the policy for services that have no policy of their own. */
     public RollcallBuilder defaultPolicy(Consumer<ServicePolicy.Builder> change) {
         ServicePolicy.Builder builder = policies.defaultPolicy().toBuilder();
         change.accept(builder);
@@ -484,18 +547,21 @@ public final class RollcallBuilder {
         return this;
     }
 
-    /** The policies set so far, for {@link Rollcall#setPolicies}. */
+    /**
+     * Returns the policies that have been configured so far. You can pass the result to {@link Rollcall#setPolicies}.
+     */
     public ServicePolicies policies() {
         return policies;
     }
 
     /**
-     * How long {@link Rollcall#httpClient()} keeps an idle connection. Default: 15 s, less than most servers (Tomcat 20
-     * s, the JDK's server 30 s, nginx 75 s), so that the client closes first. Choose less for servers with a shorter
-     * timeout (Node.js 5 s): if the server closes a connection at the moment of a request, a request that is not
-     * repeatable, such as a POST, fails.
+     * Sets how long {@link Rollcall#httpClient()} keeps an idle connection open. The default is 15 s.
      *
-     * @throws IllegalArgumentException if it is not positive
+     * <p>Keep this value below the idle timeout of your servers. If a server closes a connection just as a request is
+     * sent, a non-retryable request such as a POST fails. The default is safe for Tomcat (20 s), the JDK's server (30
+     * s) and nginx (75 s). Node.js (5 s) needs a lower value.
+     *
+     * @throws IllegalArgumentException if {@code idle} is not positive
      */
     public RollcallBuilder keepAlive(Duration idle) {
         calls = calls.withKeepAlive(DurationChecks.positive("keepAlive", idle));
@@ -503,8 +569,8 @@ public final class RollcallBuilder {
     }
 
     /**
-     * What a port in the URL of a call means, as in {@code http://user-service:8080/}. Default:
-     * {@link PortInUrl#SOCKET}, the call is not balanced.
+     * Sets how Rollcall treats a URL with an explicit port, such as {@code http://user-service:8080/}. The default is
+     * {@link PortInUrl#SOCKET}, which calls the host directly without load balancing.
      */
     public RollcallBuilder portInUrl(PortInUrl meaning) {
         calls = calls.withPortInUrl(meaning);
@@ -512,17 +578,20 @@ public final class RollcallBuilder {
     }
 
     /**
-     * The request headers that tell an instance how many milliseconds its caller still waits, if the call's time is
-     * limited: by its policy, by the client's timeout for a call, or by {@link Deadline#current()}. A smaller value of
-     * the request's own is kept. No name for no header. Default: {@value Deadline#HEADER}.
+     * Sets the request headers that send the remaining time of a call to the instance, in milliseconds. Pass no names
+     * to disable the headers. The default is {@value Deadline#HEADER}.
      *
-     * @throws IllegalArgumentException if HTTP forbids a name
+     * <p>Rollcall adds the headers only if the call has a time limit. The limit can come from the policy, the client's
+     * call timeout or {@link Deadline#current()}. If the request already has the header with a smaller value, Rollcall
+     * keeps that value.
+     *
+     * @throws IllegalArgumentException if a name is not a valid HTTP header name
      */
     public RollcallBuilder deadlineHeaders(String... names) {
         for (String name : names) {
             if (!name.matches("[\\w!#$%&'*+.^`|~-]+")) {
                 throw new IllegalArgumentException("deadlineHeaders: \"" + name
-                        + "\" (expected: a header's name, such as " + Deadline.HEADER + ")");
+                        + "\" (expected: a header name, such as " + Deadline.HEADER + ")");
             }
         }
         calls = calls.withDeadlineHeaders(List.of(names));
@@ -530,11 +599,13 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Puts a circuit breaker before each instance for calls of {@link Rollcall#httpClient()}: an instance whose breaker
-     * is open is skipped and ejected as by outlier detection; if all are open, calls fail without being sent. Breakers
-     * use {@link #clock}. Default: none, because outlier detection already ejects failing instances; a breaker adds
-     * limits on slow calls, and trial calls before an instance returns. The type is resilience4j's on purpose: all its
-     * options apply, and an application can use the configuration that it has.
+     * Enables a resilience4j circuit breaker for each instance that {@link Rollcall#httpClient()} calls. While the
+     * breaker of an instance is open, Rollcall ejects the instance and sends it no calls. If all breakers are open,
+     * calls fail without being sent. All resilience4j options apply, and the breakers use the configured {@link
+     * #clock}.
+     *
+     * <p>Circuit breakers are disabled by default, because outlier detection already ejects failing instances. Enable
+     * them if you need a threshold for slow calls, or trial calls before an instance gets traffic again.
      */
     public RollcallBuilder circuitBreaker(CircuitBreakerConfig config) {
         circuitBreaker = config;
@@ -542,10 +613,10 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Gives each instance of {@code service} a circuit breaker, as {@link #circuitBreaker(CircuitBreakerConfig)} does
-     * for all services. This configuration takes precedence.
+     * Enables a circuit breaker for each instance of {@code service}. This configuration takes precedence over {@link
+     * #circuitBreaker(CircuitBreakerConfig)}.
      *
-     * @throws IllegalArgumentException if the name of the service is invalid
+     * @throws IllegalArgumentException if the service name is invalid
      */
     public RollcallBuilder circuitBreaker(String service, CircuitBreakerConfig config) {
         circuitBreakers.put(ServiceInstance.named(service).port(1).build().service(), config);
@@ -553,10 +624,12 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Sets the resilience4j registry in which circuit breakers are created, so that its metrics and event consumers see
-     * them. A breaker is named {@code service:id}. It is added with the first call to its instance, and removed with
-     * the instance. This method enables no breakers, and the registry's default configuration does not apply. Default:
-     * none.
+     * Sets the resilience4j registry in which Rollcall creates its circuit breakers. The breakers then appear in that
+     * registry's metrics and events. By default, the breakers are not added to any registry.
+     *
+     * <p>Each breaker is named {@code service:id}. It is added on the first call to its instance, and removed together
+     * with the instance. This method does not enable circuit breakers, and the registry's default configuration does
+     * not apply.
      */
     public RollcallBuilder circuitBreakerRegistry(CircuitBreakerRegistry registry) {
         circuitBreakerRegistry = registry;
@@ -564,9 +637,9 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Sets how reads from the service registry are retried after all of its endpoints failed. The number of attempts,
-     * the delays and the exception predicate apply. Permanent failures, such as wrong credentials, are never retried.
-     * Default: one retry after 50 to 250 ms.
+     * Sets how reads from the service registry are retried after all of its endpoints have failed. Rollcall uses the
+     * number of attempts, the delays and the exception predicate of {@code config}. Permanent failures, such as wrong
+     * credentials, are never retried. The default is one retry after 50 to 250 ms.
      */
     public RollcallBuilder registryRetry(RetryConfig config) {
         registryRetry = config;
@@ -574,47 +647,46 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Sets the resilience4j registry that contains the retry for reads from the service registry, so that its metrics
-     * and event consumers see it. The retry is named {@code rollcall-registry}, and replaces one of that name. Only
-     * {@link #registryRetry} configures it, never the registry's default configuration. Default: none.
+     * Sets the resilience4j registry to which Rollcall adds its retry for service registry reads. The retry then
+     * appears in the metrics and events of resilience4j. By default, the retry is not added to any registry.
+     *
+     * <p>The retry is named {@code rollcall-registry}, and replaces an existing retry with that name. Use {@link
+     * #registryRetry} to configure it. The default configuration of the resilience4j registry does not apply.
      */
     public RollcallBuilder retryRegistry(RetryRegistry registry) {
         retryRegistry = registry;
         return this;
     }
 
-    /** Adds a listener for the events of this SDK. Listeners are notified in the order in which they were added. */
+    /** Adds a listener for Rollcall's events. Listeners are notified in the order in which they were added. */
     public RollcallBuilder listener(RollcallListener listener) {
         listeners.add(listener);
         return this;
     }
 
-    /**
-     * Adds an observer of balanced calls, such as {@link io.rollcall.metrics.RollcallObservations} for traces. Default:
-     * none.
-     */
+    /** Adds an observer of load-balanced calls. For tracing, add {@link io.rollcall.metrics.RollcallObservations}. */
     public RollcallBuilder callObserver(CallObserver observer) {
         observers.add(observer);
         return this;
     }
 
-    /** The clock. Default: the system's. */
+    /** Sets the clock, typically for tests. The default is the system clock. */
     public RollcallBuilder clock(TimeSource time) {
         this.time = time;
         return this;
     }
 
-    /** The source of randomness. Default: a generator for each thread. */
+    /** Sets the source of random numbers, typically for tests. By default, each thread has its own generator. */
     public RollcallBuilder randomness(Randomness randomness) {
         this.randomness = randomness;
         return this;
     }
 
     /**
-     * Builds and starts a {@link Rollcall}. Does not wait for the registry.
+     * Creates and starts a {@link Rollcall}. This method does not wait for the registry.
      *
-     * @throws IllegalArgumentException if there is no registry URL, or no backend for its scheme
-     * @throws IncompatibleLibraryException if a library on the class path is not the one that the SDK needs
+     * @throws IllegalArgumentException if no registry URL is set, or no backend supports its scheme
+     * @throws IncompatibleLibraryException if the class path contains an incompatible version of a required library
      */
     public Rollcall build() {
         Rollcall rollcall = new Rollcall(this);
@@ -634,9 +706,9 @@ public final class RollcallBuilder {
     }
 
     /**
-     * The address of this process as seen by the registry.
+     * Returns the detector for the address that this process registers.
      *
-     * @param blocking runs look-ups, which may block
+     * @param blocking runs DNS lookups, which may block
      */
     OwnAddress ownAddress(Executor blocking) {
         return OwnAddress.of(host, preferredNetworks, networkInterface, registry.firstEndpoint(), blocking)

@@ -20,12 +20,13 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One balancer for each followed service. Each gets the instances of this process's own service, which are the callers
- * that share every other service.
+ * Holds one load balancer for each watched service. Every balancer also receives the instances of this process's own
+ * service, called the fleet, because these instances are the other callers.
  *
- * <p><b>Concurrency.</b> Threadsafe. A balancer is put into the map before it gets the fleet, and the fleet is set
- * before the balancers in the map get it: in a race a balancer gets it twice rather than never. The same holds for
- * policies. Listeners and strategies are foreign code, which may follow services too: no lock is held while they run.
+ * <p><b>Concurrency.</b> This class is thread-safe. A new balancer is added to the map before it receives the fleet. A
+ * new fleet is stored before it is passed to the balancers in the map. In a race, a balancer may therefore receive the
+ * same fleet twice, but never misses an update. Policy updates work the same way. No lock is held while listeners and
+ * strategies run, because they may look up other services.
  */
 final class ServiceBalancers implements RollcallListener {
     private final BiFunction<String, ServicePolicy, LoadBalancer> factory;
@@ -38,9 +39,11 @@ final class ServiceBalancers implements RollcallListener {
     private volatile ServicePolicies policies;
 
     /**
+     * Creates an empty set of balancers.
+     *
      * @param ownService the service that this process is an instance of, or null if none was declared
-     * @param ignoresCase whether a policy applies to every spelling of its service's name
-     * @param listeners are told of each followed service before its balancer is created
+     * @param ignoresCase whether policies match service names case-insensitively
+     * @param listeners are notified of each watched service before its balancer is created
      */
     ServiceBalancers(
             BiFunction<String, ServicePolicy, LoadBalancer> factory,
@@ -68,7 +71,7 @@ final class ServiceBalancers implements RollcallListener {
         }
         balancer.setCallers(fleet);
         ServicePolicy now = policyOf(service, policies);
-        if (now != policy && !now.equals(policy)) { // A record makes its equals when it is first called.
+        if (now != policy && !now.equals(policy)) { // The first call of a record's equals is slow.
             balancer.setPolicy(now);
         }
         return balancer;
@@ -88,7 +91,7 @@ final class ServiceBalancers implements RollcallListener {
         return balancer;
     }
 
-    /** Applies policies; balancers with an unchanged policy are left alone. */
+    /** Applies new policies to the balancers whose policy has changed. */
     void setPolicies(ServicePolicies now) {
         ServicePolicies before = policies;
         policies = now;
@@ -104,7 +107,7 @@ final class ServiceBalancers implements RollcallListener {
         return from.of(ignoresCase ? spelling(service, from.services().keySet()).orElse(service) : service);
     }
 
-    /** Returns the name in {@code known} that equals {@code name}, or else one that differs from it only in case. */
+    /** Finds {@code name} in {@code known}, preferring an exact match over a case-insensitive match. */
     static Optional<String> spelling(String name, Collection<String> known) {
         return known.contains(name)
                 ? Optional.of(name)

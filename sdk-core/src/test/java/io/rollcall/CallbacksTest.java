@@ -138,7 +138,7 @@ class CallbacksTest {
         assertThatThrownBy(users::choose)
                 .isInstanceOf(RegistryException.class)
                 .hasMessageContaining("closed")
-                .hasMessageNotContaining("The look-up goes on");
+                .hasMessageNotContaining("The lookup continues");
     }
 
     @Test

@@ -259,7 +259,7 @@ class RollcallTest {
     void illegalHeaderNamesAreRefused() {
         assertThatThrownBy(() -> Rollcall.builder().deadlineHeaders("x-deadline", "x deadline"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageStartingWith("deadlineHeaders: \"x deadline\" (expected: a header's name");
+                .hasMessageStartingWith("deadlineHeaders: \"x deadline\" (expected: a header name");
     }
 
     @Test

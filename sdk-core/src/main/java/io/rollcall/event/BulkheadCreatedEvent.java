@@ -3,13 +3,14 @@ package io.rollcall.event;
 import java.util.function.IntSupplier;
 
 /**
- * A service has a {@link io.rollcall.loadbalancer.policy.Bulkhead} from now on, until the service is evicted. The
- * suppliers return the current usage. They are threadsafe and meant for gauges.
+ * Signals that a {@link io.rollcall.loadbalancer.policy.Bulkhead} was created for a service. The bulkhead exists until
+ * the service is evicted. The suppliers return the current usage of the bulkhead, and are thread-safe so that gauges
+ * can call them.
  *
- * @param service the service's name
- * @param runningCalls returns how many calls hold a place in the bulkhead. Blocking calls take a place only if the
- *     policy sets a limit
- * @param queuedCalls returns how many calls wait for a place
+ * @param service the name of the service
+ * @param runningCalls returns the number of calls that are running in the bulkhead. Blocking calls are counted only if
+ *     the policy sets a limit.
+ * @param queuedCalls returns the number of calls that are waiting to enter the bulkhead
  * @since 0.1
  */
 public record BulkheadCreatedEvent(String service, IntSupplier runningCalls, IntSupplier queuedCalls) {}

@@ -5,8 +5,8 @@ import io.rollcall.model.ServiceInstance;
 import java.time.Duration;
 
 /**
- * One attempt of a balanced call ended. Use it to log or count single attempts, such as retries and hedges; outcomes
- * per instance are in {@link io.rollcall.loadbalancer.event.LoadBalancerListener#onFinished}.
+ * Signals that one attempt of a load-balanced call has completed. Use this event to log or count retries and hedged
+ * attempts. To track outcomes per instance, use {@link io.rollcall.loadbalancer.event.LoadBalancerListener#onFinished}.
  *
  * <pre>{@code
  * public void onCallAttempt(CallAttemptEvent event) {
@@ -16,21 +16,21 @@ import java.time.Duration;
  * }
  * }</pre>
  *
- * @param instance the instance called
- * @param kind why the attempt was made
- * @param outcome how it ended
- * @param took the time until the response began, or until the attempt failed
+ * @param instance the instance that was called
+ * @param kind the reason for the attempt
+ * @param outcome the outcome of the attempt
+ * @param took the time until the response started to arrive or the attempt failed
  * @since 0.1
  */
 public record CallAttemptEvent(ServiceInstance instance, Kind kind, Outcome outcome, Duration took) {
 
     /** The reason for an attempt. */
     public enum Kind {
-        /** The call's first attempt. */
+        /** The first attempt of a call. */
         FIRST,
-        /** An earlier attempt failed. */
+        /** A retry after an earlier attempt failed. */
         RETRY,
-        /** An earlier attempt takes long; the first response counts. */
+        /** A parallel attempt that was started because an earlier attempt is slow. The first response wins. */
         HEDGE
     }
 }

@@ -3,9 +3,9 @@ package io.rollcall.event;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registry listed entries that are not valid instances, or not in the allowed networks. Rollcall ignores them.
+ * Signals that Rollcall ignored registry entries that are invalid or outside the allowed networks.
  *
- * @param service the service, or null if they were in the list of services
+ * @param service the name of the service, or null if the entries were in the list of service names
  * @param count the number of ignored entries in one response
  * @since 0.1
  */

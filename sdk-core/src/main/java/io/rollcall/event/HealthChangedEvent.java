@@ -4,11 +4,11 @@ import io.rollcall.registration.Registration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The combined result of the health checks that one registration depends on changed.
+ * Signals that the combined result of a registration's health checks has changed.
  *
- * @param registration the registration
- * @param healthy whether the instance may have traffic
- * @param reason the checks that are not up, each with its reason; null if all are up
+ * @param registration the affected registration
+ * @param healthy whether all health checks are up
+ * @param reason the names and failure reasons of the checks that are not up, or null if all checks are up
  * @since 0.1
  */
 public record HealthChangedEvent(

@@ -4,10 +4,10 @@ import io.rollcall.registration.Registration;
 import java.time.Duration;
 
 /**
- * A heartbeat, or another request for a registration, is overdue by more than a third of the lease's TTL.
+ * Signals that a heartbeat or another registration request is late by more than a third of the lease TTL.
  *
- * @param registration the registration
- * @param overdue the delay when it was detected
+ * @param registration the affected registration
+ * @param overdue how late the request was when Rollcall detected the delay
  * @since 0.1
  */
 public record HeartbeatOverdueEvent(Registration registration, Duration overdue) {}

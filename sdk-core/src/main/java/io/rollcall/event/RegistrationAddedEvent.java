@@ -3,9 +3,9 @@ package io.rollcall.event;
 import io.rollcall.registration.Registration;
 
 /**
- * A registration was added.
+ * Signals that the application has added a registration.
  *
- * @param registration the registration
+ * @param registration the new registration
  * @since 0.1
  */
 public record RegistrationAddedEvent(Registration registration) {}

@@ -3,9 +3,9 @@ package io.rollcall.event;
 import io.rollcall.registration.Registration;
 
 /**
- * A registration changed its state.
+ * Signals that the state of a registration has changed.
  *
- * @param registration the registration
+ * @param registration the affected registration
  * @param before the previous state
  * @param after the new state
  * @since 0.1

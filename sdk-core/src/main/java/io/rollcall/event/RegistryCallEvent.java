@@ -5,11 +5,11 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One logical request to the registry ended; retries on other endpoints are part of it.
+ * Signals that a request to the registry has completed. One event covers the request and all of its retries.
  *
- * @param operation the operation
- * @param service the service concerned, or null if the request concerns all
- * @param took the duration, retries included
+ * @param operation the type of request
+ * @param service the name of the service, or null if the request is not about a single service
+ * @param took the total duration, including retries
  * @param failure the failure, or null if the request succeeded
  * @since 0.1
  */
@@ -19,7 +19,7 @@ public record RegistryCallEvent(
         Duration took,
         @Nullable RegistryException failure) {
 
-    /** An operation of the registry. */
+    /** The type of a request to the registry. */
     public enum Operation {
         /** Registers an instance. */
         REGISTER,

@@ -3,135 +3,138 @@ package io.rollcall.event;
 import io.rollcall.loadbalancer.event.LoadBalancerListener;
 
 /**
- * Receives the events of one {@link io.rollcall.Rollcall} and of its load balancers: for metrics, logs and tests. Added
- * with {@link io.rollcall.RollcallBuilder#listener}. Every method does nothing by default, so that a listener
- * implements only what it needs.
+ * A listener for the events of a {@link io.rollcall.Rollcall} and its load balancers. Listeners are useful for metrics,
+ * logging and tests. Add a listener with {@link io.rollcall.RollcallBuilder#listener}. All methods do nothing by
+ * default, so you only override the methods that you need.
  *
  * <pre>{@code
  * Rollcall.builder().registry(url).listener(new RollcallListener() {
- *     @Override
  *     public void onRegistrationStateChanged(RegistrationStateChangedEvent event) {
  *         log.info("{} → {}", event.before(), event.after());
  *     }
  * })
  * }</pre>
  *
- * <p>Methods are called on the thread on which the event occurs, by several threads at a time: they must be quick, must
- * not block and must be threadsafe. An exception is logged, and the SDK continues.
+ * <p>Each method is called on the thread that caused the event, and calls may be concurrent. Implementations must be
+ * fast, non-blocking and thread-safe. If a listener throws an exception, Rollcall logs it and continues.
  *
  * @since 0.1
  */
 public interface RollcallListener extends LoadBalancerListener {
 
     /**
-     * A registration was added. Its state may have changed already, and with fail-fast the first attempt is over.
+     * Called after the application has added a registration. The state of the registration may already have changed. If
+     * fail-fast is enabled, the first attempt has already completed.
      *
-     * @param event the registration
+     * @param event the new registration
      */
     default void onRegistrationAdded(RegistrationAddedEvent event) {}
 
     /**
-     * A registration changed its state. The events of one registration are in order.
+     * Called when the state of a registration changes. The events of each registration arrive in order.
      *
-     * @param event the registration, and its state before and after
+     * @param event the registration with its previous and new state
      */
     default void onRegistrationStateChanged(RegistrationStateChangedEvent event) {}
 
     /**
-     * The combined result of the health checks of the process and of one registration changed.
+     * Called when the combined result of a registration's health checks changes. The result includes the process-wide
+     * checks.
      *
-     * @param event the registration and the result
+     * @param event the registration and the new result
      */
     default void onHealthChanged(HealthChangedEvent event) {}
 
     /**
-     * A heartbeat, or another request for a registration, is overdue by more than a third of the lease's TTL: the JVM
-     * stalled, or the registry does not respond.
+     * Called when a heartbeat or another registration request is late by more than a third of the lease TTL. The usual
+     * causes are a stalled JVM and an unresponsive registry.
      *
      * @param event the registration and the delay
      */
     default void onHeartbeatOverdue(HeartbeatOverdueEvent event) {}
 
     /**
-     * Services are discovered in a registry. Comes once for each, at the start.
+     * Called at startup, once for each registry that is used for discovery.
      *
-     * @param event the registry
+     * @param event the endpoints of the registry
      */
     default void onRegistryRead(RegistryReadEvent event) {}
 
     /**
-     * A request to the registry ended, successfully or not.
+     * Called when a request to the registry succeeds or fails.
      *
-     * @param event the operation, its duration and its failure
+     * @param event the operation, its duration and any failure
      */
     default void onRegistryCall(RegistryCallEvent event) {}
 
     /**
-     * Instances of a service were added, removed or changed.
+     * Called when instances of a service are added, removed or changed.
      *
-     * @param event the snapshots before and after, and their difference
+     * @param event the previous snapshot, the new snapshot and their differences
      */
     default void onServiceChanged(ServiceChangedEvent event) {}
 
     /**
-     * The unconfirmed instances of a service changed, which are used although the registry has not heard from them. If
-     * the instances changed too, that event comes first.
+     * Called when the set of unconfirmed instances of a service changes. An instance is unconfirmed if Rollcall uses it
+     * although the registry receives no heartbeats from it. If the instance list also changed, {@link
+     * #onServiceChanged} is called first.
      *
-     * @param event the service, and its unconfirmed instances before and after
+     * @param event the service with its previous and new unconfirmed instances
      */
     default void onUnconfirmedChanged(UnconfirmedChangedEvent event) {}
 
     /**
-     * A service was confirmed or updated by the registry; its instances may be the same.
+     * Called when the registry updates or confirms the instances of a service, even if nothing has changed.
      *
-     * @param event the snapshot that is in force now
+     * @param event the new snapshot
      */
     default void onServiceRefreshed(ServiceRefreshedEvent event) {}
 
     /**
-     * A service is followed from now on. Comes before all events of its load balancer.
+     * Called when Rollcall starts to watch a service. This event precedes all load balancer events for the service.
      *
-     * @param event the service
+     * @param event the name of the service
      */
     default void onServiceFollowed(ServiceFollowedEvent event) {}
 
     /**
-     * Receives the bulkhead of a service, after {@link #onServiceFollowed}. May be called again for the same service.
+     * Called when the bulkhead of a service is created. This event follows {@link #onServiceFollowed}, and may occur
+     * more than once for a service.
      *
      * @param event the service and the usage of its bulkhead
      */
     default void onBulkheadCreated(BulkheadCreatedEvent event) {}
 
     /**
-     * A service without instances was not used for a while, and is no longer followed.
+     * Called when Rollcall evicts an unused service that has no instances, and stops watching it.
      *
-     * @param event the service
+     * @param event the name of the service
      */
     default void onServiceForgotten(ServiceForgottenEvent event) {}
 
     /**
-     * The registry listed entries that are not valid instances, or not in the allowed networks. Rollcall ignores them.
+     * Called when Rollcall ignores registry entries that are invalid or outside the allowed networks.
      *
-     * @param event the service and the number of entries
+     * @param event the service and the number of ignored entries
      */
     default void onEntriesRefused(EntriesRefusedEvent event) {}
 
     /**
-     * The push connection to the registry was established or lost.
+     * Called when the watch, which receives pushed changes from the registry, connects or disconnects.
      *
-     * @param event whether it is connected now
+     * @param event the new connection state
      */
     default void onWatchChanged(WatchChangedEvent event) {}
 
     /**
-     * The watch received invalid data about a service, or an error. It continues.
+     * Called when the watch receives an error or invalid data for a service. The watch stays open.
      *
      * @param event the service and the failure
      */
     default void onWatchFailed(WatchFailedEvent event) {}
 
     /**
-     * One attempt of a balanced call ended.
+     * Called when one attempt of a load-balanced call completes.
      *
      * @param event the instance, the outcome and the duration
      */

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The instances of a service changed: the difference of two snapshots. Instances are the same if their ids are equal; a
- * difference in any other property, metadata included, is a change.
+ * Signals that the instances of a service have changed. Instances are matched by id. An instance counts as changed if
+ * any other property differs, including its metadata.
  *
  * @param before the previous snapshot
- * @param after the snapshot in force now
+ * @param after the new snapshot
  * @param added the new instances
- * @param removed the instances that are no longer listed, as they were last known
- * @param changed the instances with other properties than before, as they are now
+ * @param removed the last known state of the instances that are no longer listed
+ * @param changed the new state of the instances that have changed
  * @since 0.1
  */
 public record ServiceChangedEvent(
@@ -25,19 +25,19 @@ public record ServiceChangedEvent(
         List<ServiceInstance> removed,
         List<ServiceInstance> changed) {
 
-    /** Copies the lists. */
+    /** Creates an event with unmodifiable copies of the lists. */
     public ServiceChangedEvent {
         added = List.copyOf(added);
         removed = List.copyOf(removed);
         changed = List.copyOf(changed);
     }
 
-    /** The difference of two snapshots of one service. */
+    /** Returns an event that describes the differences between two snapshots of a service. */
     public static ServiceChangedEvent between(ServiceSnapshot before, ServiceSnapshot after) {
         List<ServiceInstance> old = before.instances();
         List<ServiceInstance> now = after.instances();
         int shorter = Math.min(old.size(), now.size());
-        // Most changes concern one instance: skip the equal ends, and compare only the rest by id.
+        // Most changes affect one instance, so skip the common prefix and suffix and compare only the rest by id.
         int from = 0;
         while (from < shorter && old.get(from).equals(now.get(from))) {
             from++;
@@ -61,12 +61,12 @@ public record ServiceChangedEvent(
         return new ServiceChangedEvent(before, after, added, List.copyOf(missing.values()), changed);
     }
 
-    /** The service's name. */
+    /** Returns the name of the service. */
     public String service() {
         return after.service();
     }
 
-    /** Whether the instances are the same, and only the snapshot's age or source differs. */
+    /** Returns whether no instance was added, removed or changed. */
     public boolean isEmpty() {
         return added.isEmpty() && removed.isEmpty() && changed.isEmpty();
     }

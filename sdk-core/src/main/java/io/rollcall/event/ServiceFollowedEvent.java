@@ -1,9 +1,9 @@
 package io.rollcall.event;
 
 /**
- * A service is followed from now on, because it was called, looked up or prefetched.
+ * Signals that Rollcall has started to watch a service, because the service was called, looked up or prefetched.
  *
- * @param service its name
+ * @param service the name of the service
  * @since 0.1
  */
 public record ServiceFollowedEvent(String service) {}

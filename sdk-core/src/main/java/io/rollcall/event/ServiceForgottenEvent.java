@@ -1,9 +1,9 @@
 package io.rollcall.event;
 
 /**
- * A service is no longer followed.
+ * Signals that Rollcall has evicted a service from its cache and no longer watches it.
  *
- * @param service its name
+ * @param service the name of the service
  * @since 0.1
  */
 public record ServiceForgottenEvent(String service) {}

@@ -3,9 +3,9 @@ package io.rollcall.event;
 import io.rollcall.model.ServiceSnapshot;
 
 /**
- * A service was confirmed or updated by the registry.
+ * Signals that the registry has updated or confirmed the instances of a service.
  *
- * @param snapshot the snapshot that is in force now
+ * @param snapshot the new snapshot
  * @since 0.1
  */
 public record ServiceRefreshedEvent(ServiceSnapshot snapshot) {}

@@ -1,13 +1,16 @@
 package io.rollcall.event;
 
 /**
- * A running subscription to events. Threadsafe.
+ * An active subscription to events. Implementations are thread-safe.
  *
  * @since 0.1
  */
 public interface Subscription extends AutoCloseable {
 
-    /** Ends the subscription. After it returns, only a delivery in progress may still finish. Idempotent. */
+    /**
+     * Cancels the subscription. A notification that is already in progress may still complete after this method
+     * returns. Calling this method again has no effect.
+     */
     @Override
     void close();
 }

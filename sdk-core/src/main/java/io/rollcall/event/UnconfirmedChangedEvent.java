@@ -3,13 +3,15 @@ package io.rollcall.event;
 import io.rollcall.model.UnconfirmedInstances;
 
 /**
- * The unconfirmed instances of a service changed, which are used although the registry has not heard from them. The
- * network between the registry and its instances failed or recovered, or an unconfirmed instance refused a connection
- * and was dropped.
+ * Signals that the set of unconfirmed instances of a service has changed. An instance is unconfirmed if Rollcall uses
+ * it although the registry receives no heartbeats from it.
  *
- * @param service the service's name
- * @param before the previous state
- * @param after the state in force now
+ * <p>The set changes when the network between the registry and the instances fails or recovers. It also changes when
+ * Rollcall drops an unconfirmed instance that refused a connection.
+ *
+ * @param service the name of the service
+ * @param before the previous unconfirmed instances
+ * @param after the current unconfirmed instances
  * @since 0.1
  */
 public record UnconfirmedChangedEvent(String service, UnconfirmedInstances before, UnconfirmedInstances after) {}

@@ -1,9 +1,9 @@
 package io.rollcall.event;
 
 /**
- * The push connection to the registry was established or lost.
+ * Signals that the watch, which receives pushed changes from the registry, has connected or disconnected.
  *
- * @param connected whether changes are pushed from now on; otherwise services are polled
+ * @param connected true if the registry now pushes changes, or false if Rollcall polls the registry instead
  * @since 0.1
  */
 public record WatchChangedEvent(boolean connected) {}

@@ -4,11 +4,11 @@ import io.rollcall.registry.RegistryException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watch received invalid data about one service, or an error. It continues for all services. The known snapshot of
- * this service stays in force until the registry sends valid data about it, pushed or fetched.
+ * Signals that the watch received an error or invalid data for a service. The watch stays open for all services.
+ * Rollcall uses the cached instances of the affected service until it receives valid data.
  *
- * @param service the service, or null if it is unknown
- * @param failure the problem
+ * @param service the name of the service, or null if the affected service is unknown
+ * @param failure the cause of the failure
  * @since 0.1
  */
 public record WatchFailedEvent(@Nullable String service, RegistryException failure) {}

@@ -1,4 +1,7 @@
-/** The events of the SDK: one listener, and an immutable record for each kind of event. */
+/**
+ * Events for registration, discovery and calls. Each type of event is an immutable record. Implement {@link
+ * io.rollcall.event.RollcallListener} to receive them.
+ */
 @NullMarked
 package io.rollcall.event;
 

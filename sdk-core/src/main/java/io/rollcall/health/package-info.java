@@ -1,4 +1,6 @@
-/** Health checks of a process or of one registration. */
+/**
+ * Health checks that determine the status of registered instances. Start with {@link io.rollcall.health.HealthCheck}.
+ */
 @NullMarked
 package io.rollcall.health;
 

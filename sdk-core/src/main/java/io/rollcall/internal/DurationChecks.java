@@ -2,25 +2,27 @@ package io.rollcall.internal;
 
 import java.time.Duration;
 
-/** Checks durations that users give. None may be longer than a year, so that sums of nanoseconds never overflow. */
+/**
+ * Validates durations from the user. Durations are limited to one year, so that sums of nanoseconds cannot overflow.
+ */
 public final class DurationChecks {
     private static final Duration MAX = Duration.ofDays(365);
 
     private DurationChecks() {}
 
     /**
-     * {@code value}.
+     * Returns {@code value} if it is positive and at most 365 days.
      *
-     * @throws IllegalArgumentException if it is not positive or longer than 365 days; the message names {@code name}
+     * @throws IllegalArgumentException if the value is out of range. The message starts with {@code name}.
      */
     public static Duration positive(String name, Duration value) {
         return checked(name, value, "> 0", !value.isNegative() && !value.isZero());
     }
 
     /**
-     * {@code value}.
+     * Returns {@code value} if it is between zero and 365 days.
      *
-     * @throws IllegalArgumentException if it is negative or longer than 365 days; the message names {@code name}
+     * @throws IllegalArgumentException if the value is out of range. The message starts with {@code name}.
      */
     public static Duration notNegative(String name, Duration value) {
         return checked(name, value, ">= 0", !value.isNegative());

@@ -1,12 +1,12 @@
 package io.rollcall.internal;
 
-/** What to do about failures caused by the SDK itself or by the class path. */
+/** Provides advice for failures that are caused by a bug in Rollcall or by a class path conflict. */
 public final class NextStep {
     private static final int DEPTH = 20;
 
     private NextStep() {}
 
-    /** The end of a message about {@code failure}. */
+    /** Returns the advice to put after "Next:" in a message about {@code failure}. */
     public static String after(Throwable failure) {
         Throwable e = failure;
         for (int depth = 0; depth < DEPTH && e != null; depth++) {

@@ -7,19 +7,19 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** How a call waits before a retry. Can be injected, so that tests need not wait. */
+/** Waits before a retry. Tests can inject an implementation that returns immediately. */
 public interface Pause {
 
     /**
-     * Returns after {@code duration}.
+     * Blocks for {@code duration}.
      *
-     * @throws InterruptedException if the thread is interrupted meanwhile
+     * @throws InterruptedException if the thread is interrupted while waiting
      */
     void waitFor(Duration duration) throws InterruptedException;
 
     /**
-     * Blocks the calling thread until a task of {@code scheduler} runs or is cancelled, as when the SDK is closed. Not
-     * for use on the scheduler's own threads.
+     * Returns a pause that is timed by {@code scheduler} and ends early if the scheduler shuts down. Do not use the
+     * pause on the scheduler's own threads.
      */
     static Pause by(ScheduledExecutorService scheduler) {
         return duration -> {
@@ -28,7 +28,7 @@ public interface Pause {
                         .schedule(() -> {}, duration.toNanos(), TimeUnit.NANOSECONDS)
                         .get();
             } catch (RejectedExecutionException | CancellationException closed) {
-                // The waiting thread continues, and notices the interrupt.
+                // The scheduler has shut down, so stop waiting.
             } catch (ExecutionException e) {
                 throw new IllegalStateException(e);
             }

@@ -10,26 +10,26 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clock, randomness and threads that all parts of one {@link io.rollcall.Rollcall} share. It is injected, and
- * closed by its creator.
+ * The clock, randomness and executors that all components of a {@link io.rollcall.Rollcall} share. The code that
+ * creates the executors must shut them down.
  *
  * @param time the clock
  * @param randomness the source of jitter
- * @param scheduler runs short tasks that never block; one thread is enough
- * @param io runs requests to the registry, which block; a small bounded pool
- * @param callbacks runs the users' code, which may block for long
+ * @param scheduler runs short, non-blocking tasks
+ * @param io a small bounded pool that runs blocking requests to the registry
+ * @param callbacks runs application code, which may block for a long time
  */
 public record SdkRuntime(
         TimeSource time, Randomness randomness, ScheduledExecutorService scheduler, Executor io, Executor callbacks) {
 
-    /** A copy with another pool for requests. */
+    /** Returns a copy that uses {@code other} for requests to the registry. */
     public SdkRuntime withIo(Executor other) {
         return new SdkRuntime(time, randomness, scheduler, other, callbacks);
     }
 
     /**
-     * A stage for one user, which ends as {@code future} does, and fails with the exception itself. What is added to it
-     * runs on the threads for users' code.
+     * Returns a new stage that mirrors {@code future} and completes on the callback executor. Failures are not wrapped
+     * in a {@link CompletionException}.
      */
     public <T extends @Nullable Object> CompletionStage<T> stage(CompletableFuture<T> future) {
         CompletableFuture<T> stage = new CompletableFuture<>();

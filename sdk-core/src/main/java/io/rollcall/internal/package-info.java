@@ -1,4 +1,7 @@
-/** The clock, randomness and threads that all parts of one {@link io.rollcall.Rollcall} share. */
+/**
+ * Small utilities that all components of a {@link io.rollcall.Rollcall} share. {@code SdkRuntime} bundles the clock,
+ * randomness and executors.
+ */
 @NullMarked
 package io.rollcall.internal;
 

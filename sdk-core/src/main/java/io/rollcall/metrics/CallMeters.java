@@ -10,23 +10,23 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The meters of the call path of one service. Allocates nothing.
+ * The meters for calls to one service. Recording a value does not allocate.
  *
- * <p><b>Concurrency.</b> Threadsafe, without a lock. A meter is created on first use and cached in an array; two
- * threads that create it at once get the same one from the registry.
+ * <p><b>Concurrency.</b> This class is thread-safe and lock-free. Each meter is created on first use and cached in an
+ * array. If two threads create a meter concurrently, Micrometer returns the same meter to both.
  */
 final class CallMeters {
     static final String NO_ZONE = "none";
 
     private static final Outcome[] OUTCOMES = Outcome.values();
-    /** Instances may name any zone. */
+    /** Limits tag cardinality, because instances can report arbitrary zone names. */
     private static final int MOST_ZONES = 20;
 
     private final MeterGroup meters;
     private final AtomicReferenceArray<@Nullable Counter> finished = new AtomicReferenceArray<>(OUTCOMES.length);
     private final AtomicReferenceArray<@Nullable Timer> attempts =
             new AtomicReferenceArray<>(CallAttemptEvent.Kind.values().length * OUTCOMES.length);
-    /** By the instance's zone. */
+    /** Maps the zone of the target instance to its meters. */
     private final Map<String, ZoneMeters> zones = new ConcurrentHashMap<>();
 
     private volatile String strategy = "";
@@ -36,13 +36,13 @@ final class CallMeters {
         this.meters = meters;
     }
 
-    /** What is the same for all selections from now on. */
+    /** Sets the tag values for all later selections. */
     void plan(String strategy, String callerZone) {
         if (!strategy.equals(this.strategy) || !callerZone.equals(this.callerZone)) {
             this.strategy = strategy;
             this.callerZone = callerZone;
             zones.clear();
-            to(NO_ZONE); // Prometheus does not see the increase of a counter that starts at 1.
+            to(NO_ZONE); // Start at 0, so that Prometheus sees the first increment.
         }
     }
 
@@ -54,7 +54,7 @@ final class CallMeters {
         to(zone).bytes.increment(bytes);
     }
 
-    /** What goes from the caller's zone to another one, or to its own. */
+    /** The meters for traffic from the caller's zone to one target zone. */
     private record ZoneMeters(Counter selections, Counter bytes) {}
 
     private ZoneMeters to(@Nullable String zone) {
@@ -69,7 +69,7 @@ final class CallMeters {
         return new ZoneMeters(
                 meters.counter(
                         "rollcall.loadbalancer.selections",
-                        "Instances that were selected for a call",
+                        "Number of times that an instance was selected for a call",
                         "strategy",
                         strategy,
                         "caller.zone",
@@ -78,7 +78,7 @@ final class CallMeters {
                         zone),
                 meters.counter(
                         "rollcall.loadbalancer.bytes",
-                        "Bytes that calls sent and received",
+                        "Bytes sent and received by calls",
                         "caller.zone",
                         callerZone,
                         "zone",
@@ -89,13 +89,13 @@ final class CallMeters {
         Counter known = finished.get(outcome.ordinal());
         if (known == null) {
             known = meters.counter(
-                    "rollcall.loadbalancer.calls", "Calls to selected instances that ended", "outcome", tag(outcome));
+                    "rollcall.loadbalancer.calls", "Completed calls to selected instances", "outcome", tag(outcome));
             finished.set(outcome.ordinal(), known);
         }
         known.increment();
     }
 
-    /** A rejected request is no error of the call, so queries for other outcomes than success must not find it. */
+    /** Returns the outcome tag. A client error is tagged as a success, so that error-rate queries do not count it. */
     private static String tag(Outcome outcome) {
         return RollcallMetrics.lower(outcome.isSuccess() ? Outcome.SUCCESS : outcome);
     }
@@ -106,7 +106,7 @@ final class CallMeters {
         if (known == null) {
             known = meters.timer(
                     "rollcall.client.attempts",
-                    "Attempts of balanced HTTP calls, until the first byte of the response",
+                    "Duration of load-balanced HTTP attempts, up to the first byte of the response",
                     "kind",
                     RollcallMetrics.lower(attempt.kind()),
                     "outcome",

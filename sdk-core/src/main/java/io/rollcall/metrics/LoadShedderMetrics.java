@@ -8,19 +8,22 @@ import io.rollcall.server.LoadShedder;
 import io.rollcall.server.Priority;
 
 /**
- * Meters of a {@link LoadShedder}: its limit, the requests in progress, and those refused. The Spring starter adds it
- * by itself. docs/guides/observability.md lists the names. Immutable.
+ * Micrometer meters for a {@link LoadShedder}. The meters report the concurrency limit, the requests in progress and
+ * the rejected requests. The Spring starter binds them automatically. See docs/guides/observability.md for the meter
+ * names.
  *
  * <pre>{@code
  * new LoadShedderMetrics(shedder).bindTo(meterRegistry);
  * }</pre>
+ *
+ * <p>This class is immutable.
  *
  * @since 0.1
  */
 public final class LoadShedderMetrics implements MeterBinder {
     private final LoadShedder shedder;
 
-    /** Meters of {@code shedder}, once they are bound to a registry. */
+    /** Creates a binder for the meters of {@code shedder}. */
     public LoadShedderMetrics(LoadShedder shedder) {
         this.shedder = shedder;
     }
@@ -28,14 +31,14 @@ public final class LoadShedderMetrics implements MeterBinder {
     @Override
     public void bindTo(MeterRegistry registry) {
         Gauge.builder("rollcall.server.limit", shedder, LoadShedder::limit)
-                .description("Requests that the server works on at once at most")
+                .description("Maximum number of requests that the server handles concurrently")
                 .register(registry);
         Gauge.builder("rollcall.server.in.progress", shedder, LoadShedder::inProgress)
-                .description("Requests that the server works on now")
+                .description("Requests that the server is currently handling")
                 .register(registry);
         for (Priority priority : Priority.values()) {
             FunctionCounter.builder("rollcall.server.refused", shedder, own -> own.refused(priority))
-                    .description("Requests refused because the server was full")
+                    .description("Requests rejected because the server was at its concurrency limit")
                     .tag("priority", RollcallMetrics.lower(priority))
                     .register(registry);
         }

@@ -15,13 +15,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Meters with common tags that are removed together.
+ * A group of meters that share tags and are removed together.
  *
- * <p><b>Concurrency.</b> Threadsafe. The set of created meters is its own lock. A meter created after {@link #remove}
- * is removed again at once, so that a late event leaves none behind.
+ * <p><b>Concurrency.</b> This class is thread-safe, and synchronizes on the set of created meters. A meter that is
+ * created after {@link #remove} is removed immediately, so late events cannot leak meters.
  */
 final class MeterGroup {
-    /** Bucket bounds of the histograms: from a call within a rack to the longest wait of a user. */
+    /** The histogram buckets range from the latency within a rack to the longest time that a user would wait. */
     private static final Duration[] BOUNDS = {
         Duration.ofMillis(1), Duration.ofMillis(2), Duration.ofMillis(5),
         Duration.ofMillis(10), Duration.ofMillis(25), Duration.ofMillis(50),
@@ -44,7 +44,7 @@ final class MeterGroup {
         return new MeterGroup(registry, tags.and(key, value));
     }
 
-    /** A counter whose base unit is the last word of its name. */
+    /** Creates a counter whose base unit is the last word of its name. */
     Counter counter(String name, String description, String... more) {
         return added(Counter.builder(name)
                 .description(description)
@@ -53,7 +53,7 @@ final class MeterGroup {
                 .register(registry));
     }
 
-    /** A timer with a histogram, so that quantiles can be aggregated over processes. */
+    /** Creates a timer with a histogram, so that quantiles can be aggregated across processes. */
     Timer timer(String name, String description, String... more) {
         return added(Timer.builder(name)
                 .description(description)

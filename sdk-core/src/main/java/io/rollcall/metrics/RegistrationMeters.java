@@ -3,7 +3,7 @@ package io.rollcall.metrics;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration;
 
-/** The gauges of one registration until it ends. Threadsafe. */
+/** The gauges of one active registration. This class is thread-safe. */
 final class RegistrationMeters {
     private final MeterGroup meters;
     private final Registration registration;
@@ -15,12 +15,12 @@ final class RegistrationMeters {
         this.registration = registration;
         meters.gauge(
                 "rollcall.registration.registered",
-                "1 while the registry holds this instance, or while it drains",
+                "1 if the instance is registered or draining, otherwise 0",
                 this,
                 RegistrationMeters::registered);
         meters.gauge(
                 "rollcall.registration.healthy",
-                "1 while the health checks of this instance are up, or if it has none",
+                "1 if all health checks of the instance are up or it has no checks, otherwise 0",
                 this,
                 own -> own.healthy ? 1 : 0);
     }

@@ -37,22 +37,23 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Meters of one {@link io.rollcall.Rollcall} in a Micrometer registry. The Spring starter adds it by itself.
+ * A listener that publishes the metrics of a {@link io.rollcall.Rollcall} to Micrometer. The Spring starter adds this
+ * listener automatically.
  *
  * <pre>{@code
  * Rollcall rollcall = Rollcall.builder().registry(url).listener(RollcallMetrics.in(meters)).build();
  * }</pre>
  *
- * <p>docs/guides/observability.md lists the names. Tags are bounded: the first 200 services have their name in the tag
- * {@code service}, further ones count as {@code other} and have no gauges. Meters of a service, a registration or an
- * instance are removed with it.
+ * <p>See docs/guides/observability.md for the meter names. To limit cardinality, only the first 200 services appear by
+ * name in the {@code service} tag. Further services are tagged as {@code other} and have no gauges. When a service,
+ * registration or instance is removed, its meters are removed too.
  *
- * <p><b>Concurrency.</b> Threadsafe. Counting on the call path takes no lock and allocates nothing.
+ * <p><b>Concurrency.</b> This class is thread-safe. Recording a call takes no lock and does not allocate.
  *
  * @since 0.1
  */
 public final class RollcallMetrics implements RollcallListener, AutoCloseable {
-    /** The most services that have their own name in tags. */
+    /** The maximum number of services that appear by name in tags. */
     static final int MOST_SERVICES = 200;
 
     static final String SERVICE = "service";
@@ -73,17 +74,23 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
         this.others = meters.with(SERVICE, OTHER);
     }
 
-    /** Meters in {@code meters}, for one {@link io.rollcall.Rollcall}. */
+    /**
+     * Creates a listener that registers its meters in {@code meters}. Use each listener for only one {@link
+     * io.rollcall.Rollcall}.
+     */
     public static RollcallMetrics in(MeterRegistry meters) {
         return in(meters, Tags.empty());
     }
 
-    /** Meters with additional tags, which distinguish several {@link io.rollcall.Rollcall}s of one process. */
+    /**
+     * Creates a listener that adds {@code tags} to all of its meters. Use the tags to distinguish several {@link
+     * io.rollcall.Rollcall} objects in one process.
+     */
     public static RollcallMetrics in(MeterRegistry meters, Iterable<Tag> tags) {
         return new RollcallMetrics(meters, tags);
     }
 
-    /** Creates its gauges now, so that a registration that never succeeds is visible too. */
+    /** Creates the gauges of the registration immediately, so that they exist even if registration never succeeds. */
     @Override
     public void onRegistrationAdded(RegistrationAddedEvent event) {
         String own = event.registration().instance().zone();
@@ -117,19 +124,21 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
     public void onHeartbeatOverdue(HeartbeatOverdueEvent event) {
         meters.counter(
                         "rollcall.registration.overdue",
-                        "Requests for registrations that were overdue by more than a third of the lease",
+                        "Registration requests that were late by more than a third of the lease TTL",
                         SERVICE,
                         ownName(event.registration().instance().service()))
                 .increment();
     }
 
-    /** The meters of {@code registration}; null if it has ended, and then its meters are removed. */
+    /**
+     * Returns the meters of {@code registration}. If the registration has ended, removes its meters and returns null.
+     */
     private @Nullable RegistrationMeters metersOf(Registration registration) {
         RegistrationMeters now = registrations.compute(key(registration), (key, known) -> {
             boolean own = known != null && known.isOf(registration);
             boolean over = registration.state().isOver();
             if (own != over) {
-                return known; // up to date, or ended while a newer registration of the same id has the meters
+                return known; // The meters are up to date, or belong to a newer registration with the same id.
             }
             if (known != null) {
                 known.remove();
@@ -139,7 +148,7 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
         return now != null && now.isOf(registration) ? now : null;
     }
 
-    /** A registration keeps its meters if its default id changes. */
+    /** Returns the map key of {@code registration}. The key stays the same if the default id changes. */
     private String key(Registration registration) {
         return registrations.entrySet().stream()
                 .filter(known -> known.getValue().isOf(registration))
@@ -149,12 +158,14 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
                         + registration.instance().id());
     }
 
-    /** While a fleet moves, it tells who still reads the former registry. */
+    /**
+     * Adds a gauge for the registry. During a migration, the gauge shows which processes still use the old registry.
+     */
     @Override
     public void onRegistryRead(RegistryReadEvent event) {
         meters.gauge(
                 "rollcall.discovery.registry",
-                "1 for each registry in which this process discovers services",
+                "1 for each registry that this process uses for discovery",
                 this,
                 own -> 1,
                 "url",
@@ -167,7 +178,7 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
         String error = call.failure() == null ? "none" : lower(call.failure().kind());
         meters.timer(
                         "rollcall.registry.requests",
-                        "Requests to the registry, with their retries on other endpoints",
+                        "Duration of requests to the registry, including retries on other endpoints",
                         "operation",
                         lower(call.operation()),
                         "outcome",
@@ -178,7 +189,7 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
         if (call.operation() == RegistryCallEvent.Operation.HEARTBEAT) {
             meters.counter(
                             "rollcall.registry.heartbeats",
-                            "Heartbeats of this process's registrations",
+                            "Heartbeats sent by this process",
                             SERVICE,
                             ownName(call.service()),
                             "outcome",
@@ -189,12 +200,17 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
         }
     }
 
-    /** The value of the tag {@code service} of counters of this process's own services, which are not removed. */
+    /**
+     * Returns the {@code service} tag for the counters of a locally registered service. These counters are never
+     * removed.
+     */
     private String ownName(@Nullable String service) {
         return named(service, ownNames);
     }
 
-    /** The service's name, if it is one of the first that {@code names} knows. */
+    /**
+     * Returns the service name as a tag value, or {@code other} if {@code names} is full and does not contain the name.
+     */
     static String named(@Nullable String service, Set<String> names) {
         return service != null && (names.contains(service) || names.size() < MOST_SERVICES && names.add(service))
                 ? service
@@ -224,14 +240,16 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
         }
     }
 
-    /** Also for a service that is not called: a registration may look up its own. */
+    /**
+     * Counts ignored registry entries. Entries of services that this process does not call are tagged as {@code other}.
+     */
     @Override
     public void onEntriesRefused(EntriesRefusedEvent event) {
         ServiceMeters known = event.service() == null ? null : services.get(event.service());
         (known == null ? new ServiceMeters(others, false) : known).refused(event.count());
     }
 
-    /** Also for a service that is not called, or not known. */
+    /** Counts a watch failure. Failures of unknown or uncalled services are tagged as {@code other}. */
     @Override
     public void onWatchFailed(WatchFailedEvent event) {
         ServiceMeters known = event.service() == null ? null : services.get(event.service());
@@ -306,7 +324,10 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
         count(event.service(), event, ServiceMeters::strategyFailed);
     }
 
-    /** Late events of a service that was forgotten count nowhere. {@code meter} must not capture anything. */
+    /**
+     * Records an event, unless the service has been evicted. To avoid allocation, {@code meter} must be a non-capturing
+     * lambda.
+     */
     private <E> void count(String service, E event, BiConsumer<ServiceMeters, E> meter) {
         ServiceMeters known = services.get(service);
         if (known != null) {
@@ -314,13 +335,13 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
         }
     }
 
-    /** Creates the meters of the service. Its other events count only from then on. */
+    /** Creates the meters of the service. Earlier events for the service are not recorded. */
     @Override
     public void onServiceFollowed(ServiceFollowedEvent event) {
         if (watchIsShown.compareAndSet(false, true)) {
             meters.gauge(
                     "rollcall.discovery.watch.connected",
-                    "1 while the registry pushes changes, 0 while services are polled instead",
+                    "1 while the registry pushes changes, 0 while Rollcall polls the registry",
                     this,
                     own -> own.watchConnected ? 1 : 0);
         }
@@ -338,8 +359,8 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
     }
 
     /**
-     * Removes all meters. Call it after closing the {@link io.rollcall.Rollcall} if the Micrometer registry is used
-     * further.
+     * Removes all meters of this listener. If the Micrometer registry outlives the {@link io.rollcall.Rollcall}, call
+     * this method after closing the {@code Rollcall}.
      */
     @Override
     public void close() {

@@ -23,29 +23,30 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observes balanced calls by Micrometer, so that traces show the service, the instance and earlier attempts. The Spring
- * starter adds it by itself.
+ * A call observer that creates Micrometer observations for load-balanced calls. The resulting traces show the service,
+ * the instance and all attempts. The Spring starter adds this observer automatically.
  *
  * <pre>{@code
  * Rollcall rollcall = Rollcall.builder().registry(url).callObserver(RollcallObservations.in(observations)).build();
  * }</pre>
  *
- * <p>Each call is one observation, {@value #NAME}, over all its attempts; a retry and a hedge are events of it. Within
- * it, each request of {@link io.rollcall.Rollcall#httpClient()} to an instance is an observation {@value #REQUESTS},
- * and carries its trace headers; other clients add their own. docs/guides/observability.md lists the keys.
+ * <p>Each call creates one observation named {@value #NAME}, which spans all attempts. Retries and hedged attempts are
+ * recorded as events of that observation. {@link io.rollcall.Rollcall#httpClient()} also creates a child observation
+ * named {@value #REQUESTS} for each attempt, and adds trace headers to the request. Other clients must add their own
+ * trace headers. See docs/guides/observability.md for the keys.
  *
- * <p>Threadsafe.
+ * <p>This class is thread-safe.
  *
  * @since 0.1
  */
 public final class RollcallObservations implements CallObserver {
-    /** The name of the observation of a call. */
+    /** The name of the observation that spans a whole call. */
     public static final String NAME = "rollcall.client.calls";
 
-    /** The name of the observation of one request that is sent to an instance. */
+    /** The name of the observation for a single request to an instance. */
     public static final String REQUESTS = "rollcall.client.requests";
 
-    /** As OpenTelemetry knows them: a caller may send any word. */
+    /** The HTTP methods that OpenTelemetry defines. Other methods share one tag value, to limit cardinality. */
     private static final Set<String> METHODS =
             Set.of("CONNECT", "DELETE", "GET", "HEAD", "OPTIONS", "PATCH", "POST", "PUT", "QUERY", "TRACE");
 
@@ -58,12 +59,12 @@ public final class RollcallObservations implements CallObserver {
         this.registry = registry;
     }
 
-    /** Observations in {@code registry}. */
+    /** Creates an observer that records its observations in {@code registry}. */
     public static RollcallObservations in(ObservationRegistry registry) {
         return new RollcallObservations(registry);
     }
 
-    /** The observation that the caller's thread is in, if any, is the parent. */
+    /** Captures the current observation of the calling thread, if any, as the parent of the call. */
     @Override
     public Caller caller() {
         Observation parent = registry.getCurrentObservation();
@@ -75,7 +76,7 @@ public final class RollcallObservations implements CallObserver {
         String method = sent == null ? KeyValue.NONE_VALUE : METHODS.contains(sent) ? sent : OTHER_METHOD;
         String name = RollcallMetrics.named(service, services);
         String port =
-                sent == null ? KeyValue.NONE_VALUE : request.isSecure() ? "443" : "80"; // A service's URL has none.
+                sent == null ? KeyValue.NONE_VALUE : request.isSecure() ? "443" : "80"; // Service URLs have no port.
         Observation observation = observation(NAME, Observation.Context::new, parent, name, method)
                 .highCardinalityKeyValue("server.address", service)
                 .highCardinalityKeyValue("server.port", port)
@@ -102,7 +103,7 @@ public final class RollcallObservations implements CallObserver {
         return parent == null ? observation : observation.parentObservation(parent);
     }
 
-    /** With it the trace continues at the instance. */
+    /** Returns a context that propagates the trace to the instance. */
     private static Observation.Context sender(String service, BiConsumer<String, String> headers) {
         SenderContext<BiConsumer<String, String>> sender = new SenderContext<>(
                 (carrier, name, value) -> Objects.requireNonNull(carrier).accept(name, value), Kind.CLIENT);
@@ -118,7 +119,7 @@ public final class RollcallObservations implements CallObserver {
                 .highCardinalityKeyValue("network.peer.port", Integer.toString(instance.port()));
     }
 
-    /** Statuses end in 51 at most. Others count as their class, such as 5xx: a server may send any number. */
+    /** Stops the observation. To limit cardinality, a nonstandard status code is recorded as its class, such as 5xx. */
     private static void end(Observation observation, int status) {
         boolean known = status < 600 && status % 100 <= 51;
         end(observation, known ? Integer.toString(status) : status / 100 + "xx");
@@ -133,14 +134,20 @@ public final class RollcallObservations implements CallObserver {
         private final Function<BiConsumer<String, String>, Observation> requests;
         private final AtomicInteger attempts = new AtomicInteger();
 
-        /** @param requests makes the observation of a request, whose headers it sets when it starts */
+        /**
+         * Creates an observed call.
+         *
+         * @param requests creates the observation of a request, which sets the trace headers when it starts
+         */
         private ObservedByMicrometer(
                 Observation observation, Function<BiConsumer<String, String>, Observation> requests) {
             this.observation = observation;
             this.requests = requests;
         }
 
-        /** The key names the last attempt's instance; an event names the instance of each further attempt. */
+        /**
+         * Tags the call with the instance of the latest attempt, and adds an event for each attempt after the first.
+         */
         @Override
         public ObservedAttempt attempted(
                 ServiceInstance instance, CallAttemptEvent.Kind kind, @Nullable BiConsumer<String, String> headers) {

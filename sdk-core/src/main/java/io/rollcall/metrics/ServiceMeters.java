@@ -20,19 +20,19 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The meters of one called service.
+ * The meters of one service that this process calls.
  *
- * <p><b>Concurrency.</b> Threadsafe. Counting calls takes no lock. Each map of gauges of instances is its own lock;
- * other fields are volatile.
+ * <p><b>Concurrency.</b> This class is thread-safe, and counts calls without a lock. Access to each map of instance
+ * gauges is synchronized on that map. All other mutable fields are volatile.
  */
 final class ServiceMeters {
-    /** The most ejected, or degraded, instances of a service that have a gauge. */
+    /** The maximum number of per-instance gauges of each type, ejected or degraded, for one service. */
     private static final int MAX_INSTANCE_GAUGES = 100;
 
     private final MeterGroup meters;
     private final boolean named;
     final CallMeters calls;
-    /** Created at the start: Prometheus does not see the increase of a counter that starts at 1. */
+    /** Counters are created eagerly, because Prometheus misses the first increment of a counter that starts at 1. */
     private final Counter changes;
 
     private final Counter refusals;
@@ -49,8 +49,10 @@ final class ServiceMeters {
     private volatile boolean strategyFails;
 
     /**
-     * @param meters a group with the service's name as a tag
-     * @param named whether the group belongs to this service alone, and has gauges; else services share it
+     * Creates the meters of a service.
+     *
+     * @param meters a group that has the service name as a tag
+     * @param named whether the group belongs to this service alone. A shared group has no gauges.
      */
     ServiceMeters(MeterGroup meters, boolean named) {
         this.meters = meters;
@@ -59,16 +61,16 @@ final class ServiceMeters {
         this.changes = meters.counter(
                 "rollcall.discovery.changes", "Snapshots whose instances differ from the previous snapshot");
         this.refusals = meters.counter(
-                "rollcall.discovery.refusals", "Entries in the registry's responses that are not valid instances");
+                "rollcall.discovery.refusals", "Registry entries that were ignored as invalid");
         this.misses = meters.counter(
-                "rollcall.loadbalancer.misses", "Calls that failed because there was no instance to select");
+                "rollcall.loadbalancer.misses", "Calls that failed because no instance was available");
         this.unusableLanes = laneMisses("unavailable");
         this.otherLanes = laneMisses("none");
         this.ejections = meters.counter(
                 "rollcall.loadbalancer.ejections", "Instances that were ejected because calls to them failed");
         this.panics = meters.counter(
                 "rollcall.loadbalancer.panics",
-                "Times that ejected instances began to get calls, because the others were overloaded or missing");
+                "Number of times that panic mode started, sending calls to ejected instances");
         if (named) {
             addGauges();
         }
@@ -77,7 +79,7 @@ final class ServiceMeters {
     private Counter laneMisses(String instances) {
         return meters.counter(
                 "rollcall.loadbalancer.lane.misses",
-                "Selections outside of the lane that the call names",
+                "Selections of an instance outside the requested lane",
                 "instances",
                 instances);
     }
@@ -104,7 +106,7 @@ final class ServiceMeters {
                 own -> own.unconfirmed().suspects().size());
         meters.gauge(
                 "rollcall.discovery.dropped",
-                "Unconfirmed instances that refused a connection and get no calls",
+                "Unconfirmed instances that were dropped after refusing a connection",
                 this,
                 own -> own.unconfirmed().dropped().size());
         meters.seconds(
@@ -114,12 +116,12 @@ final class ServiceMeters {
                 ServiceMeters::ageSeconds);
         meters.gauge(
                 "rollcall.loadbalancer.panicking",
-                "1 while ejected instances get calls, because the others are overloaded or missing",
+                "1 while ejected instances get calls because too few healthy instances are available",
                 this,
                 own -> own.panicking ? 1 : 0);
         meters.gauge(
                 "rollcall.loadbalancer.strategy.failing",
-                "1 while the policy's strategy fails and another one picks in its place",
+                "1 while the configured strategy fails and a fallback strategy is used",
                 this,
                 own -> own.strategyFails ? 1 : 0);
     }
@@ -155,7 +157,7 @@ final class ServiceMeters {
     private void addBulkheadGauge(String state, IntSupplier calls) {
         meters.gauge(
                 "rollcall.client.bulkhead.calls",
-                "Calls that hold a place in the service's bulkhead, or wait for one",
+                "Calls that are running or queued in the bulkhead of the service",
                 calls,
                 IntSupplier::getAsInt,
                 "state",
@@ -180,7 +182,7 @@ final class ServiceMeters {
     void watchFailed(RegistryException failure) {
         meters.counter(
                         "rollcall.discovery.watch.failures",
-                        "Invalid data and errors that the watch received about the service",
+                        "Errors and invalid updates that the watch received for the service",
                         "error.type",
                         RollcallMetrics.lower(failure.kind()))
                 .increment();
@@ -196,7 +198,7 @@ final class ServiceMeters {
 
     void ejected(ServiceInstance instance) {
         ejections.increment();
-        addGauge(ejected, instance, "rollcall.loadbalancer.ejected", "1 for each instance that is ejected now");
+        addGauge(ejected, instance, "rollcall.loadbalancer.ejected", "1 for each instance that is currently ejected");
     }
 
     void returned(ServiceInstance instance) {
@@ -237,7 +239,10 @@ final class ServiceMeters {
         panickingInNextPlan = true;
     }
 
-    /** Completes what {@link #panicked} reported for this plan. Both are called under the balancer's lock. */
+    /**
+     * Records a new plan and applies the panic state that {@link #panicked} reported for it. Both methods are called
+     * under the balancer's lock.
+     */
     void planned(PlanCompiledEvent event, String ownZone) {
         if (panickingInNextPlan && !panicking) {
             panics.increment();
@@ -251,7 +256,7 @@ final class ServiceMeters {
         strategyFails = event.failure() != null;
     }
 
-    /** The service is no longer called. Meters shared with other services stay. */
+    /** Removes the meters of this service, except for meters that are shared with other services. */
     void remove() {
         if (named) {
             meters.remove();

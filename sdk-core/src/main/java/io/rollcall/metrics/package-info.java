@@ -1,4 +1,7 @@
-/** Micrometer meters of the SDK, for applications with Micrometer. */
+/**
+ * Optional Micrometer integration. Use {@link io.rollcall.metrics.RollcallMetrics} for metrics and {@link
+ * io.rollcall.metrics.RollcallObservations} for traces.
+ */
 @NullMarked
 package io.rollcall.metrics;
 

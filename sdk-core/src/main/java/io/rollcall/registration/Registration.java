@@ -9,13 +9,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance of this process that is kept registered: its lease is renewed, and if the registry loses it, it is
- * registered again with its current values. That ends with {@link #close()}, or when a newer process takes over an id
- * that you chose.
- *
- * <p>If you leave the id or the host unset, {@link #instance()} may change them later. A process that loses its default
- * id to a newer process at the same address is a replica, and continues with a new id. A detected address is replaced
- * if the machine no longer has it, and a default id changes with it.
+ * A handle to a registered instance of this process. Rollcall renews the lease of the instance, and registers the
+ * instance again if the registry loses it. The registration ends when you {@linkplain #close() close} it. It also ends
+ * if you set an explicit id and a newer process registers the same id.
  *
  * <pre>{@code
  * Registration orders = rollcall.register(ServiceInstance.named("order-service").port(8080).build());
@@ -24,10 +20,15 @@ import org.jspecify.annotations.Nullable;
  * orders.close();
  * }</pre>
  *
- * <p>What is added to its stages runs on the SDK's two threads for callbacks: if it blocks, other callbacks wait, but
- * no heartbeat.
+ * <p>If you leave the id or the host unset, Rollcall chooses the value and may change it later. If a newer process at
+ * the same address takes over the default id, this process continues as a replica with a new id. If the machine loses
+ * its detected address, Rollcall registers a new address and updates the default id. {@link #instance()} returns the
+ * current values.
  *
- * <p>Threadsafe.
+ * <p>Callbacks on the returned stages run on a shared pool of two threads. A callback that blocks can delay other
+ * callbacks, but never delays heartbeats.
+ *
+ * <p>Implementations are thread-safe.
  *
  * @since 0.1
  */
@@ -35,25 +36,30 @@ public interface Registration extends AutoCloseable {
 
     /** The state of a registration. */
     enum State {
-        /** The registry has not acknowledged it yet; registering is retried. */
+        /** The registry has not acknowledged the instance yet, and Rollcall keeps retrying. */
         REGISTERING,
-        /** The registry holds it, and its lease is valid. */
+        /** The instance is registered and its lease is valid. */
         REGISTERED,
-        /** The lease expired or the registry lost it; it is being registered again. */
+        /** The lease expired or the registry lost the instance, and Rollcall is registering the instance again. */
         LOST,
-        /** It accepts no new traffic: it may be closing, or an operator has taken it out in the registry. */
+        /**
+         * The instance accepts no new traffic. It is closing, or the application or a registry operator has drained it.
+         */
         DRAINING,
-        /** Ended: the registry confirmed the removal, or never had the instance. */
+        /** The registration has ended, and the registry confirmed the removal or never listed the instance. */
         CLOSED,
         /**
-         * Ended: the registry did not confirm the removal in time, or was not asked for it; it drops the instance when
-         * the lease expires.
+         * The registration has ended without a confirmed removal. The registry removes the instance when its lease
+         * expires.
          */
         ABANDONED,
-        /** Ended: a newer process has registered the same id, and its registration is kept. Never for a default id. */
+        /**
+         * The registration has ended because a newer process registered the same id. The newer process stays
+         * registered. This state occurs only with an explicit id.
+         */
         SUPERSEDED;
 
-        /** Whether this is final: the registration has ended. */
+        /** Returns whether this state is final, which means that the registration has ended. */
         public boolean isOver() {
             return switch (this) {
                 case CLOSED, ABANDONED, SUPERSEDED -> true;
@@ -63,82 +69,91 @@ public interface Registration extends AutoCloseable {
     }
 
     /**
-     * The instance as it is to be registered, with all updates. While health checks of the process or of this
-     * registration are not up, their status replaces {@link InstanceStatus#UP}.
+     * Returns the instance that Rollcall reports to the registry, including all updates. While a health check is not
+     * up, the status is STARTING or DOWN instead of {@link InstanceStatus#UP}.
      */
     ServiceInstance instance();
 
-    /** The current state. */
+    /** Returns the current state of this registration. */
     State state();
 
-    /** Whether callers receive it: the registry holds it as {@link InstanceStatus#UP}, and its lease is valid. */
+    /** Returns whether the registry lists the instance as {@link InstanceStatus#UP} with a valid lease. */
     boolean isUp();
 
     /**
-     * Why callers do not receive the instance: the registry's last error, or that an operator has taken the instance
-     * out, or the reason of the health checks that are not up; null without such a reason.
+     * Returns the reason why the instance gets no traffic, or null if no problem is known. The reason is the last
+     * registry error, a status override by an operator, or a failing health check.
      */
     @Nullable
     String problem();
 
-    /** Why the last attempt failed, or null if it succeeded. */
+    /** Returns the failure of the last request to the registry, or null if that request succeeded. */
     @Nullable
     RegistryException lastError();
 
     /**
-     * Completes when the registry has acknowledged the instance with status {@link InstanceStatus#UP}, at once if it
-     * has. Fails with an {@link IllegalStateException} if the registration ends before.
+     * Returns a stage that completes when the registry has acknowledged the instance as {@link InstanceStatus#UP}. If
+     * the instance is already up, the stage is already complete. If the registration ends first, the stage fails with
+     * an {@link IllegalStateException}.
      */
     CompletionStage<Void> whenUp();
 
     /**
-     * Blocks until the registry has acknowledged the instance with status {@link InstanceStatus#UP}.
+     * Blocks until the registry has acknowledged the instance as {@link InstanceStatus#UP}.
      *
-     * @throws RegistryException TIMEOUT if that takes longer than {@code timeout}, with the last failure as its cause,
-     *     or if the thread is interrupted; CONFLICT if a newer process has taken over the id
-     * @throws IllegalStateException if it is closed
+     * @throws RegistryException with kind {@code TIMEOUT} if {@code timeout} passes or the thread is interrupted, or
+     *     with kind {@code CONFLICT} if a newer process has taken over the id. The cause is the last registry failure,
+     *     if any.
+     * @throws IllegalStateException if this registration is closed
      */
     void awaitUp(Duration timeout);
 
     /**
-     * Changes the registered instance, and sends the change to the registry at once. Does not wait for the response.
+     * Modifies the registered instance and immediately sends the change to the registry. This method does not wait for
+     * the response.
      *
-     * @param change receives a builder with the current values, the status as it was last set, regardless of health
-     *     checks; it may run more than once
-     * @throws IllegalArgumentException if it changes service or id
-     * @throws IllegalStateException if this registration is over or closing
+     * @param change modifies a builder that holds the current values, and may be called more than once. The builder has
+     *     the status that you last set, regardless of health checks.
+     * @throws IllegalArgumentException if {@code change} modifies the service name or the id
+     * @throws IllegalStateException if this registration is closing or has ended
      */
     void update(Consumer<ServiceInstance.Builder> change);
 
     /**
-     * Changes the status alone, as {@link #update} does. {@link InstanceStatus#UP} is reported once the health checks,
-     * if there are any, are up; every other status at once.
+     * Sets the status of the instance, without waiting for the registry. Rollcall reports {@link InstanceStatus#UP}
+     * only while all health checks are up. Any other status is reported immediately.
      *
-     * @throws IllegalStateException if this registration is over or closing
+     * @throws IllegalStateException if this registration is closing or has ended
      */
     default void setStatus(InstanceStatus status) {
         update(instance -> instance.status(status));
     }
 
     /**
-     * Requests no new traffic: sets the status {@link InstanceStatus#DRAINING}. Takes effect at once, and can be
-     * reverted with {@link #setStatus}.
+     * Sets the status to {@link InstanceStatus#DRAINING}, so that callers stop sending new requests. The change is sent
+     * immediately. Use {@link #setStatus} to undo it.
      *
-     * @throws IllegalStateException if this registration is over or closing
+     * @throws IllegalStateException if this registration is closing or has ended
      */
     default void drain() {
         setStatus(InstanceStatus.DRAINING);
     }
 
     /**
-     * Removes the instance: it is reported as DRAINING, the drain delay passes, then it is deregistered, with retries
-     * for 5 s. Blocks until that is done, which is at once if the registry never took a connection; afterwards the
-     * {@link #state()} is CLOSED, ABANDONED or SUPERSEDED. A second call waits for the first. If the thread is
-     * interrupted, this method returns at once, and closing continues in the background.
+     * Drains and deregisters the instance. Rollcall reports the instance as DRAINING, waits for the drain delay, and
+     * then removes it from the registry. A failed removal is retried for 5 s.
+     *
+     * <p>This method blocks until the {@link #state()} is CLOSED, ABANDONED or SUPERSEDED. It returns immediately if
+     * Rollcall never connected to the registry. A concurrent call waits for the same removal. If the thread is
+     * interrupted, this method returns immediately and the removal continues in the background.
      */
     @Override
     void close();
 
-    /** Starts to {@link #close()} and returns at once. Completes with the final state. */
+    /**
+     * Starts to {@linkplain #close() close} this registration without blocking.
+     *
+     * @return a stage that completes with the final state
+     */
     CompletionStage<State> closeAsync();
 }

@@ -7,11 +7,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Options of one registration, in addition to those of the process, see
- * {@link Rollcall#register(io.rollcall.model.ServiceInstance, java.util.function.Consumer)}.
+ * Options that apply to a single registration, in addition to the process-wide settings.
  *
- * <p>Immutable and threadsafe.
+ * <p>This class is immutable and thread-safe.
  *
+ * @see Rollcall#register(io.rollcall.model.ServiceInstance, java.util.function.Consumer)
  * @since 0.1
  */
 public final class RegistrationOptions {
@@ -23,41 +23,41 @@ public final class RegistrationOptions {
         this.healthChecks = healthChecks;
     }
 
-    /** No options. */
+    /** Returns the default options, which contain no health checks. */
     public static RegistrationOptions defaults() {
         return DEFAULTS;
     }
 
-    /** Starts with no options. */
+    /** Returns a new builder with the default options. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** A builder that holds these options. */
+    /** Returns a new builder that is initialized with these options. */
     public Builder toBuilder() {
         Builder builder = builder();
         healthChecks.forEach(builder::healthCheck);
         return builder;
     }
 
-    /** The checks of this registration by name, in the order in which they were added. Unmodifiable. */
+    /** Returns an unmodifiable map of the health checks by name, in the order in which they were added. */
     public Map<String, HealthCheck> healthChecks() {
         return healthChecks;
     }
 
-    /** Builds {@link RegistrationOptions}. Not threadsafe. */
+    /** A builder for {@link RegistrationOptions}. This class is not thread-safe. */
     public static final class Builder {
         private final Map<String, HealthCheck> checks = new LinkedHashMap<>();
 
         private Builder() {}
 
         /**
-         * Adds a health check of this registration alone: while it is not up, this registration is not reported as UP;
-         * others are not affected. It runs with the interval, timeout and threads of the process's checks, and ends
-         * with the registration.
+         * Adds a health check that affects only this registration. The instance is reported as UP only while the check
+         * is up. The check uses the same interval, timeout and threads as the process-wide checks, and stops when the
+         * registration ends.
          *
-         * @param name unique among the checks of the registration and of the process
-         * @throws IllegalArgumentException if the registration has a check of that name
+         * @param name a name that no other check of this registration or process uses
+         * @throws IllegalArgumentException if this registration already has a check with that name
          */
         public Builder healthCheck(String name, HealthCheck check) {
             if (checks.putIfAbsent(name, check) != null) {
@@ -66,7 +66,7 @@ public final class RegistrationOptions {
             return this;
         }
 
-        /** The options. */
+        /** Creates the options. */
         public RegistrationOptions build() {
             return new RegistrationOptions(Collections.unmodifiableMap(new LinkedHashMap<>(checks)));
         }

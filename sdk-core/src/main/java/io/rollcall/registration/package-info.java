@@ -1,4 +1,7 @@
-/** Registrations of this process's own instances. */
+/**
+ * Types for managing the registered instances of this process. Start with {@link
+ * io.rollcall.registration.Registration}.
+ */
 @NullMarked
 package io.rollcall.registration;
 

@@ -10,23 +10,24 @@ import okhttp3.Dns;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The networks in which instances may be called. Addresses are checked where they are written in a list, and again
- * where a name was resolved, by the same rule:
+ * The networks in which instances may be called. The same rules apply to IP addresses from the registry and to
+ * addresses that DNS returns:
  *
  * <ul>
  *   <li>Unspecified, multicast and broadcast addresses are never allowed.
- *   <li>Link-local addresses, which include the metadata services of clouds, are only allowed by a range within
- *       {@code 169.254.0.0/16} or {@code fe80::/10}, not by a wider range.
- *   <li>All others, loopback included, are allowed if no range was given, or else within the ranges.
+ *   <li>Link-local addresses, which cloud metadata services use, are allowed only by a range within {@code
+ *       169.254.0.0/16} or {@code fe80::/10}.
+ *   <li>All other addresses, including loopback, are allowed if they are in a configured range or no range is
+ *       configured.
  * </ul>
  *
- * An IPv6 address with an embedded IPv4 address is treated like that IPv4 address. Tests compare these rules with
+ * <p>An IPv6 address that embeds an IPv4 address is treated like that IPv4 address. Tests check these rules against
  * {@code mock-registry/contract/instance-limits.csv}.
  *
- * <p>Immutable and threadsafe. Equal for equal ranges, so that connections can be shared.
+ * <p>This class is immutable. Objects with equal ranges are equal, which lets clients share connections.
  */
 public record AllowedNetworks(List<NetworkRange> ranges) {
-    /** All networks except link-local ones. */
+    /** Allows all networks except link-local networks. */
     public static final AllowedNetworks DEFAULT = new AllowedNetworks(List.of());
 
     private static final String OPTION = "allowedNetworks";
@@ -36,9 +37,9 @@ public record AllowedNetworks(List<NetworkRange> ranges) {
     private static final NetworkRange BROADCAST = NetworkRange.parse(OPTION, "255.255.255.255");
 
     /**
-     * Networks in CIDR form, in addition to those of this object.
+     * Returns a copy that also allows the given networks.
      *
-     * @throws IllegalArgumentException if one is not in CIDR form
+     * @throws IllegalArgumentException if a network is not in CIDR notation
      */
     public AllowedNetworks and(String... cidrs) {
         List<NetworkRange> all = new ArrayList<>(ranges);
@@ -49,9 +50,9 @@ public record AllowedNetworks(List<NetworkRange> ranges) {
     }
 
     /**
-     * Whether {@code instance} may be called without further checks, which is nearly always the case: no range was
-     * given, and its host is a name or an IPv4 address that is not link-local. Addresses that are never allowed are not
-     * valid hosts.
+     * Returns whether {@code instance} can skip the full address check. That is true if no range is configured, and the
+     * host is a name or an IPv4 address that is not link-local. {@link ServiceInstance} already rejects addresses that
+     * are never allowed.
      */
     public boolean isOrdinary(ServiceInstance instance) {
         String host = instance.host();
@@ -59,20 +60,19 @@ public record AllowedNetworks(List<NetworkRange> ranges) {
     }
 
     /**
-     * Returns {@code instance} if it may be called. A name is allowed: it is checked when it is resolved.
+     * Returns {@code instance} if it may be called. Host names pass this check, and are checked when they are resolved.
      *
-     * @throws IllegalArgumentException if its host is an address outside of these networks
+     * @throws IllegalArgumentException if the host is an IP address outside these networks
      */
     public ServiceInstance check(ServiceInstance instance) {
         return checked(instance, this::refusal);
     }
 
     /**
-     * Returns {@code instance} if it may be registered: its callers may allow other ranges than this process, but
-     * probably not link-local ones.
+     * Returns {@code instance} if this process may register it. The host does not have to be in the configured ranges,
+     * because the ranges restrict only outgoing calls.
      *
-     * @throws IllegalArgumentException if its host is an address that is never allowed, or a link-local address outside
-     *     of the ranges
+     * @throws IllegalArgumentException if the host is never allowed, or is a link-local address outside the ranges
      */
     public ServiceInstance checkOwn(ServiceInstance instance) {
         return checked(instance, this::special);
@@ -88,18 +88,18 @@ public record AllowedNetworks(List<NetworkRange> ranges) {
     }
 
     /**
-     * Returns the addresses of {@code host} that may be connected to. Only names are resolved with {@code dns}.
+     * Returns the allowed addresses of {@code host}. An IP literal is not passed to {@code dns}.
      *
-     * @throws UnknownHostException if there are none
+     * @throws UnknownHostException if the host has no allowed address
      */
     public List<InetAddress> lookup(String host, Dns dns) throws UnknownHostException {
         return allowed(host, IpLiteral.hasForm(host) ? List.of(InetAddress.getByName(host)) : dns.lookup(host));
     }
 
     /**
-     * Returns those of the {@code addresses} of {@code host} that may be connected to.
+     * Returns the allowed subset of the {@code addresses} of {@code host}.
      *
-     * @throws UnknownHostException if there are addresses, but none of them may
+     * @throws UnknownHostException if the list is not empty and contains no allowed address
      */
     List<InetAddress> allowed(String host, List<InetAddress> addresses) throws UnknownHostException {
         List<InetAddress> allowed = new ArrayList<>(addresses.size());
@@ -119,7 +119,7 @@ public record AllowedNetworks(List<NetworkRange> ranges) {
         return allowed;
     }
 
-    /** The rule that forbids calls to {@code address}; null if calls are allowed. */
+    /** Returns the rule that forbids calls to {@code address}, or null if calls are allowed. */
     private @Nullable String refusal(InetAddress address) {
         String special = special(address);
         if (special != null

@@ -2,17 +2,19 @@ package io.rollcall.internal.address;
 
 import org.jspecify.annotations.Nullable;
 
-/** Supplies the host of instances that are registered without one. Methods may block. Threadsafe. */
+/**
+ * Supplies the host for instances that are registered without a host. Implementations are thread-safe and may block.
+ */
 public interface HostAddress {
 
     /**
-     * Returns a name or an IP address, without brackets or scope.
+     * Returns a host name, or an IP address without brackets or scope.
      *
-     * @throws IllegalStateException if there is none
+     * @throws IllegalStateException if no suitable address is found
      */
     String get();
 
-    /** Returns whether {@code address}, which this object has supplied, no longer belongs to this host. */
+    /** Returns whether this machine has lost {@code address}, which this object supplied earlier. */
     default boolean isGone(String address) {
         return false;
     }

@@ -5,14 +5,10 @@ import java.net.UnknownHostException;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/**
- * IP addresses in text form, as opposed to host names. Nothing here ever queries DNS.
- *
- * <p>Immutable and threadsafe: all methods are pure functions.
- */
+/** Parses IP address literals without ever querying DNS. All methods are pure functions and are thread-safe. */
 public final class IpLiteral {
     private static final Pattern NUMBERS = Pattern.compile("[0-9.]+");
-    /** Parsers disagree on addresses with fewer numbers or with leading zeros. */
+    /** Matches only the strict IPv4 form, because parsers disagree about short forms and leading zeros. */
     private static final Pattern IPV4 = Pattern.compile("(0|[1-9][0-9]{0,2})(\\.(0|[1-9][0-9]{0,2})){3}");
 
     private static final Pattern IPV6 = Pattern.compile("[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*");
@@ -20,14 +16,14 @@ public final class IpLiteral {
     private IpLiteral() {}
 
     /**
-     * Whether {@code host} has the form of an IP address rather than of a name: digits and dots only, or with a colon.
-     * It need not be a valid one: {@code 999.1.1.1} has that form.
+     * Returns whether {@code host} looks like an IP address, which means that it has a colon or consists of digits and
+     * dots. Invalid addresses such as {@code 999.1.1.1} also match.
      */
     public static boolean hasForm(String host) {
         return host.indexOf(':') >= 0 || NUMBERS.matcher(host).matches();
     }
 
-    /** The address that {@code text} denotes, without brackets or scope; empty if it denotes none. */
+    /** Parses an IP address without brackets or scope. Returns empty if {@code text} is not a valid address. */
     static Optional<InetAddress> parse(String text) {
         if (!IPV4.matcher(text).matches() && !IPV6.matcher(text).matches()) {
             return Optional.empty();

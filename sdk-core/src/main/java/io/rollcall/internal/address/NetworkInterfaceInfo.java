@@ -9,16 +9,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * One network interface of this host.
+ * A network interface of this host.
  *
- * @param name for example {@code eth0}
- * @param loopback whether only this host can reach it
- * @param addresses its addresses
+ * @param name the interface name, such as {@code eth0}
+ * @param loopback whether this is a loopback interface
+ * @param addresses the addresses of the interface
  */
 record NetworkInterfaceInfo(String name, boolean loopback, List<InetAddress> addresses) {
     private static final Pattern CONTAINER_NAMES = Pattern.compile("(docker|veth|br-|virbr|cni|flannel|podman).*");
 
-    /** All interfaces that are up, in the system's order. */
+    /** Returns all interfaces that are up, in the order that the operating system reports them. */
     static List<NetworkInterfaceInfo> all() {
         try {
             return NetworkInterface.networkInterfaces()
@@ -35,12 +35,12 @@ record NetworkInterfaceInfo(String name, boolean loopback, List<InetAddress> add
             return nic.isUp()
                     ? Stream.of(new NetworkInterfaceInfo(nic.getName(), nic.isLoopback(), addresses))
                     : Stream.empty();
-        } catch (SocketException e) { // It has vanished meanwhile.
+        } catch (SocketException e) { // The interface was removed after it was listed.
             return Stream.empty();
         }
     }
 
-    /** Whether it is a container engine's bridge or virtual link, whose addresses other hosts cannot reach. */
+    /** Returns whether this is a bridge or virtual link of a container engine, which other hosts cannot reach. */
     boolean isContainerBridge() {
         return CONTAINER_NAMES.matcher(name).matches();
     }

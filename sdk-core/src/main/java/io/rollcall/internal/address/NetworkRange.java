@@ -6,10 +6,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A range of addresses in CIDR form: {@code 10.0.0.0/8}, {@code fd00::/8}; a single address without a length.
+ * An address range in CIDR notation, such as {@code 10.0.0.0/8} or {@code fd00::/8}. Without a prefix length, the range
+ * is a single address.
  *
- * @param network an address of the range; bits beyond the length do not count
- * @param bits the length of the prefix that addresses of the range share
+ * @param network any address in the range
+ * @param bits the prefix length in bits
  */
 record NetworkRange(InetAddress network, int bits) {
     private static final Pattern CIDR = Pattern.compile("([^/]+)(?:/(0|[1-9][0-9]{0,2}))?");
@@ -17,8 +18,8 @@ record NetworkRange(InetAddress network, int bits) {
     /**
      * Parses a range.
      *
-     * @param option where it was set, for the message
-     * @throws IllegalArgumentException if {@code cidr} is not in CIDR form
+     * @param option the name of the setting, for the error message
+     * @throws IllegalArgumentException if {@code cidr} is not in CIDR notation
      */
     static NetworkRange parse(String option, String cidr) {
         Matcher parts = CIDR.matcher(cidr);

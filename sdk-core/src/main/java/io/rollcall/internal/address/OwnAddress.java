@@ -20,19 +20,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The address under which others reach this process, from the first of these sources that yields one:
+ * Detects the address at which other processes can reach this process. The first of these sources that has an address
+ * is used:
  *
  * <ol>
- *   <li>the configured host,
- *   <li>an address within the preferred networks, in their order,
- *   <li>an address of the configured interface,
- *   <li>the local address of the route to the registry (a UDP socket is connected; no packet is sent),
- *   <li>any address that other hosts may reach.
+ *   <li>The configured host.
+ *   <li>An address in one of the preferred networks, in order of preference.
+ *   <li>An address of the configured interface.
+ *   <li>The local address of the route to the registry. A connected UDP socket reveals this address without sending a
+ *       packet.
+ *   <li>Any address that other hosts can reach.
  * </ol>
  *
- * Link-local addresses and those of container bridges are excluded, IPv6 scopes are removed, and loopback is used only
- * if the registry itself is on loopback. There are no reverse look-ups, and resolving the registry's name takes at most
- * 1 s. Immutable and threadsafe.
+ * <p>Automatic detection skips link-local addresses and container bridges, and strips IPv6 scopes. It picks loopback
+ * only if the registry itself is on loopback. Detection makes no reverse DNS lookups, and waits at most 1 s to resolve
+ * the registry's name.
+ *
+ * <p>This class is immutable and thread-safe.
  */
 public record OwnAddress(
         @Nullable String host,
@@ -64,14 +68,14 @@ public record OwnAddress(
     }
 
     /**
-     * Finds the address of this host.
+     * Creates a detector for the address of this host.
      *
      * @param host the configured host, or null
-     * @param preferredNetworks in CIDR form, the most preferred first
-     * @param interfaceName such as {@code eth0}, or null
-     * @param registry an endpoint of the registry, to which the route is determined
-     * @param blocking runs the look-up of the registry's name, which may block
-     * @throws IllegalArgumentException if a network is not in CIDR form
+     * @param preferredNetworks networks in CIDR notation, in order of preference
+     * @param interfaceName an interface name such as {@code eth0}, or null
+     * @param registry the registry endpoint whose route determines the local address
+     * @param blocking runs the DNS lookup of the registry, which may block
+     * @throws IllegalArgumentException if a network is not in CIDR notation
      */
     public static OwnAddress of(
             @Nullable String host,
@@ -84,8 +88,8 @@ public record OwnAddress(
     }
 
     /**
-     * Returns a copy that, if {@code last}, uses loopback only if there is no other address: for a registry agent on
-     * this host whose callers may be on other hosts.
+     * Returns a copy that uses loopback only as a last resort if {@code last} is true. This is needed when the registry
+     * is a local agent but callers run on other hosts.
      */
     public OwnAddress loopbackLast(boolean last) {
         return new OwnAddress(host, preferred, interfaceName, interfaces, route, last);
@@ -107,7 +111,10 @@ public record OwnAddress(
         return text(found);
     }
 
-    /** An interface that is down still counts, because its address works again when the link returns. */
+    /**
+     * Returns whether no interface has {@code address}. Interfaces that are down are included, because their address
+     * works again when the link recovers.
+     */
     @Override
     public boolean isGone(String address) {
         InetAddress detected = host == null ? IpLiteral.parse(address).orElse(null) : null;
@@ -122,8 +129,8 @@ public record OwnAddress(
     }
 
     /**
-     * Never returns loopback, and never leaves the configured networks or interface. A registration does not move back,
-     * so a fallback address would outlast a VPN that reconnects.
+     * Returns a new address, which is never loopback or link-local and stays within the configured network or
+     * interface. A registration never moves back, so a fallback address would remain in use after a VPN reconnects.
      */
     @Override
     public @Nullable String replacementFor(String gone) {
@@ -144,7 +151,8 @@ public record OwnAddress(
         return found == null ? onNamedInterface(present) : found;
     }
 
-    // Loops rather than streams: each lambda delays the start of an application, and this runs once.
+    // Returns the first address in a preferred network. Uses loops, because bootstrapping lambdas would slow down
+    // startup.
 
     private @Nullable InetAddress inPreferredNetwork(List<NetworkInterfaceInfo> present) {
         for (NetworkRange range : preferred) {
@@ -207,7 +215,7 @@ public record OwnAddress(
         return !address.isLinkLocalAddress() && !address.isLoopbackAddress();
     }
 
-    /** IPv4 before IPv6, otherwise the first. */
+    /** Returns the better address, preferring IPv4 and then the address that was found first. */
     private static InetAddress better(@Nullable InetAddress found, InetAddress next) {
         return found == null || next.getAddress().length < found.getAddress().length ? next : found;
     }

@@ -6,9 +6,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The addresses that a connection to an address can reach. IPv6 can embed an IPv4 address: an IPv4-mapped or
- * IPv4-compatible one stands for it (RFC 4291, section 2.5.5), while NAT64 (RFC 6052) and 6to4 (RFC 3056) lead to it as
- * well.
+ * Finds the IPv4 addresses that are embedded in IPv6 addresses. IPv4-mapped and IPv4-compatible addresses are
+ * equivalent to the embedded address (RFC 4291, section 2.5.5). NAT64 (RFC 6052) and 6to4 (RFC 3056) addresses are
+ * routed to the embedded address.
  */
 final class ReachedAddresses {
     private static final byte[] MAPPED = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, (byte) 0xFF, (byte) 0xFF};
@@ -18,7 +18,7 @@ final class ReachedAddresses {
 
     private ReachedAddresses() {}
 
-    /** The address itself, or the IPv4 address that it stands for; then the address that it leads to, if any. */
+    /** Returns {@code address} or its IPv4 equivalent, followed by the IPv4 address that it is routed to, if any. */
     static List<InetAddress> of(InetAddress address) {
         byte[] bytes = address.getAddress();
         if (bytes.length == 4) {
@@ -44,7 +44,7 @@ final class ReachedAddresses {
         try {
             return InetAddress.getByAddress(Arrays.copyOfRange(address, from, from + 4));
         } catch (UnknownHostException e) {
-            throw new IllegalStateException(e); // of four bytes there is always an address
+            throw new IllegalStateException(e); // Unreachable, as four bytes are always valid.
         }
     }
 }

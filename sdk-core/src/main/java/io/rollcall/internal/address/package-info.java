@@ -1,4 +1,7 @@
-/** Finds the address under which others reach this process. */
+/**
+ * Network address handling. {@code OwnAddress} detects the address that this process registers, and {@code
+ * AllowedNetworks} restricts the addresses that it calls.
+ */
 @NullMarked
 package io.rollcall.internal.address;
 

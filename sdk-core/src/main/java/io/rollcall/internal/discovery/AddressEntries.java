@@ -14,53 +14,63 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Chooses the entry that represents one address with several entries.
+ * Chooses which registry entry to use when several entries have the same address.
  *
- * <p>The newest entry normally decides, because the older entries may be left over from a crashed process. An entry
- * that drains or leaves also takes out the entries that are not newer. But to a caller, an older replica behind the
- * same router looks exactly like such a leftover. So if this rule takes the address out although an entry is UP and not
- * overdue, there are three cases:
+ * <p>Normally the newest entry wins, because older entries may be left over from a crashed process. When an entry
+ * drains or is removed, the same applies to all entries that are not newer. However, a live replica behind the same
+ * router looks exactly like a leftover entry. If this rule would disable an address that still has an UP entry with a
+ * current lease, there are three cases:
  *
  * <ol>
- *   <li>One process is registered twice. The address is out.
- *   <li>The address is <em>shared</em>: two processes have been listed together for longer than a leftover lasts. The
- *       address stays in use, and remains shared until only one entry is left.
- *   <li>Otherwise the address is a last resort.
+ *   <li>If one process is registered twice, the address gets no traffic.
+ *   <li>If two processes have been listed together for longer than a leftover entry can last, the address is
+ *       <em>shared</em>. A shared address keeps getting traffic, and stays shared until only one entry remains.
+ *   <li>Otherwise, the address is used only as a last resort.
  * </ol>
  *
- * <p>Not threadsafe.
+ * <p>This class is not thread-safe.
  */
 final class AddressEntries {
-    /** Bounds the work per address, because a registry's list is not bounded. */
+    /** Limits the work per address, because a registry can return any number of entries. */
     static final int MAX_REMEMBERED = 32;
 
-    /** Some registries keep listing a process that has left, and another process may get the address. */
+    /**
+     * How long the entries of a stopped process are ignored. The time is limited because another process may reuse the
+     * address.
+     */
     private static final long ENDED_NANOS = Duration.ofMinutes(2).toNanos();
 
     /** With its defaults, Eureka lists a crashed process for up to four minutes. */
     private static final long SHARED_AFTER_NANOS = Duration.ofMinutes(5).toNanos();
 
-    /** Foreign entries have generation 0. The clocks of different registries are not compared. */
+    /**
+     * Orders entries by precedence. Third-party entries have generation 0. Timestamps are compared only within one
+     * registry.
+     */
     private static final Comparator<Entry> PRECEDENCE = Comparator.comparing((Entry entry) -> !entry.isOverdue())
             .thenComparing(entry -> entry.instance().generation())
             .thenComparing(entry -> -entry.registry())
             .thenComparing(entry -> entry.instance().registeredAt())
             .thenComparing(entry -> entry.instance().status() != InstanceStatus.DOWN);
 
-    /** The entries that another entry took out when it left. They stay out until they change. */
+    /** The entries that are ignored because a duplicate entry was removed. An entry is used again when it changes. */
     private final Map<Entry, Ended> ended = new HashMap<>();
 
     private List<Entry> previous = List.of();
     private Map<Registrant, Long> listedSince = Map.of();
     private boolean isShared;
 
-    /** The entry that represents an address. If it is a last resort, it is UP. */
+    /** The entry that was chosen for an address. A last-resort entry always has the status UP. */
     record Choice(Entry entry, boolean isLastResort) {}
 
-    /** @param isSameProcess whether the entry certainly belongs to the process that left */
+    /**
+     * Records when an entry started to be ignored.
+     *
+     * @param isSameProcess whether the entry is known to belong to the process that deregistered
+     */
     private record Ended(long nanos, boolean isSameProcess) {}
 
-    /** A process: Rollcall's processes are identified by their generation, and foreign processes by their id. */
+    /** Identifies a process by its generation if Rollcall registered it, and otherwise by its id. */
     private record Registrant(long generation, String foreignId) {
         static Registrant of(Entry entry) {
             return new Registrant(
@@ -70,7 +80,7 @@ final class AddressEntries {
     }
 
     /**
-     * Takes the current entries of the address. Returns empty if all of them belong to a process that has left.
+     * Chooses among the current entries of the address. Returns empty if all entries belong to a deregistered process.
      *
      * @param hasLeft tests whether an entry that is no longer listed was removed on purpose
      */
@@ -88,12 +98,15 @@ final class AddressEntries {
         return choice;
     }
 
-    /** Returns whether the address has one entry, which is not affected by earlier entries. */
+    /** Returns whether the address has at most one entry, and no history that affects the choice. */
     boolean isSettled() {
         return previous.size() < 2 && ended.isEmpty();
     }
 
-    /** An own entry and a foreign entry do not make an address shared, because they are usually one process. */
+    /**
+     * Returns whether the address has become shared. A Rollcall entry and a third-party entry are not enough, because
+     * they usually describe the same process.
+     */
     private boolean haveOutlivedLeftovers(long nowNanos, List<Entry> entries) {
         Map<Registrant, Long> before = listedSince;
         listedSince = entries.stream()
@@ -110,7 +123,7 @@ final class AddressEntries {
     private void endWithDeparted(Set<Entry> listed, Predicate<Entry> hasLeft, long nowNanos) {
         Ended end = new Ended(nowNanos, isOneProcess(previous));
         for (Entry left : previous) {
-            // Without a generation or a time, the entry may be older than all others.
+            // An entry without a generation or a timestamp may be older than all other entries.
             boolean hasAge = !left.isForeign() || left.instance().registeredAt() > 0;
             if (hasAge && !listed.contains(left) && hasLeft.test(left)) {
                 previous.stream()
@@ -143,8 +156,9 @@ final class AddressEntries {
     }
 
     /**
-     * Returns whether one process is registered more than once. Either all entries have the same registrant, or there
-     * is one generation of Rollcall's and one foreign entry without a registration time, such as Nomad's in Consul.
+     * Returns whether one process is registered more than once. That is the case if all entries have the same
+     * registrant. It is also assumed if one Rollcall process is paired with one third-party entry without a timestamp,
+     * as Nomad creates in Consul.
      */
     private static boolean isOneProcess(List<Entry> entries) {
         List<Entry> heard = entries.stream().filter(entry -> !entry.isOverdue()).toList();
@@ -161,7 +175,10 @@ final class AddressEntries {
         return newer > 0 || (newer == 0 && isLatest);
     }
 
-    /** A foreign entry also drains Rollcall's entries, because an operator has taken the address out. */
+    /**
+     * Returns whether {@code entry} drains {@code other}. A draining third-party entry also drains Rollcall's entries,
+     * because it means that an operator disabled the address.
+     */
     private static boolean drains(Entry entry, Entry other) {
         return entry.instance().status() == InstanceStatus.DRAINING
                 && !entry.isOverdue()

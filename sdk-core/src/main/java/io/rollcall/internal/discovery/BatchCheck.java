@@ -13,15 +13,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks all watched services of one registry together, shortly before the first of them would be fetched. A service
- * that the registry confirms is not fetched for another TTL. Every other service keeps its schedule, so a check that
- * fails or hangs delays nothing.
+ * Revalidates all watched services of a registry with one request, shortly before the first service is due for a fetch.
+ * If the registry confirms that a service is unchanged, its next fetch is postponed by one TTL. All other services keep
+ * their schedule, so a failed or slow check delays nothing.
  *
- * <p><em>Concurrency:</em> only the sweep calls {@link #tick}. At most one check runs, on the executor.
+ * <p><em>Concurrency:</em> only the periodic sweep calls {@link #tick}. At most one check runs on the executor at a
+ * time.
  */
 final class BatchCheck {
     private static final Logger LOG = LoggerFactory.getLogger(BatchCheck.class);
-    /** With fewer services, single requests may cost less than a response that covers the whole registry. */
+    /** With fewer services, individual requests may be cheaper than one response that covers the whole registry. */
     static final int MIN_SERVICES = 10;
 
     private final int registry;
@@ -29,7 +30,7 @@ final class BatchCheck {
     private final Executor executor;
     private final Map<String, CachedService> services;
     private final long periodNanos;
-    /** Longer than the period, which leaves time for the request. */
+    /** The lookahead is longer than the check period, to leave time for the request. */
     private final long lookaheadNanos;
 
     private final AtomicBoolean running = new AtomicBoolean();
@@ -77,7 +78,7 @@ final class BatchCheck {
                 }
             }
         } catch (RuntimeException e) {
-            LOG.debug("Checking all services together failed; they are fetched one by one.", e);
+            LOG.debug("The batch check failed; fetching services individually.", e);
         } finally {
             running.set(false);
         }

@@ -9,10 +9,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A bounded share of an executor: at most {@code limit} of its tasks run at a time, the others wait in order. With a
- * limit of 1 tasks run one after the other. A task that throws is logged, and the next one runs.
+ * An executor that runs at most {@code limit} tasks concurrently on another executor. Further tasks wait in FIFO order.
+ * If a task throws an exception, the exception is logged and the next task runs.
  *
- * <p><em>Concurrency:</em> the queue and the count are guarded by this object's monitor; tasks run without it.
+ * <p><em>Concurrency:</em> this object's monitor guards the queue and the count of running tasks. Tasks run outside the
+ * monitor.
  */
 final class BoundedExecutor implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(BoundedExecutor.class);
@@ -27,7 +28,11 @@ final class BoundedExecutor implements Executor {
         this.limit = limit;
     }
 
-    /** @throws RejectedExecutionException if the underlying executor is closed */
+    /**
+     * Runs or queues {@code task}.
+     *
+     * @throws RejectedExecutionException if the underlying executor is shut down
+     */
     @Override
     public void execute(Runnable task) {
         synchronized (this) {
@@ -49,7 +54,7 @@ final class BoundedExecutor implements Executor {
                 waiting.clear();
             }
             throw e;
-        } catch (Error e) { // No thread may be available: waiting tasks run after the next task that is accepted.
+        } catch (Error e) { // Thread creation failed. Queued tasks run after the next accepted task.
             synchronized (this) {
                 running--;
             }
@@ -57,12 +62,12 @@ final class BoundedExecutor implements Executor {
         }
     }
 
-    /** Runs one task per submission, so that other users of the executor get their turn in between. */
+    /** Runs a single task and submits the next task separately, so that other users of the executor are not starved. */
     private void run(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException e) {
-            LOG.warn("A discovery task failed; the following ones still run.", e);
+            LOG.warn("A discovery task failed; continuing with the next task.", e);
         } finally {
             runNext();
         }
@@ -75,7 +80,7 @@ final class BoundedExecutor implements Executor {
                 submit(next);
             }
         } catch (RejectedExecutionException e) {
-            LOG.debug("The executor is closed: waiting tasks are dropped.", e);
+            LOG.debug("Dropping queued tasks because the executor is shut down.", e);
         }
     }
 

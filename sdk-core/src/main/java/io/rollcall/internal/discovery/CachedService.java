@@ -23,19 +23,20 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * One cached service: the views of the registries, nearly always of one, and the load balancer that serves them.
+ * The cache entry of one service. The entry merges the views from all registries into a snapshot, and passes each
+ * snapshot to the service's load balancer.
  *
- * <p><em>Concurrency:</em> views arrive on the watches' threads and from pulls; each is compared, stored and compiled
- * under {@code lock}, so snapshots reach the balancer in order; requests are made without it. Callers read
- * {@link #isKnown()} and the balancer, and take no lock once there is a first snapshot. Listeners are notified without
- * the lock: of a push on the watch's thread, else on a separate executor, as subscribers and stages are.
+ * <p><em>Concurrency:</em> views arrive on watch threads and fetch threads. Each view is compared, stored and compiled
+ * under {@code lock}, so snapshots reach the balancer in order. Registry requests and listeners run outside the lock.
+ * Callers take no lock after the first snapshot has arrived. Listeners are notified of pushed changes on the watch
+ * thread. All other notifications, subscribers and stages run on a separate executor.
  */
 public final class CachedService {
     private static final int SMALL = 100;
-    /** A service that has had no instances for this long is dropped from the cache until it is requested again. */
+    /** A service that has had no instances for this long is evicted from the cache. */
     private static final Duration FORGET_AFTER = Duration.ofMinutes(10);
 
-    /** A snapshot of an earlier run is used if the registries do not respond for this long. */
+    /** If no registry responds within this time, the snapshot on disk is used. */
     private static final long DISK_NANOS = Duration.ofSeconds(1).toNanos();
 
     private volatile LoadBalancer balancer;
@@ -49,7 +50,7 @@ public final class CachedService {
     /** Whether the application has asked for this service since the entry was created or reset. */
     private volatile boolean used;
 
-    /** Guards the views, too, and is not used elsewhere. */
+    /** Guards the mutable state of this entry and of its views. */
     private final Object lock = new Object();
 
     private final List<RegistryView> views;
@@ -61,8 +62,9 @@ public final class CachedService {
     private long emptySinceNanos;
 
     /**
-     * @param views the view that each registry has of the service, the preferred registry first; only this object may
-     *     use them
+     * Creates an entry that has no snapshot yet.
+     *
+     * @param views one view per registry, starting with the primary registry. This entry takes ownership of the views.
      */
     CachedService(
             LoadBalancer balancer,
@@ -86,26 +88,27 @@ public final class CachedService {
         return balancer;
     }
 
-    /** Whether there is a snapshot of this service, possibly empty, from a registry or from an earlier run. */
+    /** Returns whether this service has a snapshot from a registry or from disk. The snapshot may be empty. */
     public boolean isKnown() {
         return known;
     }
 
-    /** Returns whether the snapshot can be used without waiting: it is known, and its watch is not paused. */
+    /** Returns whether the snapshot can be used without waiting, which requires that no watch is paused. */
     public boolean isReady() {
         return known && paused.isEmpty();
     }
 
-    /** Waits as {@link #awaitKnown(CompletableFuture)} does, without an end of its own. */
+    /** Waits for the first snapshot for up to the lookup timeout. */
     void awaitKnown() {
         awaitKnown(new CompletableFuture<>());
     }
 
     /**
-     * Waits for the first snapshot, or for the refresh of a paused one. Does not block once a look-up has failed.
+     * Waits for the first snapshot, or for the refresh of a paused service. Does not block if a lookup has already
+     * failed.
      *
-     * @param end ends the wait of this caller
-     * @throws RegistryException if there is none within the look-up timeout, or before {@code end}
+     * @param end stops this caller's wait when it completes
+     * @throws RegistryException if no snapshot arrives before the lookup timeout or before {@code end} completes
      */
     public void awaitKnown(CompletableFuture<?> end) {
         noteActivity();
@@ -116,7 +119,7 @@ public final class CachedService {
         try {
             first.await(config.lookupTimeout(), end);
         } catch (RegistryException e) {
-            if (!end.isDone()) { // Otherwise the registry may respond in time for others.
+            if (!end.isDone()) { // If only this caller gave up, the registry may still respond in time.
                 views.forEach(this::restore);
             }
             if (!known) {
@@ -125,9 +128,7 @@ public final class CachedService {
         }
     }
 
-    /**
-     * Completes with the first snapshot. After a failed look-up this starts another one, and the stage reports that.
-     */
+    /** Returns a stage for the first snapshot. If the previous lookup failed, starts a new lookup. */
     public CompletionStage<ServiceSnapshot> ready() {
         noteActivity();
         if (isReady()) {
@@ -146,7 +147,7 @@ public final class CachedService {
         return notifier.subscribe(subscriber);
     }
 
-    /** Instances that are used although no registry lists them any more, because a registry seems to have lost them. */
+    /** Returns the instances that are still used although a registry appears to have lost them. */
     public List<ServiceInstance> retained() {
         ServiceSnapshot snapshot = balancer.snapshot();
         return snapshot.instances().stream()
@@ -154,14 +155,14 @@ public final class CachedService {
                 .toList();
     }
 
-    /** Excludes this service from being forgotten. */
+    /** Prevents this service from being evicted. */
     public void pin() {
         synchronized (lock) {
             pinned = true;
         }
     }
 
-    /** Starts the first look-up, on disk and in the registries. */
+    /** Starts the first lookup, both on disk and in the registries. */
     void start() {
         for (RegistryView view : views) {
             view.stored.read(e -> lookupFailed(view, e));
@@ -169,7 +170,7 @@ public final class CachedService {
         }
     }
 
-    /** A registry's watch, opened at {@code openedNanos}, received a view. */
+    /** Applies a view that was pushed by a watch opened at {@code openedNanos}. */
     void pushed(int registry, ServiceView received, long openedNanos) {
         RegistryView from = views.get(registry);
         ServiceView usable = from.source.restriction().apply(received);
@@ -177,10 +178,10 @@ public final class CachedService {
     }
 
     /**
-     * Applies a view that a test's registry in this JVM handed over. Until the application uses the service, each view
-     * gets a fresh balancer, so that the instances which a test adds one by one start as equals.
+     * Applies a view from a mock registry in this JVM. Until the application uses the service, each view gets a new
+     * balancer. As a result, instances that a test adds one by one all start with the same state.
      *
-     * @param reset whether to discard what was learned from calls and from earlier views
+     * @param reset whether to discard the state that was learned from calls and earlier views
      */
     public void refreshedByTest(
             int registry, ServiceView received, boolean reset, UnaryOperator<LoadBalancer> freshBalancer) {
@@ -207,7 +208,7 @@ public final class CachedService {
         notifier.deliverLater();
     }
 
-    /** Notes that the application uses this service, and returns this entry. */
+    /** Records that the application uses this service, and returns this entry. */
     public CachedService use() {
         if (!used) {
             used = true;
@@ -218,7 +219,7 @@ public final class CachedService {
 
     private void noteActivity() {
         if (activity.used()) {
-            balancer.tick(); // Otherwise the idle time would count against the outcomes of the next calls.
+            balancer.tick(); // Catch up, or the idle time would distort the statistics of the next calls.
         }
     }
 
@@ -227,14 +228,14 @@ public final class CachedService {
         return notifier.hasSubscribers() || activity.wasUsedRecently(now());
     }
 
-    /** A registry's watch has stopped reporting on this service until it is in use again. */
+    /** Records that a registry has paused the watch of this service until the service is used again. */
     void paused(int registry) {
         if (known && !isInUse()) {
             paused.add(views.get(registry));
         }
     }
 
-    /** A registry's watch learned that its last view is still current. */
+    /** Records that a watch has confirmed its last view as current. */
     void confirmed(int registry) {
         update(views.get(registry), Source.PUSH, RegistryView::confirm);
     }
@@ -253,12 +254,16 @@ public final class CachedService {
         }
     }
 
-    /** A {@link BatchCheck} found that the registry still has {@code unchanged}. */
+    /** Records that a {@link BatchCheck} has confirmed {@code unchanged} as current. */
     void checked(int registry, ServiceView unchanged) {
         update(views.get(registry), Source.PULL, view -> view.confirm(unchanged));
     }
 
-    /** @param change returns whether it changes what the view serves */
+    /**
+     * Modifies a view under the lock, and publishes a new snapshot if necessary.
+     *
+     * @param change modifies the view, and returns whether a new snapshot is needed
+     */
     private void update(RegistryView view, Source source, Predicate<RegistryView> change) {
         synchronized (lock) {
             List<ServiceInstance> before = balancer.snapshot().instances();
@@ -266,14 +271,15 @@ public final class CachedService {
                 replaceSnapshot(view.actual(source), Duration.ZERO);
                 together.changed(view, balancer.snapshot());
             }
-            // Some watches confirm every service each second. That only postpones the next fetch.
+            // Some watches confirm every service once per second. A mere confirmation does not resume a suspended
+            // service.
             if (views.size() > 1
                     || !view.isSteady()
                     || !before.equals(balancer.snapshot().instances())) {
                 activity.resume();
             }
         }
-        // A push is published at once, because waking another thread would cost more than the rest.
+        // Deliver pushed changes on this thread, because a thread handoff would cost more than the update itself.
         if (source == Source.PUSH) {
             paused.remove(view);
             notifier.deliver();
@@ -282,7 +288,11 @@ public final class CachedService {
         }
     }
 
-    /** As {@link RegistryView#watchFailed}. */
+    /**
+     * Records that a registry's watch received an error or invalid data.
+     *
+     * @see RegistryView#watchFailed
+     */
     void watchFailed(int registry, RegistryException cause, boolean ofAny) {
         synchronized (lock) {
             activity.resume();
@@ -298,7 +308,7 @@ public final class CachedService {
         paused.remove(views.get(registry));
     }
 
-    /** Fetches from each registry, unless a fetch from it is in progress. */
+    /** Fetches this service from every registry that has no fetch in progress. */
     void refresh() {
         views.forEach(this::refresh);
     }
@@ -312,7 +322,7 @@ public final class CachedService {
         try {
             view.fetches.execute(() -> fetch(view));
         } catch (RejectedExecutionException | Error e) {
-            failed(view, new RegistryException(Kind.UNAVAILABLE, "No thread can query the registry: " + e, e));
+            failed(view, new RegistryException(Kind.UNAVAILABLE, "No thread is available to query the registry: " + e, e));
         }
     }
 
@@ -355,10 +365,7 @@ public final class CachedService {
         }
     }
 
-    /**
-     * A registry has no data about this service. If the others and the stored snapshots have none either, the look-up
-     * has failed.
-     */
+    /** Handles a failed first fetch. The lookup fails only if no other registry and no snapshot file has data. */
     private void lookupFailed(RegistryView view, RegistryException e) {
         if (view.stored.isPending(e) || restore(view)) {
             return;
@@ -384,7 +391,7 @@ public final class CachedService {
         }
     }
 
-    /** Uses the available views as the first snapshot, if any registry has responded. Called under the lock. */
+    /** Publishes the first snapshot if at least one registry has responded. The caller must hold the lock. */
     private void settle() {
         if (!known && !closed && views.stream().anyMatch(RegistryView::hasResponded)) {
             publish(Source.PULL, Duration.ZERO);
@@ -392,16 +399,18 @@ public final class CachedService {
     }
 
     /**
-     * Publishes the views as a snapshot that was valid {@code age} ago. Called under the lock.
+     * Publishes the views as a snapshot with the given age. The caller must hold the lock.
      *
-     * @param source of what has changed
+     * @param source the origin of the change
      */
     private void publish(Source source, Duration age) {
         replaceSnapshot(source, age);
         notifier.deliverLater();
     }
 
-    /** The same, for callers that notify listeners without the lock. */
+    /**
+     * Replaces the snapshot and queues the notification. The caller must hold the lock, and must trigger the delivery.
+     */
     private void replaceSnapshot(Source source, Duration age) {
         ServiceSnapshot before = balancer.snapshot();
         ServiceSnapshot snapshot = together.snapshot(before, source, age);
@@ -418,8 +427,8 @@ public final class CachedService {
     }
 
     /**
-     * {@code instance} refused a connection: it is dropped if it is unconfirmed. In a large fleet that waits for the
-     * next tick, as many may refuse at once.
+     * Drops {@code instance} after it refused a connection, if the instance is unconfirmed. For a large service, the
+     * new snapshot waits for the next tick, because many instances may fail together.
      */
     void refused(ServiceInstance instance) {
         synchronized (lock) {
@@ -436,9 +445,10 @@ public final class CachedService {
     }
 
     /**
-     * Does periodic work: the end of retained instances, the fallback to disk, a fetch, the balancer's tick.
+     * Runs the periodic work, which expires retained instances, falls back to disk, starts due fetches and ticks the
+     * balancer.
      *
-     * @param isWatched whether the registry with this number pushes changes of this service now
+     * @param isWatched tests whether the registry with a given index currently pushes changes of this service
      */
     void tick(long nowNanos, IntPredicate isWatched) {
         boolean unused = activity.tick(nowNanos);
@@ -460,7 +470,10 @@ public final class CachedService {
         }
     }
 
-    /** A service without instances is not suspended, because the sweep has to evict it. */
+    /**
+     * Suspends this service until its next fetch, if it has no pending work. An empty service is never suspended,
+     * because the sweep has to evict it.
+     */
     private void suspendIfSteady(long nowNanos) {
         synchronized (lock) {
             if (anyRefused
@@ -500,7 +513,7 @@ public final class CachedService {
         return known && isUnused() && emptyNanos(nowNanos) >= FORGET_AFTER.toNanos();
     }
 
-    /** Whether it has no known instance, is not pinned, and has no subscriber. */
+    /** Returns whether this service has no instances and no subscribers, and is not pinned. */
     boolean isUnused() {
         synchronized (lock) {
             return !pinned
@@ -509,20 +522,20 @@ public final class CachedService {
         }
     }
 
-    /** How long it has had no instance. */
+    /** Returns how long this service has had no instances, in nanoseconds. */
     long emptyNanos(long nowNanos) {
         synchronized (lock) {
             return nowNanos - emptySinceNanos;
         }
     }
 
-    /** Ignores all later views. Callers have to follow the service anew. */
+    /** Evicts this entry, which then ignores all updates. Callers must look the service up again. */
     void forget() {
         end("Too many other services were requested meanwhile. Next: look it up again.");
         known = false;
     }
 
-    /** Ignores all later views. The last snapshot stays available. */
+    /** Closes this entry, which then ignores all updates. The last snapshot remains available. */
     void close() {
         end("The connection to the registry was closed. Next: connect again.");
         views.forEach(view -> view.stored.flush());

@@ -20,12 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notifies the SDK's listeners and the subscribers of one service of its changes, one at a time and in order: the
- * listeners, which must be quick, on the thread that delivers; subscribers, which may do anything, on the given
- * executor. A subscriber that throws is logged, and the others are still notified.
+ * Delivers the changes of one service to listeners and subscribers, one change at a time and in order. Listeners must
+ * be fast, and run on the delivering thread. Subscribers may be slow, and run on the given executor. If a subscriber
+ * throws an exception, the exception is logged and the remaining subscribers are still notified.
  *
- * <p><em>Concurrency:</em> threadsafe. Changes are delivered in the order of {@link #refreshed}, which the caller's
- * lock defines, by one thread at a time, without that lock. The queue is guarded by this object's monitor.
+ * <p><em>Concurrency:</em> this class is thread-safe, and its monitor guards the queue. The caller's lock determines
+ * the order of {@link #refreshed} calls. One thread at a time delivers the changes in that order, without holding the
+ * caller's lock.
  */
 final class ChangeNotifier {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeNotifier.class);
@@ -38,7 +39,7 @@ final class ChangeNotifier {
 
     private record Change(ServiceSnapshot before, ServiceSnapshot after) {}
 
-    /** @param listeners are notified before the subscribers */
+    /** Creates a notifier that notifies {@code listeners} before any subscribers. */
     ChangeNotifier(Executor executor, Listeners listeners) {
         this.executor = new BoundedExecutor(executor, 1);
         this.listeners = listeners;
@@ -54,7 +55,7 @@ final class ChangeNotifier {
         return !subscribers.isEmpty();
     }
 
-    /** The snapshot was replaced, possibly by one with the same instances. To be delivered soon. */
+    /** Queues a snapshot replacement for delivery. The two snapshots may have the same instances. */
     synchronized void refreshed(ServiceSnapshot before, ServiceSnapshot after) {
         changes.add(new Change(before, after));
     }
@@ -63,11 +64,11 @@ final class ChangeNotifier {
         try {
             executor.execute(this::deliver);
         } catch (RejectedExecutionException e) {
-            LOG.debug("The executor is closed: changes are not published.", e);
+            LOG.debug("Dropping change notifications because the executor is shut down.", e);
         }
     }
 
-    /** Delivers all changes so far, unless another thread is about to. Not to be called with a lock. */
+    /** Delivers all queued changes, unless another thread is already delivering. The caller must not hold a lock. */
     void deliver() {
         synchronized (this) {
             if (delivering) {
@@ -89,7 +90,7 @@ final class ChangeNotifier {
         }
     }
 
-    /** Null if there is none: then this thread stops delivering. */
+    /** Returns the next change. If the queue is empty, returns null and lets another thread deliver. */
     private synchronized @Nullable Change next() {
         Change next = changes.poll();
         delivering = next != null;
@@ -118,7 +119,7 @@ final class ChangeNotifier {
         try {
             executor.execute(() -> subscribers.forEach(subscriber -> notify(subscriber, event)));
         } catch (RejectedExecutionException e) {
-            LOG.debug("The executor is closed: {} is not published.", event.after(), e);
+            LOG.debug("Dropping the notification for {} because the executor is shut down.", event.after(), e);
         }
     }
 
@@ -126,7 +127,7 @@ final class ChangeNotifier {
         try {
             subscriber.accept(event);
         } catch (RuntimeException | Error e) {
-            LOG.warn("A subscriber of {} failed; the others are notified.", event.service(), e);
+            LOG.warn("A subscriber of {} threw an exception; notifying the remaining subscribers.", event.service(), e);
         }
     }
 }

@@ -8,15 +8,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest view of a service, and the rule by which another one replaces it: compare first, then store.
+ * Holds the newest view of a service, and decides whether an incoming view replaces it.
  *
- * <p>Revisions are comparable within one incarnation of the registry only. Between incarnations time decides: a view of
- * the previous incarnation is stale if its request or watch began before the current incarnation was first seen.
+ * <p>Revisions are comparable only within one incarnation of the registry. An incarnation lasts until the registry
+ * loses its data. A view from the previous incarnation is stale if its request or watch started before the current
+ * incarnation was first seen.
  *
- * <p>Not threadsafe.
+ * <p>This class is not thread-safe.
  */
 final class CurrentView {
-    /** The instances that are served although the registry does not list them. */
+    /** Tracks the instances that are still used although the registry no longer lists them. */
     LostInstances lost;
 
     private @Nullable ServiceView view;
@@ -37,8 +38,8 @@ final class CurrentView {
     /**
      * Applies {@code received} unless it is older than the current view.
      *
-     * @param requestedNanos when the request was sent, or the watch opened, that delivered it
-     * @return false if it is stale
+     * @param requestedNanos the start time of the request or watch that delivered the view
+     * @return false if the view is stale
      */
     boolean apply(ServiceView received, long requestedNanos, long nowNanos) {
         ServiceView current = view;
@@ -67,13 +68,16 @@ final class CurrentView {
         return true;
     }
 
-    /** Whether {@code other} has the revision and incarnation of the current view. */
+    /** Returns whether {@code other} has the same revision and incarnation as the current view. */
     boolean isCurrent(@Nullable ServiceView other) {
         ServiceView current = view;
         return current != null && other != null && !other.supersedes(current) && !current.supersedes(other);
     }
 
-    /** Only pulled views have a validator; keeping it lets the next fetch be conditional. */
+    /**
+     * Handles a view that equals the current view. Keeps the view if it has a validator, so that the next fetch can be
+     * conditional.
+     */
     private boolean confirmedBy(ServiceView same, long nowNanos) {
         lost.responded(nowNanos);
         if (same.validator() != null) {
@@ -82,30 +86,30 @@ final class CurrentView {
         return true;
     }
 
-    /** The current view if the registry reported it, or null if there is none or it is from disk. */
+    /** Returns the current view, or null if no view has come from the registry yet. */
     @Nullable
     ServiceView fromRegistry() {
         return fromDisk ? null : view;
     }
 
-    /** The revision of the current view, or 0. */
+    /** Returns the revision of the current view, or 0 if there is no view. */
     long revision() {
         ServiceView current = view;
         return current == null ? 0 : current.revision();
     }
 
-    /** The instances that callers see: those the registry lists, and those retained. */
+    /** Returns the listed instances plus the retained instances. */
     List<ServiceInstance> served() {
         ServiceView current = view;
         return current == null ? List.of() : lost.served(current);
     }
 
-    /** Whether the lease of a listed instance is overdue. */
+    /** Returns whether the registry reports the lease of {@code instance} as overdue. */
     boolean isSuspect(ServiceInstance instance) {
         return view != null && view.suspects().contains(instance.id());
     }
 
-    /** Whether {@code instance}, which is not listed any more, was removed on purpose. */
+    /** Returns whether {@code instance}, which is no longer listed, was removed on purpose. */
     boolean hasLeft(ServiceInstance instance) {
         return view != null && LostInstances.isRemoved(instance, view);
     }

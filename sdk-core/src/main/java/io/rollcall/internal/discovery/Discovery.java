@@ -23,23 +23,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The discovery cache: an {@link CachedService entry} for each requested service, one watch over all of them at each
- * registry, and a sweep that pulls the services that the watch has not renewed in time. The sweep skips
- * {@linkplain ServiceActivity idle services} until something is due.
+ * The discovery cache, which holds one {@link CachedService} for each requested service. One watch per registry keeps
+ * all entries up to date. A periodic sweep fetches any service that the watch has not refreshed in time. The sweep
+ * skips {@linkplain ServiceActivity idle services} until they have work due.
  *
- * <p>Wrong names do not pile up: a service without instances is forgotten after a while; beyond {@value #MAX_EMPTY} of
- * them, those that have been empty the longest are forgotten at once.
+ * <p>To keep misspelled names from accumulating, services without instances are evicted after a while. If more than
+ * {@value #MAX_EMPTY} services are empty, the services that have been empty the longest are evicted immediately.
  *
- * <p><em>Concurrency:</em> threadsafe. Entries are in a concurrent map and have their own locks; the sweep runs on the
- * scheduler and never blocks; pulls run on the registry's executor, at most {@value #MAX_PULLS} at a time, so that
- * heartbeats on the same executor get through.
+ * <p><em>Concurrency:</em> this class is thread-safe. Entries are stored in a concurrent map and have their own locks.
+ * The sweep runs on the scheduler and never blocks. At most {@value #MAX_PULLS} fetches run concurrently on each
+ * registry's executor, so that heartbeats on that executor are not starved.
  */
 public final class Discovery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
     private static final Duration SWEEP = Duration.ofMillis(250);
     private static final int MAX_PULLS = 2;
     private static final int MAX_EMPTY = 2_000;
-    /** The number of services that join between two counts of the empty ones. */
+    /** Empty services are counted each time this many services have been added. */
     private static final int COUNT_EVERY = 256;
 
     private final List<DiscoverySource> sources;
@@ -54,15 +54,15 @@ public final class Discovery implements AutoCloseable {
     private final List<BatchCheck> checks = new ArrayList<>();
     private final ScheduledFuture<?> sweeping;
     private volatile boolean closed;
-    /** How many feeds are not connected. Guarded by this object's monitor. */
+    /** The number of disconnected feeds, guarded by this object's monitor. */
     private int disconnected;
 
     /**
-     * An empty cache.
+     * Creates an empty cache.
      *
-     * @param sources the registries, the preferred one first
-     * @param balancers creates the load balancer of a newly followed service
-     * @param listeners receive discovery's events
+     * @param sources the registries, starting with the primary registry
+     * @param balancers creates the load balancer for a new service
+     * @param listeners receive the discovery events
      */
     public Discovery(
             List<DiscoverySource> sources,
@@ -94,7 +94,7 @@ public final class Discovery implements AutoCloseable {
                         () -> guarded(this::sweep), SWEEP.toNanos(), SWEEP.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Changes are pushed while all registries but the fallback push theirs. */
+    /** Reports the watch as connected only while all registries except the fallback are connected. */
     private synchronized void connectionChanged(boolean now) {
         boolean before = disconnected == 0;
         disconnected += now ? -1 : 1;
@@ -105,9 +105,9 @@ public final class Discovery implements AutoCloseable {
     }
 
     /**
-     * Returns the entry of {@code service}. A new entry is looked up at once, in the background.
+     * Returns the entry of {@code service}. If the entry is new, starts its lookup in the background.
      *
-     * @throws IllegalStateException if this is closed
+     * @throws IllegalStateException if this cache is closed
      */
     public CachedService follow(String service) {
         CachedService known = entries.get(service);
@@ -116,7 +116,7 @@ public final class Discovery implements AutoCloseable {
         }
         if (closed) {
             throw new IllegalStateException(
-                    "The connection to the registry is closed: nothing can be looked up. Next: connect again.");
+                    "Cannot look up services because the connection to the registry is closed. Next: connect again.");
         }
         CachedService fresh = new CachedService(balancers.apply(service), listeners, runtime, config, views(service));
         CachedService other = entries.putIfAbsent(service, fresh);
@@ -140,7 +140,7 @@ public final class Discovery implements AutoCloseable {
         return views;
     }
 
-    /** The unconfirmed {@code instance} refused a connection: it is dropped. */
+    /** Drops {@code instance} after it refused a connection, if the instance is unconfirmed. */
     public void refused(ServiceInstance instance) {
         CachedService entry = entries.get(instance.service());
         if (entry != null) {
@@ -185,7 +185,7 @@ public final class Discovery implements AutoCloseable {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
-            LOG.warn("A part of the discovery sweep failed; the rest and the next sweep still run.", e);
+            LOG.warn("A step of the discovery sweep failed; continuing with the remaining steps.", e);
         }
     }
 
@@ -212,7 +212,7 @@ public final class Discovery implements AutoCloseable {
         }
     }
 
-    /** Ends the watch and all fetches. First look-ups that are pending fail. */
+    /** Stops all watches and fetches, and fails any pending first lookups. */
     @Override
     public void close() {
         closed = true;

@@ -5,27 +5,30 @@ import io.rollcall.time.Backoff;
 import java.time.Duration;
 
 /**
- * How fresh cached services are kept.
+ * The timing settings of the discovery cache.
  *
- * @param ttl after which a service is fetched again while the watch is connected
- * @param unwatchedTtl the same while it is not connected. A service without instances is fetched after this time too,
- *     then after twice and four times as long, up to the TTL
- * @param lookupTimeout how long the first look-up of a service may block its caller
- * @param protection how long instances are retained after the registry lost them, rather than removed them
+ * @param ttl the time after which a service is fetched again while the watch is connected
+ * @param unwatchedTtl the time after which a service is fetched again while the watch is disconnected. For an empty
+ *     service, the fetch interval starts at this value and doubles up to {@code ttl}.
+ * @param lookupTimeout how long the first lookup of a service may block its caller
+ * @param protection how long instances are retained after the registry appears to have lost them
  */
 public record DiscoveryConfig(Duration ttl, Duration unwatchedTtl, Duration lookupTimeout, Duration protection) {
     private static final Duration UNWATCHED = Duration.ofSeconds(5);
     private static final Duration FIRST_RETRY = Duration.ofMillis(100);
-    /** The number of fetches within the protection time that confirm or refute a loss. */
+    /** The number of fetches during the retention period that check whether lost instances have returned. */
     private static final int CONFIRMING_FETCHES = 6;
 
-    /** A config with the given TTL, and at most 5 s while the watch is not connected. */
+    /** Creates a configuration with the given TTL. While the watch is disconnected, the TTL is capped at 5 s. */
     public static DiscoveryConfig of(Duration ttl, Duration lookupTimeout, Duration protection) {
         Duration unwatched = ttl.compareTo(UNWATCHED) < 0 ? ttl : UNWATCHED;
         return new DiscoveryConfig(ttl, unwatched, lookupTimeout, protection);
     }
 
-    /** Up to a fifth ahead of the TTL, so that the services of a process, and of its neighbours, are spread out. */
+    /**
+     * Returns the delay until the next regular fetch. Jitter shortens the delay by up to 20%, to spread the fetches
+     * out.
+     */
     long refreshNanos(boolean watched, int emptyResponses, Randomness randomness) {
         long nanos = emptyResponses == 0
                 ? (watched ? ttl : unwatchedTtl).toNanos()
@@ -33,7 +36,7 @@ public record DiscoveryConfig(Duration ttl, Duration unwatchedTtl, Duration look
         return early(nanos, randomness);
     }
 
-    /** The same while instances are retained that the registry seems to have lost. */
+    /** Returns the delay until the next fetch while lost instances are being retained. */
     long confirmNanos(Randomness randomness) {
         return early(Math.min(unwatchedTtl.toNanos(), protection.toNanos() / CONFIRMING_FETCHES), randomness);
     }
@@ -42,19 +45,21 @@ public record DiscoveryConfig(Duration ttl, Duration unwatchedTtl, Duration look
         return (long) (nanos * (1 - randomness.unit() / 5));
     }
 
-    /** Between responses that are no further apart than this, the registry counts as responsive. */
+    /** Returns the longest gap between two responses during which the registry still counts as responsive. */
     Duration confirmationWindow() {
         return protection.multipliedBy(2).dividedBy(CONFIRMING_FETCHES);
     }
 
-    /** Any time within the shorter TTL: full jitter, so that clients do not all fetch when the registry returns. */
+    /**
+     * Returns a random delay of up to {@code unwatchedTtl}, so that clients do not all fetch together after an outage.
+     */
     long soonNanos(Randomness randomness) {
         return (long) (unwatchedTtl.toNanos() * randomness.unit());
     }
 
     /**
-     * The wait for a fetch after an invalid push: as after a failed fetch, but longer if all services are fetched
-     * because the push did not name its service.
+     * Returns the delay before a fetch that replaces an invalid push. The delay is longer if the push named no service,
+     * because all services must then be fetched.
      */
     long insteadNanos(int failures, boolean ofAny, Randomness randomness) {
         return ofAny
@@ -62,7 +67,10 @@ public record DiscoveryConfig(Duration ttl, Duration unwatchedTtl, Duration look
                 : retryNanos(failures, false, randomness);
     }
 
-    /** Exponential backoff with full jitter, from 100 ms to the shorter TTL, or to the TTL after a refusal. */
+    /**
+     * Returns an exponential backoff with full jitter, from 100 ms up to {@code unwatchedTtl}. After an authorization
+     * failure, the backoff grows up to {@code ttl}.
+     */
     long retryNanos(int failures, boolean refused, Randomness randomness) {
         return new Backoff(FIRST_RETRY, refused ? ttl : unwatchedTtl).fullJitterNanos(failures, randomness);
     }

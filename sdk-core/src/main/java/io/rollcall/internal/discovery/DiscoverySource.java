@@ -8,13 +8,14 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * A registry in which services are discovered.
+ * A registry that is used for discovery.
  *
- * @param registry the registry
- * @param io runs requests to it. A registry that hangs occupies these threads, so each has its own
- * @param restriction removes forbidden instances from each view, fetched or pushed; threadsafe
- * @param files the file in which a service is stored for the next run
- * @param isFallback whether its instances only count while another registry is out of reach
+ * @param registry the client of the registry
+ * @param io runs requests to the registry. Each registry has its own executor, because a hanging registry blocks these
+ *     threads.
+ * @param restriction a thread-safe filter that removes disallowed instances from each view
+ * @param files returns the snapshot file of a service
+ * @param isFallback whether the instances from this registry are used only while another registry is unreachable
  */
 public record DiscoverySource(
         RegistryBackend registry,

@@ -16,28 +16,33 @@ import java.util.stream.IntStream;
 import okhttp3.HttpUrl;
 
 /**
- * Reduces the entries of a service to one per address, so that each address gets one share of the traffic. An address
- * has several entries if a process crashed and came back with another id, if another tool also registers the process,
- * if the process is in several registries, or if replicas register the address of their router. {@link AddressEntries}
- * chooses among them.
+ * Reduces the registry entries of a service to one per address, so that no address gets a double share of traffic.
+ * {@link AddressEntries} chooses the entry for each address. Duplicate entries have these causes:
  *
- * <p>An address that is a last resort counts as UP if no other address takes traffic. Otherwise it counts as DRAINING,
- * so the balancer uses it only for requests whose route allows no instance that is UP.
+ * <ul>
+ *   <li>A process crashed and restarted with a different id.
+ *   <li>Another tool also registers the process.
+ *   <li>The process is registered in several registries.
+ *   <li>Several replicas register the address of their router.
+ * </ul>
  *
- * <p>Not threadsafe.
+ * <p>A last-resort address counts as UP if no other address accepts traffic. Otherwise it counts as DRAINING, so the
+ * balancer uses it only if a request's route matches no UP instance.
+ *
+ * <p>This class is not thread-safe.
  */
 final class DuplicateEntries {
-    /** The limit of {@link ServiceInstance}. */
+    /** The maximum number of metadata entries that {@link ServiceInstance} allows. */
     private static final int MAX_METADATA = 64;
 
-    /** The addresses whose earlier entries still matter. */
+    /** The history of each address whose earlier entries still affect the choice. */
     private final Map<String, AddressEntries> remembered = new HashMap<>();
 
     /**
-     * An entry of a registry's list.
+     * An instance as listed by one registry.
      *
-     * @param registry the registry's number
-     * @param isOverdue whether the registry has not heard from the instance
+     * @param registry the index of the registry
+     * @param isOverdue whether the registry has stopped receiving heartbeats from the instance
      */
     record Entry(ServiceInstance instance, int registry, boolean isOverdue) {
         Entry draining() {
@@ -45,7 +50,10 @@ final class DuplicateEntries {
                     instance.toBuilder().status(InstanceStatus.DRAINING).build(), registry, isOverdue);
         }
 
-        /** The mark tells the relay, and people, that neither the instance nor an operator has set the status. */
+        /**
+         * Returns a DRAINING copy of this entry. A metadata flag shows the relay and users that Rollcall set the
+         * status, not an operator.
+         */
         Entry asLastResort() {
             ServiceInstance.Builder marked = instance.toBuilder().status(InstanceStatus.DRAINING);
             if (instance.metadata().size() < MAX_METADATA) {
@@ -64,7 +72,10 @@ final class DuplicateEntries {
         }
     }
 
-    /** Returns whether the only registry, whose last list was {@code before}, lists no address twice. */
+    /**
+     * Returns whether {@code served} has no duplicate addresses and no history applies. {@code before} is the previous
+     * list of the same registry.
+     */
     boolean areNone(List<ServiceInstance> served, List<ServiceInstance> before) {
         Set<String> addresses = new HashSet<>();
         boolean areAsBefore = served.size() == before.size()
@@ -75,7 +86,7 @@ final class DuplicateEntries {
                 && (areAsBefore || served.stream().allMatch(instance -> addresses.add(address(instance))));
     }
 
-    /** Returns the host and port in a canonical spelling. */
+    /** Returns the host and port in canonical form. */
     private static String address(ServiceInstance instance) {
         String host = instance.host();
         if (host.indexOf(':') >= 0) {

@@ -10,11 +10,11 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The wait for the first snapshot of a service. All waiting callers share one look-up. Once a look-up has failed, or a
- * caller has timed out, later callers do not block: they get that failure at once, until a snapshot arrives.
+ * Lets callers wait for the first snapshot of a service. All waiting callers share one lookup. After a failure or a
+ * timeout, later callers fail immediately until a snapshot arrives.
  *
- * <p><em>Concurrency:</em> guarded by this object's monitor, which is never held while waiting or while foreign code
- * runs.
+ * <p><em>Concurrency:</em> this object's monitor guards the state. The monitor is never held while waiting or while
+ * application code runs.
  */
 final class FirstLookup {
     private final String service;
@@ -46,7 +46,7 @@ final class FirstLookup {
         pending.completeExceptionally(e);
     }
 
-    /** No look-up follows. */
+    /** Fails the lookup permanently. */
     void end(RegistryException reason) {
         synchronized (this) {
             failure = reason;
@@ -55,7 +55,7 @@ final class FirstLookup {
         failed(reason);
     }
 
-    /** Completes with the first snapshot. After a failure it reports the next look-up, if there is one. */
+    /** Returns a future for the first snapshot. After a failure, the future reports the result of the next lookup. */
     synchronized CompletableFuture<ServiceSnapshot> next() {
         if (future.isCompletedExceptionally() && !over) {
             future = new CompletableFuture<>();
@@ -66,8 +66,8 @@ final class FirstLookup {
     /**
      * Waits for the first snapshot.
      *
-     * @param end ends the wait of this caller, whose limits say nothing about the registry
-     * @throws RegistryException if the look-up failed, or does not end within {@code timeout}, or before {@code end}
+     * @param end stops this caller's wait without marking the lookup as failed
+     * @throws RegistryException if the lookup fails, {@code timeout} passes, or {@code end} completes first
      */
     void await(Duration timeout, CompletableFuture<?> end) {
         CompletableFuture<ServiceSnapshot> pending;
@@ -90,7 +90,7 @@ final class FirstLookup {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new RegistryException(
-                    RegistryException.Kind.TIMEOUT, "Interrupted while " + service + " was looked up.", e);
+                    RegistryException.Kind.TIMEOUT, "Interrupted while looking up " + service + ".", e);
         }
     }
 
@@ -104,7 +104,7 @@ final class FirstLookup {
 
     private synchronized RegistryException withAdvice(RegistryException cause) {
         String message = "Nothing is known of " + service + " yet: " + cause.getMessage()
-                + (over ? "" : " The look-up goes on, and ready() waits for it.");
+                + (over ? "" : " The lookup continues in the background, and ready() waits for it.");
         return new RegistryException(cause.kind(), message, cause);
     }
 }

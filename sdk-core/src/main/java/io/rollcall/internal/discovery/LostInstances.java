@@ -18,60 +18,60 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The instances of one service that a registry <em>lost</em> rather than removed. They are served for a bounded time,
- * because they are most likely alive and about to register again.
+ * Tracks the instances of one service that a registry <em>lost</em> rather than removed. Lost instances keep getting
+ * calls for a limited time, because they are probably running and about to register again.
  *
- * <p>Instances that were UP and are missing from the next view are lost
+ * <p>An instance that was UP and is missing from the next view counts as lost in two cases:
  *
  * <ul>
- *   <li>if the view is of another incarnation: a registry that starts empty learns of its instances one by one;
- *   <li>if, within one incarnation, two or more of them are missing at once and none is left, unless the registry
- *       reports that they were removed. Instances usually end one by one and drain first; a whole fleet that is gone in
- *       one step was more likely dropped by the registry.
+ *   <li>The view comes from a new incarnation of the registry. A registry that restarts empty learns about its
+ *       instances one by one.
+ *   <li>Two or more instances disappear together, no instance remains, and the registry does not report them as
+ *       removed. A real shutdown usually drains instances one by one, so a registry failure is more likely.
  * </ul>
  *
- * <p>Instances whose leases expire one by one are believed to have ended, as long as they are few. Once those that
- * expired within the bound are two or more, and more than those that are still up, the network between instances and
- * registry is the more likely cause: until that changes they are served as well, as Eureka's self-preservation and
- * Envoy's panic do.
+ * <p>If the previous view came from disk, only the first case applies, because the file may be old.
  *
- * <p>After a view from disk only the first rule applies: much may have happened since it was written.
+ * <p>When a few leases expire, the instances are assumed to have stopped. If at least two leases expired within the
+ * retention period and they outnumber the UP instances, a network failure is more likely. The expired instances are
+ * then retained too, as in Eureka's self-preservation mode and Envoy's panic mode.
  *
- * <p>Every other removal takes effect at once: the last instance that deregisters, any that was draining or down
- * before, some of many. An instance is retained until it is listed again, or until the bound ends, whichever comes
- * first. The bound runs from the moment the instance was lost, whatever the registry reports later, but only in
- * {@linkplain ResponsiveTime time in which it responds}: a registry that is emptied and then becomes unreachable, or
- * that crashes after each start, removes no instance.
+ * <p>All other removals take effect immediately. Examples are the deregistration of the last instance, and the removal
+ * of an instance that was DRAINING or DOWN.
  *
- * <p>Some registries list such an instance on: as a suspect that is UP, if they preserve it themselves, or as one that
- * is DOWN, which counts as expired.
+ * <p>An instance is retained until the registry lists it again or the retention period ends. The period starts when the
+ * instance is lost, and advances only {@linkplain ResponsiveTime while the registry responds}. A registry that restarts
+ * empty and then fails again therefore removes no instances.
  *
- * <p>Only a call can tell whether an unconfirmed instance is dead: if it refuses the connection, a retained or suspect
- * instance is dropped until the registry hears from it.
+ * <p>Some registries keep listing an instance whose lease is overdue, which is called a suspect. A suspect that is UP
+ * is being preserved by the registry. A suspect that is DOWN counts as expired.
  *
- * <p>Not threadsafe.
+ * <p>Only a call can show whether an unconfirmed instance is dead. If a retained or suspect instance refuses a
+ * connection, it is dropped until the registry confirms it again.
+ *
+ * <p>This class is not thread-safe.
  */
 final class LostInstances {
     private final long boundNanos;
     private final ResponsiveTime time;
-    /** How many instances the registry listed as UP when an instance was last in doubt. */
+    /** The number of UP instances in the last view that was compared in full. */
     private long up;
 
     private final Map<String, Retained> retained = new LinkedHashMap<>();
     private final Map<String, Retained> expired = new LinkedHashMap<>();
     /**
-     * The instances that left without a known reason: a registry may hide an instance before it reports that its lease
-     * expired.
+     * The instances that disappeared for an unknown reason. A registry may hide an instance before it reports the
+     * expired lease.
      */
     private final Map<String, Retained> unexplained = new LinkedHashMap<>();
-    /** Whether the registry reports reasons at all. */
+    /** Whether the registry has ever reported why an instance was removed. */
     private boolean reportsDepartures;
-    /** The instances listed as UP. */
+    /** The instances that the registry lists as UP although their leases are overdue. */
     private Map<String, ServiceInstance> suspects = Map.of();
-    /** Suspects and instances kept here that refused a connection. */
+    /** The suspect or retained instances that refused a connection. */
     private final Map<String, ServiceInstance> refused = new HashMap<>();
 
-    /** @param lostAt in responsive time */
+    /** A retained instance and the time when it was lost, measured by {@link ResponsiveTime}. */
     private record Retained(ServiceInstance instance, long lostAt) {}
 
     LostInstances(DiscoveryConfig config) {
@@ -87,13 +87,13 @@ final class LostInstances {
         time.failed();
     }
 
-    /** Replaces {@code before} by {@code after}, and decides which instances were lost in between. */
+    /** Compares two consecutive views, and records which instances were lost between them. */
     void update(@Nullable ServiceView before, ServiceView after, long nowNanos) {
         boolean lost = before != null && (isNewIncarnation(before, after) || isFleetGoneAtOnce(before, after));
         update(before, after, lost, nowNanos);
     }
 
-    /** The same where {@code before} was stored by an earlier run. */
+    /** Compares a view from disk with the first view from the registry, and records which instances were lost. */
     void updateFromDisk(@Nullable ServiceView before, ServiceView after, long nowNanos) {
         update(before, after, before != null && isNewIncarnation(before, after), nowNanos);
     }
@@ -105,7 +105,10 @@ final class LostInstances {
         }
     }
 
-    /** Nearly always true: then only an instance that left can be lost. */
+    /**
+     * Returns whether there are no unconfirmed instances. In this common case, an update matters only if the instance
+     * ids have changed.
+     */
     private boolean isNobodyInDoubt(ServiceView after) {
         return after.suspects().isEmpty()
                 && suspects.isEmpty()
@@ -148,7 +151,7 @@ final class LostInstances {
         refused.values().removeIf(instance -> !isInDoubt(instance));
     }
 
-    /** Removes the instances from {@code some} whose reason is known now. */
+    /** Removes from {@code some} the instances whose removal reason is now known. */
     private void explain(Map<String, Retained> some, ServiceView after) {
         some.values().removeIf(left -> {
             Departure departure = after.departures().get(left.instance.id());
@@ -159,7 +162,10 @@ final class LostInstances {
         });
     }
 
-    /** An instance whose bound has ended stays out, however long it is listed. */
+    /**
+     * Records the instances that the registry lists as expired. An instance is not retained again after its retention
+     * period has ended.
+     */
     private void addExpired(Map<String, ServiceInstance> there, @Nullable ServiceView before, long nowNanos) {
         if (there.isEmpty() || boundNanos <= 0) {
             return;
@@ -183,12 +189,12 @@ final class LostInstances {
         }
     }
 
-    /** Whether so many leases expired that the network is the more likely cause. */
+    /** Returns whether so many leases have expired that a network failure is the likely cause. */
     private boolean isPreserving() {
         return expired.size() >= 2 && expired.size() > up;
     }
 
-    /** Drops instances whose bound has ended. Returns whether there were any. */
+    /** Drops the instances whose retention period has ended. Returns whether any of them was still in use. */
     boolean expire(long nowNanos) {
         boolean preserved = isPreserving();
         Predicate<Retained> isOver = r -> time.at(nowNanos) - r.lostAt >= boundNanos;
@@ -197,16 +203,16 @@ final class LostInstances {
         return (expired.values().removeIf(isOver) && preserved) || any;
     }
 
-    /** Returns whether {@link #expire} has anything to wait for. */
+    /** Returns whether any instance is waiting for its retention period to end. */
     boolean hasDeadlines() {
         return !retained.isEmpty() || !expired.isEmpty() || !unexplained.isEmpty();
     }
 
     /**
-     * {@code instance} refused a connection: it is dropped if the registry has not heard from it. It still counts as an
-     * expired lease, so that the other instances keep their protection.
+     * Drops {@code instance} after it refused a connection, if the instance is unconfirmed. The instance still counts
+     * as an expired lease, so that the other instances stay retained.
      *
-     * @return whether it was served until now
+     * @return whether the instance was in use until now
      */
     boolean refused(ServiceInstance instance) {
         String id = instance.id();
@@ -225,7 +231,7 @@ final class LostInstances {
         return isSame(suspects.get(id), instance) || isSame(lost == null ? null : lost.instance, instance);
     }
 
-    /** Whether it is the same process at the same address. */
+    /** Returns whether both instances have the same generation and address. */
     private static boolean isSame(@Nullable ServiceInstance one, ServiceInstance other) {
         return one != null
                 && one.generation() == other.generation()
@@ -234,7 +240,7 @@ final class LostInstances {
 
     List<ServiceInstance> retained() {
         Map<String, ServiceInstance> unheard = unheard();
-        if (unheard.isEmpty()) { // nearly always, and asked for with each change
+        if (unheard.isEmpty()) { // This fast path is taken for almost every update.
             return List.of();
         }
         return unheard.values().stream()
@@ -242,7 +248,7 @@ final class LostInstances {
                 .toList();
     }
 
-    /** The retained instances, including dropped ones. */
+    /** Returns the retained instances by id, including instances that were dropped. */
     private Map<String, ServiceInstance> unheard() {
         if (retained.isEmpty() && expired.isEmpty()) {
             return Map.of();
@@ -255,7 +261,7 @@ final class LostInstances {
         return all;
     }
 
-    /** The instances that callers see: those the registry lists, without dropped instances, and the retained ones. */
+    /** Returns the listed and retained instances, except for instances that were dropped. */
     List<ServiceInstance> served(ServiceView view) {
         List<ServiceInstance> kept = retained();
         if (kept.isEmpty() && refused.isEmpty()) {
@@ -268,7 +274,7 @@ final class LostInstances {
         return List.copyOf(all.values());
     }
 
-    /** The unconfirmed instances, which the registry has not heard from. */
+    /** Returns the ids of the retained, suspect and dropped instances. */
     UnconfirmedInstances unconfirmed() {
         Set<String> unheard = unheard().keySet();
         if (unheard.isEmpty() && suspects.isEmpty()) {
@@ -308,7 +314,7 @@ final class LostInstances {
                 .collect(Collectors.toMap(ServiceInstance::id, i -> i, (one, other) -> other, LinkedHashMap::new));
     }
 
-    /** Whether {@code instance}, which {@code after} does not list any more, was removed on purpose. */
+    /** Returns whether {@code instance}, which is missing from {@code after}, was removed on purpose. */
     static boolean isRemoved(ServiceInstance instance, ServiceView after) {
         Departure reason = after.departures().get(instance.id());
         return reason == null ? instance.status() == InstanceStatus.DRAINING : reason != Departure.EXPIRED;

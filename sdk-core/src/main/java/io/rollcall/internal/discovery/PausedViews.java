@@ -10,17 +10,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The views of one service that a watch has {@linkplain io.rollcall.registry.WatchListener#paused paused}. They may be
- * a minute old, and another process may have an instance's address by then. So the next use waits for a refresh.
+ * The views of one service whose watch is {@linkplain io.rollcall.registry.WatchListener#paused paused}. A paused view
+ * may be a minute old, and another process may have taken over an instance's address. The next use of the service
+ * therefore waits for a refresh.
  *
- * <p><em>Concurrency:</em> threadsafe. State changes under this object's monitor, and {@link #isEmpty()} takes no lock.
- * The future may complete under the service's lock, so application code must depend on it asynchronously.
+ * <p><em>Concurrency:</em> this class is thread-safe. State changes happen under this object's monitor, and {@link
+ * #isEmpty()} takes no lock. The future may complete under the service's lock, so application callbacks must be
+ * attached asynchronously.
  */
 final class PausedViews {
     private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(1);
 
     private final List<RegistryView> views = new ArrayList<>();
-    /** Null if no view is paused. */
+    /** Completes when the paused views have been refreshed. The field is null if no view is paused. */
     private volatile @Nullable CompletableFuture<Void> refreshed;
 
     private boolean refreshing;
@@ -38,7 +40,7 @@ final class PausedViews {
         }
     }
 
-    /** Notes that waiting for {@code view} is pointless: it is watched again, or its registry is down. */
+    /** Stops waiting for {@code view}, because it is watched again or its registry is down. */
     synchronized void remove(RegistryView view) {
         CompletableFuture<Void> waiting = refreshed;
         if (views.remove(view) && views.isEmpty() && waiting != null) {
@@ -47,14 +49,16 @@ final class PausedViews {
         }
     }
 
-    /** Notes that a fetch has ended. After a periodic fetch, which no caller waits for, the view stays paused. */
+    /** Records that a fetch has completed. The view stays paused if no caller was waiting for the fetch. */
     synchronized void fetched(RegistryView view) {
         if (refreshing) {
             remove(view);
         }
     }
 
-    /** Fetches the paused views, once for all callers. The future completes when they are done, or after a timeout. */
+    /**
+     * Starts one shared fetch of the paused views. The returned future completes when the fetches finish or time out.
+     */
     CompletableFuture<Void> refresh(Consumer<RegistryView> fetch) {
         CompletableFuture<Void> waiting;
         List<RegistryView> toFetch;
@@ -82,7 +86,7 @@ final class PausedViews {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
-            // The caller's wait has ended, and the caller knows why.
+            // The caller's future failed, and the caller handles that failure.
         }
     }
 

@@ -3,24 +3,25 @@ package io.rollcall.internal.discovery;
 import io.rollcall.internal.SdkRuntime;
 
 /**
- * When a service is fetched next: ahead of its TTL after a response, with backoff after a failure, and soon after the
- * watch was lost or received invalid data; each with jitter.
+ * Decides when a service is fetched next. After a response, the next fetch is due shortly before the TTL ends. After a
+ * failure, the schedule backs off. If the watch disconnects or receives invalid data, a fetch is due soon. All delays
+ * have jitter.
  *
- * <p>Not threadsafe: guarded by the entry's lock.
+ * <p>This class is not thread-safe, and is guarded by the lock of its {@link CachedService}.
  */
 final class RefreshSchedule {
     private final SdkRuntime runtime;
     private final DiscoveryConfig config;
     private boolean fetching;
-    /** Whether the registry pushes changes now. */
+    /** Whether the registry currently pushes changes of this service. */
     boolean watched;
 
     private int failures;
     private int emptyResponses;
     private long nextNanos;
-    /** Failures of the watch since the last valid push. */
+    /** The number of watch failures since the last valid push. */
     private int watchFailures;
-    /** Whether an invalid push makes a fetch necessary; a fetch in progress may have begun before it. */
+    /** Whether an invalid push requires a new fetch. A fetch that is already running may return older data. */
     private boolean fetchesInstead;
 
     private long insteadNanos;
@@ -31,7 +32,7 @@ final class RefreshSchedule {
         this.nextNanos = now();
     }
 
-    /** Marks a fetch as in progress. Returns false if one already is. */
+    /** Marks a fetch as in progress. Returns false if a fetch is already running. */
     boolean tryStart() {
         boolean idle = !fetching;
         fetching = true;
@@ -67,10 +68,10 @@ final class RefreshSchedule {
     }
 
     /**
-     * Invalid data or a refusal was pushed.
+     * Records that the watch received an error or invalid data.
      *
-     * @param fetch whether a fetch may help
-     * @param ofAny whether its service is unknown
+     * @param fetch whether to schedule a fetch
+     * @param ofAny whether the affected service is unknown
      */
     void watchFailed(boolean fetch, boolean ofAny) {
         watchFailures++;
@@ -81,10 +82,10 @@ final class RefreshSchedule {
     }
 
     /**
-     * The registry responded.
+     * Schedules the next fetch after a successful response.
      *
-     * @param empty whether the service has no instance: the first may appear at any moment, or never
-     * @param retaining whether instances are served that the registry seems to have lost
+     * @param empty whether the service has no instances
+     * @param retaining whether lost instances are being retained
      */
     void succeeded(boolean empty, boolean retaining) {
         failures = 0;
@@ -95,13 +96,17 @@ final class RefreshSchedule {
                         : config.refreshNanos(watched, emptyResponses, runtime.randomness()));
     }
 
-    /** @param refused whether the registry does not permit it: a retry succeeds only once somebody has changed that */
+    /**
+     * Schedules a retry after a failed fetch.
+     *
+     * @param refused whether the registry denied access, in which case the backoff is longer
+     */
     void failed(boolean refused) {
         failures++;
         nextNanos = now() + config.retryNanos(failures, refused, runtime.randomness());
     }
 
-    /** The watch was lost. */
+    /** Marks the service as unwatched and schedules a fetch soon. */
     void refreshSoon() {
         watched = false;
         long soon = now() + config.soonNanos(runtime.randomness());

@@ -16,27 +16,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state of a service in one registry: pushed, fetched, and kept in force while the registry has a problem. Each
- * change is returned to the caller, which publishes it.
+ * The state of one service in one registry. Pushes and fetches update the state, and the last state is kept during a
+ * registry outage. Methods report each change to the caller, which publishes it.
  *
- * <p><em>Concurrency:</em> not threadsafe: guarded by the lock of its {@link CachedService}, except for methods
- * documented otherwise.
+ * <p><em>Concurrency:</em> this class is not thread-safe. Unless documented otherwise, it is guarded by the lock of its
+ * {@link CachedService}.
  */
 final class RegistryView {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryView.class);
-    /** A registry that returns learns of its instances one by one. */
+    /**
+     * How long a registry is distrusted after a failure. A recovering registry learns about its instances one by one.
+     */
     private static final long RETURNING_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final String name;
-    /** Its restriction notifies listeners, so views are restricted without the lock. */
+    /** The registry. Apply its restriction outside the lock, because the restriction notifies listeners. */
     final DiscoverySource source;
 
     final boolean pushes;
     private final SdkRuntime runtime;
     private final DiscoveryConfig config;
-    /** Runs requests to the registry. Not to be called with the lock. */
+    /** Runs requests to the registry. Do not submit tasks while holding the lock. */
     final Executor fetches;
-    /** Needs no lock. */
+    /** The snapshot file, which is safe to use without the lock. */
     final SnapshotFile stored;
 
     final CurrentView current;
@@ -47,7 +49,11 @@ final class RegistryView {
     private long failedNanos;
     private boolean watchFailureLogged;
 
-    /** @param fetches runs requests, which block */
+    /**
+     * Creates an empty view.
+     *
+     * @param fetches runs blocking requests to the registry
+     */
     RegistryView(
             String service,
             DiscoverySource source,
@@ -66,7 +72,7 @@ final class RegistryView {
         this.schedule = new RefreshSchedule(runtime, config);
     }
 
-    /** Whether a request failed a short time ago: the registry may not know all instances. */
+    /** Returns whether a request failed recently, in which case the registry may not know all instances. */
     boolean isOutOfReach(long nowNanos) {
         return failed && nowNanos - failedNanos < RETURNING_NANOS;
     }
@@ -75,14 +81,14 @@ final class RegistryView {
         return responded;
     }
 
-    /** Whether there is no first response to wait for. */
+    /** Returns whether the first request has succeeded or failed. */
     boolean isSettled() {
         return responded || failed;
     }
 
     /**
-     * Falls back to the snapshot of an earlier run until the registry responds. Returns its age, or null if there is
-     * none.
+     * Uses the snapshot on disk until the registry responds. Returns the age of that snapshot, or null if none is
+     * available.
      */
     @Nullable
     Duration restore() {
@@ -99,16 +105,19 @@ final class RegistryView {
         return last.age();
     }
 
-    /** Asks the registry; empty if it still has {@code known}. Blocks: not to be called with the lock. */
+    /**
+     * Fetches the service, and returns empty if {@code known} is still current. This method blocks, so do not hold the
+     * lock.
+     */
     Optional<ServiceView> fetch(@Nullable ServiceView known) {
         return source.registry().fetch(name, known).map(source.restriction());
     }
 
     /**
-     * Takes over a view unless it is older than the current one.
+     * Applies a view unless it is older than the current view.
      *
-     * @param requestedNanos when the request was sent, or the watch opened, that delivered it
-     * @return false if it is stale
+     * @param requestedNanos the start time of the request or watch that delivered the view
+     * @return false if the view is stale
      */
     boolean accept(ServiceView received, Source source, long requestedNanos) {
         boolean wasRetaining = !current.lost.retained().isEmpty();
@@ -122,8 +131,8 @@ final class RegistryView {
         }
         if (!wasRetaining && !current.lost.retained().isEmpty()) {
             LOG.warn(
-                    "{}: the registry lost {} instances that were up; they are served for up to {} of the time in"
-                            + " which it responds.",
+                    "{}: the registry lost {} instances that were up; they are served for up to {}, not counting"
+                            + " registry downtime.",
                     name,
                     current.lost.retained().size(),
                     config.protection());
@@ -132,8 +141,10 @@ final class RegistryView {
     }
 
     /**
-     * The registry still has {@code known}, or knows nothing yet if that is null, and is asked again soon. Returns
-     * false then, and if something newer was pushed meanwhile.
+     * Handles a fetch that returned no new view. If {@code known} is null, the registry has no data yet and a retry is
+     * scheduled.
+     *
+     * @return whether {@code known} is still the current view
      */
     boolean confirm(@Nullable ServiceView known) {
         if (known == null) {
@@ -147,7 +158,7 @@ final class RegistryView {
         return responded(unchanged);
     }
 
-    /** The watch reports that its last view is still current. Returns false if there is none. */
+    /** Records that the watch has confirmed the current view. Returns false if there is no view yet. */
     boolean confirm() {
         return current.fromRegistry() != null && confirm(current.fromRegistry());
     }
@@ -169,46 +180,49 @@ final class RegistryView {
         }
     }
 
-    /** The source of a view that {@code source} delivered: this registry may only support polling. */
+    /** Returns {@code source}, or {@code POLL} if this registry does not support push. */
     Source actual(Source source) {
         return pushes ? source : Source.POLL;
     }
 
-    /** A fetch failed. Returns whether the registry has not reported on the service yet. */
+    /** Records a failed fetch. Returns true if the registry has never responded for this service. */
     boolean failed(RegistryException e) {
         failed = true;
         failedNanos = now();
         schedule.finished();
         schedule.failed(e.kind() == RegistryException.Kind.UNAUTHORIZED);
         current.lost.failed();
-        LOG.debug("{} cannot be fetched; the known snapshot is served.", name, e);
+        LOG.debug("Failed to fetch {}; using the cached instances.", name, e);
         return !responded;
     }
 
     /**
-     * The watch continues, but received invalid data.
+     * Records that the watch received an error or invalid data but is still open.
      *
-     * @param ofAny whether it may have been about any service
+     * @param ofAny whether the affected service is unknown
      */
     void watchFailed(RegistryException cause, boolean ofAny) {
         schedule.watchFailed(cause.kind().isTransient(), ofAny);
         if (!ofAny && !watchFailureLogged) {
             watchFailureLogged = true;
             LOG.warn(
-                    "{} The known snapshot of {} stays in force until the registry sends valid data; changes of"
+                    "{} Using the cached instances of {} until the registry sends valid data. Changes of"
                             + " other services are still pushed.",
                     cause.getMessage(),
                     name);
         }
     }
 
-    /** {@code instance} refused a connection. Returns whether it was unconfirmed, and is dropped. */
+    /**
+     * Drops {@code instance} after it refused a connection, if the instance is unconfirmed. Returns whether it was
+     * dropped.
+     */
     boolean refused(ServiceInstance instance) {
         boolean dropped = current.lost.refused(instance);
         if (dropped) {
             LOG.info(
-                    "{}: {} at {} refused a connection, and the registry has not heard from it: it is dropped until"
-                            + " the registry does.",
+                    "{}: unconfirmed instance {} at {} refused a connection. It is dropped until"
+                            + " the registry confirms it.",
                     name,
                     instance.id(),
                     instance.authority());
@@ -216,7 +230,7 @@ final class RegistryView {
         return dropped;
     }
 
-    /** Drops instances that were retained long enough. Returns whether there were any. */
+    /** Drops the instances whose retention period has ended. Returns whether any instance was dropped. */
     boolean expire(long nowNanos) {
         boolean any = current.lost.expire(nowNanos);
         if (any) {

@@ -19,23 +19,23 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The views that all registries have of one service, nearly always of one. The view of a fallback only counts while
- * another registry is out of reach. It is up to date by then, since the fallback is followed all the time.
+ * Merges the views of one service from all registries. The fallback's view is included only while another registry is
+ * unreachable. The fallback is always watched, so its view is already current when it is needed.
  *
- * <p>Not threadsafe: guarded by the lock of its {@link CachedService}.
+ * <p>This class is not thread-safe, and is guarded by the lock of its {@link CachedService}.
  */
 final class RegistryViews {
     private final List<RegistryView> all;
     private final List<RegistryView> withoutFallback;
     private final TimeSource time;
     private final DuplicateEntries duplicates = new DuplicateEntries();
-    /** Ids that two processes have. */
+    /** The ids that are used by two different processes. */
     private final Map<String, Boolean> shared = new RecentlyUsed<>();
 
     private boolean impatient;
     private boolean fallsBack;
 
-    /** @param all the preferred registry first, the fallback last */
+    /** Creates a merger for {@code all}, which starts with the primary registry and ends with the fallback, if any. */
     RegistryViews(List<RegistryView> all, TimeSource time) {
         this.all = List.copyOf(all);
         this.withoutFallback =
@@ -43,7 +43,7 @@ final class RegistryViews {
         this.time = time;
     }
 
-    /** The snapshot that follows {@code before}. */
+    /** Builds the snapshot that replaces {@code before}. */
     ServiceSnapshot snapshot(ServiceSnapshot before, Source source, Duration age) {
         fallsBack = isFallbackNeeded();
         CurrentView only = all.get(0).current;
@@ -96,8 +96,8 @@ final class RegistryViews {
     }
 
     /**
-     * Two registries may list one id at different addresses. These are two processes, as in regions that run the same
-     * StatefulSet, and the second one has its address in its id from then on.
+     * Adds an entry to {@code merged}. Two registries may list different processes under one id, for example if two
+     * regions run the same StatefulSet. In that case, the address of the second process is appended to its id.
      */
     private void add(Entry entry, Map<String, Entry> merged) {
         String id = entry.instance().id();
@@ -113,7 +113,10 @@ final class RegistryViews {
         }
     }
 
-    /** Whether both are one process, registered at one moment, or the older one may have ended unnoticed. */
+    /**
+     * Returns whether {@code newer} replaces {@code older}. That is true if both are the same registration, or if the
+     * older process may have stopped unnoticed.
+     */
     private boolean isReplaced(Entry older, Entry newer) {
         ServiceInstance one = older.instance();
         RegistryView view = all.get(older.registry());
@@ -123,7 +126,7 @@ final class RegistryViews {
                 : age > 0 && (older.isOverdue() || (view.pushes && !view.schedule.watched));
     }
 
-    /** Whether {@link #snapshot} would count other views than the last time. */
+    /** Returns whether the fallback has become necessary or unnecessary since the last {@link #snapshot}. */
     boolean isOutdated() {
         return fallsBack != isFallbackNeeded();
     }
@@ -137,8 +140,8 @@ final class RegistryViews {
     }
 
     /**
-     * {@code changed} has a new view. If the fallback knows an instance before the registry does, that may be out of
-     * reach without a sign: it is asked soon, unless it pushes the same before.
+     * Handles an update of one view. If the fallback lists an instance that the other registries lack, they may be
+     * unreachable. An early fetch is scheduled to find out.
      */
     void changed(RegistryView changed, ServiceSnapshot snapshot) {
         if (changed.source.isFallback() && !fallsBack) {
@@ -150,19 +153,19 @@ final class RegistryViews {
         }
     }
 
-    /** Registries that have not responded yet are no longer waited for. */
+    /** Stops waiting for registries that have not responded yet. */
     void giveUpWaiting() {
         impatient = true;
     }
 
-    /** Whether there is no first response to wait for. */
+    /** Returns whether the first request to every registry has succeeded or failed. */
     boolean isSettled() {
         return all.stream().allMatch(RegistryView::isSettled);
     }
 
     /**
-     * Whether callers may have {@code snapshot} as their first: the first registry to respond may be one that has never
-     * heard of the service.
+     * Returns whether {@code snapshot} can complete the first lookup. An empty snapshot must wait for the other
+     * registries, because the fastest registry may not know the service.
      */
     boolean isAnswer(ServiceSnapshot snapshot) {
         return impatient || !snapshot.instances().isEmpty() || isSettled();

@@ -3,10 +3,10 @@ package io.rollcall.internal.discovery;
 import java.time.Duration;
 
 /**
- * A clock that runs only while the registry responds: between two responses, if they are close together. It stops while
- * requests fail or get no response.
+ * A clock that advances only while the registry responds. The time between two responses counts only if they are close
+ * together. The clock stops while requests fail or get no response.
  *
- * <p>Not threadsafe.
+ * <p>This class is not thread-safe.
  */
 final class ResponsiveTime {
     private final long windowNanos;
@@ -14,7 +14,7 @@ final class ResponsiveTime {
     private long respondedNanos;
     private boolean responsive;
 
-    /** @param window the time between two responses that are further apart than this does not count */
+    /** Creates a clock that ignores gaps between responses that are longer than {@code window}. */
     ResponsiveTime(Duration window) {
         this.windowNanos = window.toNanos();
     }
@@ -25,12 +25,15 @@ final class ResponsiveTime {
         responsive = true;
     }
 
-    /** Stops until the next response. */
+    /** Stops the clock until the next response. */
     void failed() {
         responsive = false;
     }
 
-    /** The elapsed time; less than a moment before if the time since the last response turned out to be a gap. */
+    /**
+     * Returns the elapsed time in nanoseconds. The value can decrease when the time since the last response exceeds the
+     * window.
+     */
     long at(long nowNanos) {
         long since = nowNanos - respondedNanos;
         return responsive && since <= windowNanos ? elapsed + since : elapsed;

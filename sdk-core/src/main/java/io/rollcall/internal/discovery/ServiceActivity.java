@@ -3,11 +3,12 @@ package io.rollcall.internal.discovery;
 import java.time.Duration;
 
 /**
- * When a service was last used, and whether the sweep may skip it. A service is <em>suspended</em> until its next fetch
- * is due if the application has not used it for a while and nothing about it depends on time.
+ * Tracks when a service was last used, and whether the periodic sweep may skip it. An idle service without pending
+ * timers is <em>suspended</em> until its next fetch is due.
  *
- * <p><em>Concurrency:</em> any thread notes a use, without a lock and without reading the clock. The sweep turns that
- * mark into a time. It suspends a service under the service's lock, under which every change also resumes it.
+ * <p><em>Concurrency:</em> any thread can record a use by setting a flag, without locking or reading the clock. The
+ * sweep converts the flag into a timestamp. The sweep suspends a service under the service's lock, and updates resume
+ * the service under the same lock.
  */
 final class ServiceActivity {
     private static final long SUSPEND_AFTER_NANOS = Duration.ofSeconds(10).toNanos();
@@ -22,7 +23,7 @@ final class ServiceActivity {
         this.usedNanos = nowNanos;
     }
 
-    /** Notes a use. Returns true if the service was suspended, so that its balancer has missed ticks. */
+    /** Records a use. Returns true if the service was suspended, which means that its balancer has missed ticks. */
     boolean used() {
         if (!usedSinceTick) {
             usedSinceTick = true;
@@ -34,7 +35,7 @@ final class ServiceActivity {
         return true;
     }
 
-    /** Notes a visit of the sweep. Returns whether the service has been unused for long enough to be suspended. */
+    /** Records a visit by the sweep. Returns whether the service has been idle for long enough to be suspended. */
     boolean tick(long nowNanos) {
         suspended = false;
         if (usedSinceTick) {

@@ -12,20 +12,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One watch, from the decision to open it. It is connected from its first sign of life on.
+ * A single watch on the registry. The watch counts as connected after its first event or keep-alive.
  *
  * <p><em>Concurrency:</em> the backend calls this listener on its own threads, possibly before it has returned the
- * watch: {@link #opened} and {@link #close} each set their own field first and then read the other's, so a watch that
- * was closed meanwhile is closed at the backend too. The feed is called without a lock.
+ * {@link Watch}. {@link #opened} and {@link #close} each write their own field before reading the other method's field.
+ * This order ensures that the backend's watch is closed even if the two methods race. The feed is called without a
+ * lock.
  */
 final class WatchConnection implements WatchListener {
     private static final Logger LOG = LoggerFactory.getLogger(WatchConnection.class);
 
-    /** A watch that lasted for less than this counts as one that returned at once. */
+    /** A watch that closes sooner than this does not reset the reconnect backoff. */
     private static final Duration STEADY = Duration.ofSeconds(10);
-    /** Without a sign of life for this long, a watch counts as dead. Backends notice most deaths within 30 s. */
+    /** A watch counts as dead after this long without a keep-alive. Backends detect most failures within 30 s. */
     private static final Duration SILENCE = Duration.ofSeconds(35);
-    /** The same until the first sign of life. */
+    /** The timeout for the first event or keep-alive of a new watch. */
     private static final Duration FIRST_SIGN = Duration.ofSeconds(10);
 
     private final Set<String> services;
@@ -36,7 +37,7 @@ final class WatchConnection implements WatchListener {
     private volatile boolean connected;
     private volatile boolean closed;
     private volatile boolean outdated;
-    /** Used by one thread at a time, like its listener. */
+    /** Needs no synchronization, because the backend calls the listener from one thread at a time. */
     private boolean unknownFailureLogged;
 
     private volatile @Nullable Watch watch;
@@ -53,17 +54,17 @@ final class WatchConnection implements WatchListener {
         return services;
     }
 
-    /** Whether it covers all of {@code required}, at the registry's present address. */
+    /** Returns whether this watch includes all {@code required} services and uses the registry's current address. */
     boolean covers(Set<String> required) {
         return !outdated && services.containsAll(required);
     }
 
-    /** Whether it has lasted long enough to reset the backoff. */
+    /** Returns whether this watch has lasted long enough to reset the backoff. */
     boolean isSteady() {
         return time.nanoTime() - openedNanos >= STEADY.toNanos();
     }
 
-    /** Ends it if there was no sign of life for too long. */
+    /** Closes this watch if its keep-alive is overdue. */
     void checkSilence(long nowNanos) {
         Duration bound = connected ? SILENCE : FIRST_SIGN;
         if (nowNanos - lastSignNanos >= bound.toNanos()) {
@@ -82,7 +83,7 @@ final class WatchConnection implements WatchListener {
         }
     }
 
-    /** Closes the watch; later events of it are ignored. */
+    /** Closes this watch and ignores any later events from it. */
     void close() {
         closed = true;
         Watch open = watch;
@@ -146,7 +147,7 @@ final class WatchConnection implements WatchListener {
     @Override
     public void moved() {
         outdated = true;
-        feed.servicesChanged(); // A new connection replaces this one, as if a service had joined.
+        feed.servicesChanged(); // This replaces the current connection with a new connection.
     }
 
     @Override

@@ -20,20 +20,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one watch open over all services. When it ends it is opened again after exponential backoff with full jitter,
- * which only a watch that lasted for a while resets. When a service joins, a watch over the new set is opened beside
- * the old one, which is closed once the new one is connected: no service is unwatched meanwhile.
+ * Keeps one watch open that covers all services. If the watch closes, the feed reopens it after an exponential backoff
+ * with full jitter. Only a long-lived watch resets the backoff. When a service is added, the feed opens a new watch and
+ * closes the old watch after the new one has connected. This overlap ensures that no service is left unwatched.
  *
- * <p><em>Concurrency:</em> the current watch and the one being opened are guarded by {@code lock}. The backend and the
- * services are called without it, the backend on the IO executor.
+ * <p><em>Concurrency:</em> {@code lock} guards the current watch and the watch that is being opened. The backend and
+ * the services are called outside the lock. Backend calls run on the I/O executor.
  */
 final class WatchFeed implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchFeed.class);
-    /** Services that are requested within this time share one opening. */
+    /** Services that are requested within this time are batched into one new watch. */
     private static final Duration GATHER = Duration.ofMillis(20);
-    /** While services keep joining, each opening gathers twice as long as the previous one, up to this. */
+    /** While new services keep arriving, the batching delay doubles up to this limit. */
     private static final Duration MAX_GATHER = Duration.ofSeconds(1);
-    /** After this long without a new service, the next one gathers for the shortest time again. */
+    /** The batching delay is reset after this long without a new service. */
     private static final Duration CALM = Duration.ofSeconds(5);
 
     private static final Backoff REOPENING = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(5));
@@ -52,16 +52,16 @@ final class WatchFeed implements AutoCloseable {
     private @Nullable WatchConnection opening;
     private boolean scheduled;
     private boolean closed;
-    /** Since a watch lasted for a while. */
+    /** The number of failures since the last long-lived watch. */
     private int failures;
 
     /**
-     * A feed that is not connected yet.
+     * Creates a feed that is not connected yet.
      *
-     * @param registry the number of the registry, whose views the feed keeps current
-     * @param services the services to watch; the caller adds and removes them
-     * @param listeners are notified of each failure of a service
-     * @param connection receives, in order, whether the feed is connected; must not throw
+     * @param registry the index of the registry
+     * @param services the services to watch, which the caller adds and removes
+     * @param listeners are notified when the watch fails for a service
+     * @param connection receives each change of the connection state in order, and must not throw
      */
     WatchFeed(
             int registry,
@@ -80,21 +80,24 @@ final class WatchFeed implements AutoCloseable {
         this.joinedNanos = runtime.time().nanoTime() - CALM.toNanos();
     }
 
-    /** The services whose changes are currently pushed. */
+    /** Returns the services whose changes are currently pushed. */
     Set<String> watched() {
         synchronized (lock) {
             return current == null ? Set.of() : current.services();
         }
     }
 
-    /** Opens a new watch soon if a service is not covered by the current one. */
+    /** Schedules a new watch if the current watch does not cover all services. */
     void servicesChanged() {
         synchronized (lock) {
             gather();
         }
     }
 
-    /** Each opening transfers every service again, so a flood of new names must not cause one each. Under the lock. */
+    /**
+     * Schedules a new watch after the batching delay. Batching matters because each new watch transfers all services
+     * again. The caller must hold the lock.
+     */
     private void gather() {
         if (scheduled || opening != null) {
             return;
@@ -106,7 +109,7 @@ final class WatchFeed implements AutoCloseable {
         schedule(gatherNanos);
     }
 
-    /** Ends watches that give no sign of life, and reports one that lasts again. */
+    /** Closes unresponsive watches, and logs when the connection has recovered. */
     void check(long nowNanos) {
         for (WatchConnection connection : connections()) {
             connection.checkSilence(nowNanos);
@@ -142,7 +145,7 @@ final class WatchFeed implements AutoCloseable {
         }
     }
 
-    /** Called under the lock. An opening in progress checks for further services when it is done. */
+    /** Schedules a new watch, unless a watch is already being opened. The caller must hold the lock. */
     private void schedule(long delayNanos) {
         if (!scheduled && !closed && opening == null) {
             scheduled = true;
@@ -154,7 +157,7 @@ final class WatchFeed implements AutoCloseable {
         try {
             runtime.io().execute(this::open);
         } catch (RejectedExecutionException e) {
-            LOG.debug("The executor is closed: no watch is opened any more.", e);
+            LOG.debug("Not opening a watch because the executor is shut down.", e);
         } catch (Error e) {
             synchronized (lock) {
                 scheduled = false;
@@ -185,7 +188,7 @@ final class WatchFeed implements AutoCloseable {
         }
     }
 
-    /** {@code replacement} received its first sign of life. */
+    /** Makes {@code replacement} the current watch after it has connected. */
     void connected(WatchConnection replacement) {
         WatchConnection old;
         synchronized (lock) {
@@ -204,7 +207,7 @@ final class WatchFeed implements AutoCloseable {
         }
     }
 
-    /** Called under the lock, so that notifications are in order. */
+    /** Replaces the current watch. The caller must hold the lock, which keeps the notifications in order. */
     private void replace(@Nullable WatchConnection now) {
         boolean connected = now != null;
         boolean before = current != null;
@@ -213,12 +216,12 @@ final class WatchFeed implements AutoCloseable {
             try {
                 notifications.execute(() -> connection.accept(connected));
             } catch (RejectedExecutionException | OutOfMemoryError e) {
-                LOG.debug("No thread is available, or the executor is closed: the watch's change is not published.", e);
+                LOG.debug("Failed to report the watch state: no thread is available, or the executor is shut down.", e);
             }
         }
     }
 
-    /** A view pushed by a watch that was opened at {@code openedNanos}. */
+    /** Applies a view that was pushed by a watch opened at {@code openedNanos}. */
     void pushed(ServiceView view, long openedNanos) {
         CachedService service = services.get(view.service());
         if (service != null) {
@@ -226,7 +229,7 @@ final class WatchFeed implements AutoCloseable {
         }
     }
 
-    /** What a watch reported last about {@code service} is still current. */
+    /** Records that a watch has confirmed the last view of {@code service}. */
     void confirmed(String service) {
         CachedService known = services.get(service);
         if (known != null) {
@@ -246,7 +249,9 @@ final class WatchFeed implements AutoCloseable {
         }
     }
 
-    /** A watch received invalid data about {@code service}, which is empty if the service is unknown. */
+    /**
+     * Handles an error or invalid data for {@code service}. An empty name means that the affected service is unknown.
+     */
     void serviceFailed(String service, RegistryException cause) {
         listeners.notify(
                 RollcallListener::onWatchFailed, new WatchFailedEvent(service.isEmpty() ? null : service, cause));
@@ -260,7 +265,7 @@ final class WatchFeed implements AutoCloseable {
         }
     }
 
-    /** {@code connection} has ended with {@code cause}, or normally if it is null. */
+    /** Handles a closed watch and schedules a reconnect. The cause is null if the watch closed normally. */
     void ended(WatchConnection connection, @Nullable RegistryException cause) {
         boolean lost;
         boolean isNews;
@@ -273,7 +278,7 @@ final class WatchFeed implements AutoCloseable {
             opening = lost ? opening : null;
             boolean steady = lost && connection.isSteady();
             failures = steady ? 1 : failures + 1;
-            isNews = failures == 1; // Some servers end each watch at once, as WireMock does.
+            isNews = failures == 1; // Log once, as servers like WireMock close every watch immediately.
             schedule(REOPENING.fullJitterNanos(failures, runtime.randomness()));
         }
         if (isNews) {

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The listeners of an SDK, notified in their order. Their exceptions are logged and go no further. Notifying allocates
- * nothing. Threadsafe.
+ * Notifies a list of listeners in order, without allocating. Exceptions from listeners are logged and never propagate.
+ * This class is thread-safe.
  */
 public record Listeners(List<RollcallListener> all) implements LoadBalancerListener {
     private static final Logger LOG = LoggerFactory.getLogger(RollcallListener.class);
@@ -29,7 +29,7 @@ public record Listeners(List<RollcallListener> all) implements LoadBalancerListe
         all = List.copyOf(all);
     }
 
-    /** These after {@code first}. */
+    /** Returns a copy that notifies {@code first} before the current listeners. */
     public Listeners after(RollcallListener... first) {
         return new Listeners(Stream.concat(Stream.of(first), all.stream()).toList());
     }
@@ -92,7 +92,7 @@ public record Listeners(List<RollcallListener> all) implements LoadBalancerListe
         notifyUnderLock(RollcallListener::onStrategyFailure, event);
     }
 
-    /** Returns whether this thread is in a listener that a balancer has called while it holds its lock. */
+    /** Returns whether this thread is running a listener while holding a balancer's lock. */
     public static boolean holdsBalancerLock() {
         return UNDER_LOCK.get();
     }
@@ -105,9 +105,9 @@ public record Listeners(List<RollcallListener> all) implements LoadBalancerListe
     }
 
     /**
-     * Notifies all of {@code event}.
+     * Notifies all listeners of {@code event}.
      *
-     * @param notification must not capture anything: a capturing lambda would be allocated for each event
+     * @param notification a non-capturing lambda, to avoid an allocation for each event
      */
     public <E> void notify(BiConsumer<RollcallListener, E> notification, E event) {
         for (int i = 0; i < all.size(); i++) {
@@ -119,7 +119,7 @@ public record Listeners(List<RollcallListener> all) implements LoadBalancerListe
         }
     }
 
-    /** The same for what comes with a number. */
+    /** Notifies all listeners of an event that includes a number, without boxing the number. */
     private <E> void notify(NumberedNotification<E> notification, E event, long number) {
         for (int i = 0; i < all.size(); i++) {
             try {

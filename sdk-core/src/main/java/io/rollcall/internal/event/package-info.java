@@ -1,4 +1,4 @@
-/** Several listeners as one. */
+/** Dispatches events to the application's listeners. {@code Listeners} is the only class. */
 @NullMarked
 package io.rollcall.internal.event;
 

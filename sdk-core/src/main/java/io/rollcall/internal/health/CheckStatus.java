@@ -4,8 +4,9 @@ import io.rollcall.health.HealthCheck.Result;
 import io.rollcall.model.InstanceStatus;
 
 /**
- * The status of one check, derived from its results. The first result takes effect at once; after that, as many
- * consecutive results as configured change the status, as in HAProxy and Consul. Not threadsafe: guarded by the check.
+ * Derives the status of a health check from its results. The first result takes effect immediately. After that, the
+ * status changes only after the configured number of consecutive results, as in HAProxy and Consul. This class is not
+ * thread-safe, and is guarded by its {@link PeriodicCheck}.
  */
 final class CheckStatus {
     private final HealthConfig config;
@@ -34,7 +35,7 @@ final class CheckStatus {
         return status;
     }
 
-    /** Why it is not up. */
+    /** Returns the reason why the check is not up. */
     String reason() {
         return reason;
     }

@@ -3,27 +3,27 @@ package io.rollcall.internal.health;
 import io.rollcall.model.InstanceStatus;
 
 /**
- * The combined result of health checks.
+ * The combined result of several health checks.
  *
- * @param status DOWN if one is, else STARTING until each has a result, then UP
- * @param reason why it is not up, with the names of the checks; empty if it is up
- * @param checked whether there are checks
+ * @param status DOWN if any check is down, otherwise STARTING until every check has a result, and otherwise UP
+ * @param reason the names and reasons of the checks that are not up, or an empty string if all checks are up
+ * @param checked whether any check is configured
  */
 public record Health(InstanceStatus status, String reason, boolean checked) {
-    /** Without checks: up. */
+    /** The result when no checks are configured, which counts as UP. */
     public static final Health UNCHECKED = new Health(InstanceStatus.UP, "", false);
 
-    /** The result of at least one check. */
+    /** Returns a result that is based on at least one check. */
     public static Health of(InstanceStatus status, String reason) {
         return new Health(status, reason, true);
     }
 
-    /** Whether the instance may have traffic. */
+    /** Returns whether the status is UP. */
     public boolean isUp() {
         return status == InstanceStatus.UP;
     }
 
-    /** The worse of the two; both reasons if they are equally bad. */
+    /** Returns the worse of the two results. If both have the same status, their reasons are joined. */
     public Health and(Health other) {
         if (!checked || !other.checked) {
             return checked ? this : other;

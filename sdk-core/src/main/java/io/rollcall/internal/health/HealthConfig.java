@@ -4,17 +4,21 @@ import io.rollcall.internal.DurationChecks;
 import java.time.Duration;
 
 /**
- * When checks run, and how many results change their status.
+ * The timing and thresholds of health checks.
  *
- * @param interval between the starts of two runs of a check
- * @param timeout after which a run counts as failed and is interrupted
- * @param rise consecutive successes after which a check that is down is up
- * @param fall consecutive failures after which a check that is up is down
+ * @param interval the time between the starts of two runs of a check
+ * @param timeout the time after which a run is interrupted and counts as failed
+ * @param rise the number of consecutive successes that mark a check as up
+ * @param fall the number of consecutive failures that mark a check as down
  */
 public record HealthConfig(Duration interval, Duration timeout, int rise, int fall) {
     private static final HealthConfig DEFAULTS = new HealthConfig(Duration.ofSeconds(5), Duration.ofSeconds(1), 2, 3);
 
-    /** @throws IllegalArgumentException if a value is not positive */
+    /**
+     * Validates the values.
+     *
+     * @throws IllegalArgumentException if a value is not positive
+     */
     public HealthConfig {
         DurationChecks.positive("healthInterval", interval);
         DurationChecks.positive("healthTimeout", timeout);
@@ -23,7 +27,7 @@ public record HealthConfig(Duration interval, Duration timeout, int rise, int fa
         }
     }
 
-    /** Every 5 s, for at most 1 s, up after 2 successes and down after 3 failures. */
+    /** Returns the defaults, which are a 5 s interval, a 1 s timeout, 2 successes to rise and 3 failures to fall. */
     public static HealthConfig defaults() {
         return DEFAULTS;
     }

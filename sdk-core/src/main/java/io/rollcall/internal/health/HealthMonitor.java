@@ -13,11 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the checks of a process, or of one registration, and combines their results: up if all are up.
+ * Runs the health checks of a process or a registration. The combined result is UP only if all checks are up.
  *
- * <p><b>Concurrency.</b> Threadsafe. The combined result is computed and stored under this object's monitor, so that an
- * older one never replaces a newer; any thread reads it through one volatile field. The callback carries no value: it
- * reads {@link #health()}, which is never older than the change that caused it.
+ * <p><b>Concurrency.</b> This class is thread-safe. The combined result is computed and stored under this object's
+ * monitor, so an older result never overwrites a newer result. Readers use a volatile field. The change callback
+ * receives no value, and calls {@link #health()} to get the latest result.
  */
 public final class HealthMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HealthCheck.class);
@@ -32,12 +32,12 @@ public final class HealthMonitor implements AutoCloseable {
     private volatile Runnable changed = () -> {};
 
     /**
-     * Not started yet.
+     * Creates a monitor without starting the checks.
      *
-     * @param owner the owner of the checks, for the log
-     * @param checks by name
-     * @param scheduler starts runs and times them out; never blocked
-     * @param executor runs checks, which may block
+     * @param owner the name of the process or registration, for log messages
+     * @param checks the checks by name
+     * @param scheduler triggers runs and timeouts, and is never blocked
+     * @param executor runs the checks, which may block
      */
     public HealthMonitor(
             String owner,
@@ -54,8 +54,8 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     /**
-     * Starts the checks at once, unless this is closed. {@code whenChanged} runs on each change of the combined status,
-     * on the thread that caused it.
+     * Starts the checks immediately, unless this monitor is closed. {@code whenChanged} runs on the thread that changes
+     * the combined status.
      */
     public synchronized void start(Runnable whenChanged) {
         if (closed) {
@@ -68,7 +68,7 @@ public final class HealthMonitor implements AutoCloseable {
         }
     }
 
-    /** Never throws: a periodic task that throws is not run again. */
+    /** Starts a run and logs any exception, because an exception would cancel the periodic task. */
     private static void run(PeriodicCheck check) {
         try {
             check.runIfIdle();
@@ -77,7 +77,7 @@ public final class HealthMonitor implements AutoCloseable {
         }
     }
 
-    /** The combined result of all checks. */
+    /** Returns the combined result of all checks. */
     public Health health() {
         return health;
     }
@@ -115,7 +115,7 @@ public final class HealthMonitor implements AutoCloseable {
         return combined;
     }
 
-    /** Starts no more runs, and interrupts those in progress. */
+    /** Stops scheduling checks, and interrupts the checks that are running. */
     @Override
     public synchronized void close() {
         if (closed) {

@@ -14,12 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one check periodically, never twice at a time. A run that hangs keeps its thread, and counts as another failure
- * with each interval; so does a run that waits for a thread. The timeout starts when a run has its thread.
+ * Runs one health check periodically, without overlapping runs. A run that hangs or waits for a thread counts as
+ * another failure at each interval. The timeout starts when the run gets a thread.
  *
- * <p><b>Concurrency.</b> This object's monitor guards the status and the current run. The check itself and
- * {@code changed} run without it. A thread is interrupted under it, and only while it runs the check, so that no
- * interrupt reaches the thread's next task.
+ * <p><b>Concurrency.</b> This object's monitor guards the status and the current run. The check and the {@code changed}
+ * callback run outside the monitor. A thread is interrupted only under the monitor and only while it runs the check, so
+ * the interrupt cannot affect its next task.
  */
 final class PeriodicCheck {
     private static final Logger LOG = LoggerFactory.getLogger(HealthCheck.class);
@@ -50,7 +50,7 @@ final class PeriodicCheck {
         this.status = new CheckStatus(config);
     }
 
-    /** Starts a run, unless one is in progress. */
+    /** Starts a run, unless the previous run is still in progress. */
     void runIfIdle() {
         Run run = null;
         synchronized (this) {
@@ -80,13 +80,13 @@ final class PeriodicCheck {
         }
     }
 
-    /** The status and reason of this check alone. */
+    /** Returns the status and reason of this check. */
     synchronized Health health() {
         boolean up = status.status() == InstanceStatus.UP;
         return Health.of(status.status(), up ? "" : name + ": " + status.reason());
     }
 
-    /** Starts no more runs, and interrupts the run in progress. */
+    /** Prevents further runs, and interrupts the current run. */
     synchronized void close() {
         closed = true;
         if (running != null) {
@@ -113,7 +113,7 @@ final class PeriodicCheck {
         if (returned instanceof Result result) {
             return result;
         }
-        if (returned instanceof CompletionStage<?> stage) { // Some are futures that nobody may wait for.
+        if (returned instanceof CompletionStage<?> stage) { // Some stages, such as minimal stages, do not support get().
             return awaited(stage.toCompletableFuture());
         }
         if (returned instanceof Future<?> later) {
@@ -127,10 +127,10 @@ final class PeriodicCheck {
 
     private static Result awaited(Future<?> later) throws Exception {
         Object value = later.get();
-        return value == null ? Result.up() : result(value); // Most futures have no value.
+        return value == null ? Result.up() : result(value); // Most futures complete with null.
     }
 
-    /** One run; its fields are guarded by the check. */
+    /** A single run of the check. The monitor of the enclosing object guards its fields. */
     private final class Run implements Runnable {
         private @Nullable Thread thread;
         private boolean overdue;

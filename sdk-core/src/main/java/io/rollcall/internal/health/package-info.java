@@ -1,4 +1,4 @@
-/** Runs health checks and combines their results. */
+/** Runs health checks and combines their results. Start with {@code HealthMonitor}. */
 @NullMarked
 package io.rollcall.internal.health;
 

@@ -3,10 +3,10 @@ package io.rollcall.internal.lease;
 import io.rollcall.model.ServiceInstance;
 
 /**
- * An instance with defaults for what the user left unset. Rollcall may later change a value that it chose, but never a
- * value that the user chose.
+ * An instance whose unset values have been filled with defaults. Rollcall may later change a default, but never changes
+ * a value that the user set.
  *
- * @param instance has no host while the host is not known yet
+ * @param instance the completed instance, whose host is empty until the address has been detected
  */
 public record CompletedInstance(
         ServiceInstance instance, boolean hasDefaultId, boolean hasDefaultHost, boolean hasDefaultGeneration) {}

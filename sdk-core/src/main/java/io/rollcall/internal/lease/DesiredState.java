@@ -6,11 +6,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The desired state, which is stored only here, and the state that the registry acknowledged last. Every request reads
- * it when it is sent, so outdated state is never sent. Not threadsafe: guarded by the loop that owns it.
+ * Holds the desired state of an instance and the last state that the registry acknowledged. Each request reads the
+ * desired state just before it is sent, so outdated state is never sent. This class is not thread-safe, and is guarded
+ * by its {@link LeaseLoop}.
  *
- * <p>The status combines the user's choice with the health checks: checks that are not up replace UP by their own
- * status, and change no other status. So they never bring back an instance that the user has set to DRAINING.
+ * <p>The desired status combines the user's status with the health checks. Failing checks override only the status UP.
+ * A recovering check therefore never reactivates an instance that the user set to DRAINING.
  */
 final class DesiredState {
     private ServiceInstance chosen;
@@ -18,7 +19,7 @@ final class DesiredState {
     private ServiceInstance instance;
     private @Nullable ServiceInstance acknowledged;
 
-    /** Without health checks, until {@link #health(InstanceStatus)} is called. */
+    /** Creates a state that counts as healthy until {@link #health(InstanceStatus)} is called. */
     DesiredState(ServiceInstance chosen) {
         this.chosen = chosen;
         this.health = InstanceStatus.UP;
@@ -30,12 +31,12 @@ final class DesiredState {
         return withheld ? chosen.toBuilder().status(health).build() : chosen;
     }
 
-    /** The state that the registry should have. */
+    /** Returns the instance as the registry should list it. */
     ServiceInstance instance() {
         return instance;
     }
 
-    /** The instance as the user chose it, whatever the health checks report. */
+    /** Returns the instance as the user set it, ignoring health checks. */
     ServiceInstance chosen() {
         return chosen;
     }
@@ -63,12 +64,12 @@ final class DesiredState {
         return acknowledged;
     }
 
-    /** Whether the registry has not acknowledged the current state. */
+    /** Returns whether the registry has yet to acknowledge the desired state. */
     boolean isUnacknowledged() {
         return !instance.equals(acknowledged);
     }
 
-    /** Whether a renewal, which carries the status alone, is enough to bring the registry up to date. */
+    /** Returns whether a renewal, which carries only the status, is enough to update the registry. */
     boolean differsInStatusOnly() {
         ServiceInstance last = acknowledged;
         return last != null
@@ -78,7 +79,7 @@ final class DesiredState {
     /**
      * Applies {@code change} to {@code before}.
      *
-     * @throws IllegalArgumentException if that changes service or id
+     * @throws IllegalArgumentException if the change modifies the service name or the id
      */
     static ServiceInstance changed(ServiceInstance before, Consumer<ServiceInstance.Builder> change) {
         ServiceInstance.Builder builder = before.toBuilder();

@@ -7,9 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drains instances without ending their registrations, and completes when callers have had time to notice.
+ * Drains instances without closing their registrations, and completes after the drain delay.
  *
- * <p><b>Concurrency.</b> Polls on the scheduler and blocks no thread.
+ * <p><b>Concurrency.</b> This class polls on the scheduler and never blocks a thread.
  */
 final class Draining {
     private static final Logger LOG = LoggerFactory.getLogger(Draining.class);
@@ -36,7 +36,7 @@ final class Draining {
         try {
             loop.drain();
         } catch (IllegalStateException e) {
-            LOG.debug("{} is closing already", loop, e);
+            LOG.debug("{} is already closing", loop, e);
         }
     }
 

@@ -4,11 +4,12 @@ import io.rollcall.time.TimeSource;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Numbers that distinguish a newer registration of an id from an older one: the wall clock's milliseconds, so that a
- * process started later has the higher number, and strictly increasing within this process, whatever the clock does.
+ * Creates generation numbers, which distinguish newer registrations of an id from older ones. A generation is the
+ * wall-clock time in milliseconds, so a process that starts later gets a higher number. Within one process, generations
+ * always increase, even if the clock goes backward.
  *
- * <p>Between processes a clock that was set back can break the order: see {@link Succession}. If that does not decide
- * it, a rejected first registration is retried until the other process's lease ends.
+ * <p>Clock skew can break the order between processes, which {@link Succession} tries to correct. If that fails, a
+ * rejected registration is retried until the lease of the other process expires.
  */
 final class Generations {
     private static final AtomicLong LAST = new AtomicLong();

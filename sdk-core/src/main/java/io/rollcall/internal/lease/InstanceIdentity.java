@@ -10,11 +10,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the generation, id or host that Rollcall chose for a registration, and removes the entries that remain under
- * its former ids. Values that the user chose never change.
+ * Updates the generation, id or host that Rollcall chose for a registration, and deregisters its former ids. Values
+ * that the user set never change.
  *
- * <p><b>Concurrency.</b> Only the thread that holds the loop's claim to send calls this class. It accesses the state
- * under the loop's monitor, and the network without it.
+ * <p><b>Concurrency.</b> Only the lease loop's current sender thread calls this class. State is accessed under the
+ * loop's monitor, and network calls happen outside it.
  */
 final class InstanceIdentity {
     /** The number of renewals for which an address must be missing before it is replaced. */
@@ -29,13 +29,13 @@ final class InstanceIdentity {
     private final Succession succession;
     private final boolean hasDefaultId;
     private final List<ServiceInstance> formerEntries = new ArrayList<>();
-    /** Empty if the user chose the host, or if the host is not known yet. */
+    /** The detected host, or an empty string if the user set the host or detection has not succeeded yet. */
     private String detectedHost;
 
     private @Nullable Long missingSince;
     private boolean hasReplicaId;
 
-    /** @param monitor guards {@code state} */
+    /** Creates the identity of a registration whose {@code state} is guarded by {@code monitor}. */
     InstanceIdentity(
             CompletedInstance completed, LeaseContext context, RegistrationLog log, LeaseState state, Object monitor) {
         this.context = context;
@@ -69,7 +69,7 @@ final class InstanceIdentity {
         if (before.host().isEmpty()) {
             String host = context.ownAddress().get();
             synchronized (monitor) {
-                if (instance().host().isEmpty()) { // Otherwise the user has set it meanwhile.
+                if (instance().host().isEmpty()) { // The user may have set a host in the meantime.
                     state.choose(state.chosen().toBuilder().host(host).build(), now());
                     detectedHost = host;
                 }
@@ -88,7 +88,7 @@ final class InstanceIdentity {
             return;
         }
         String host = context.ownAddress().replacementFor(detectedHost);
-        // A default id follows the address, so that the clones of one machine have different ids.
+        // A default id changes with the address, so that clones of one machine get different ids.
         if (host != null && change(next -> next.host(host).id(hasDefaultId ? defaultId(before, host) : before.id()))) {
             log.moved(detectedHost, host);
             detectedHost = host;
@@ -98,10 +98,10 @@ final class InstanceIdentity {
     }
 
     /**
-     * Raises the generation if an older process holds the id. If a newer process holds the default id, both processes
-     * run at the same address and so are replicas: this one takes a unique id.
+     * Resolves an id conflict. If an older process holds the id, raises the generation. If a newer process holds the
+     * default id, both processes are replicas at one address, so this process takes a unique id.
      *
-     * @return whether the instance has changed, and should be registered again
+     * @return whether the instance has changed and should be registered again
      */
     boolean resolve(RegistryException conflict) {
         OptionalLong generation = succession.generationAfter(conflict);
@@ -134,7 +134,7 @@ final class InstanceIdentity {
         });
     }
 
-    /** Returns false, and changes nothing, if the registration is closing. */
+    /** Changes the instance and returns true, unless the registration is closing. */
     private boolean change(Consumer<ServiceInstance.Builder> change) {
         synchronized (monitor) {
             if (state.phase() != Phase.OPEN) {

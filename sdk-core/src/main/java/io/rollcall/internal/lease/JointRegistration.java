@@ -14,10 +14,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One instance in several registries. Each registry has its own lease loop, so that they never wait for each other. The
- * state of the registration is the best of its parts' states.
+ * A registration of one instance in several registries. Each registry has its own lease loop, called a part, so a slow
+ * registry cannot delay another. The registration reports the best state among its parts.
  *
- * <p>Threadsafe, like its parts.
+ * <p>This class is thread-safe.
  */
 final class JointRegistration implements ManagedRegistration {
     private static final List<State> BEST_FIRST = List.of(
@@ -32,7 +32,7 @@ final class JointRegistration implements ManagedRegistration {
     private final List<LeaseLoop> parts;
     private final RegistrationEvents events;
 
-    /** @param parts at least one registration; first the one in the preferred registry */
+    /** Combines one or more {@code parts}, starting with the part for the primary registry. */
     JointRegistration(List<LeaseLoop> parts, Listeners listeners) {
         this.parts = List.copyOf(parts);
         ServiceInstance instance = parts.get(0).instance();
@@ -40,12 +40,12 @@ final class JointRegistration implements ManagedRegistration {
         this.events = new RegistrationEvents(this, new RegistrationLog(name), listeners);
     }
 
-    /** Whether {@code part} represents all parts in what they have in common. */
+    /** Returns whether {@code part} is the first part, which reports the events that all parts share. */
     boolean isFirst(Object part) {
         return parts.get(0) == part;
     }
 
-    /** Call it when the state of a part may have changed. */
+    /** Recomputes and publishes the combined state. Call this method whenever a part may have changed. */
     void partChanged() {
         synchronized (this) {
             events.record(state(), isUp());
@@ -98,7 +98,7 @@ final class JointRegistration implements ManagedRegistration {
         Waiting.forUp(up(), timeout, this);
     }
 
-    /** Completes when the first part is up, or fails when no part can be up any more. */
+    /** Returns a future that completes when any part is up, or fails when all parts have ended. */
     private CompletableFuture<Void> up() {
         CompletableFuture<Void> up = new CompletableFuture<>();
         CompletableFuture<?>[] each = parts.stream()
@@ -112,7 +112,7 @@ final class JointRegistration implements ManagedRegistration {
         return up;
     }
 
-    /** If a part is over because a newer process owns the id in that registry, it no longer changes. */
+    /** Updates all active parts, skipping any part that a newer process has superseded. */
     @Override
     public void update(Consumer<ServiceInstance.Builder> change) {
         IllegalStateException refusal = null;

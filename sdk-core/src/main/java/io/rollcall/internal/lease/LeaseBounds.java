@@ -6,8 +6,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The bounds of a granted lease. A registry's durations are untrusted: an absurd one would overflow, spin, or never be
- * renewed.
+ * Limits the durations of a granted lease. An extreme value from the registry could cause an overflow, a busy loop, or
+ * a lease that is never renewed.
  */
 final class LeaseBounds {
     private static final Duration MIN_TTL = Duration.ofSeconds(1);
@@ -16,7 +16,7 @@ final class LeaseBounds {
 
     private LeaseBounds() {}
 
-    /** {@code granted} if it is within the bounds, otherwise the nearest lease within them. */
+    /** Returns {@code granted} with its TTL and heartbeat interval clamped to the allowed range. */
     static Lease clamp(Lease granted) {
         Duration ttl = Collections.min(List.of(MAX_TTL, Collections.max(List.of(MIN_TTL, granted.ttl()))));
         Duration heartbeat = Collections.max(List.of(MIN_HEARTBEAT, granted.heartbeat()));

@@ -14,11 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The collaborators that all lease loops of a registrar share, so that none needs its own thread. Threadsafe.
+ * The dependencies that all lease loops of a registrar share. This class is thread-safe.
  *
- * @param backend the registry
- * @param timing when requests are due
- * @param ownAddress the host for instances without a host
+ * @param backend the client of the registry
+ * @param timing computes when requests are due
+ * @param ownAddress supplies the host for instances that have none
  * @param listeners receive the events of all registrations
  */
 record LeaseContext(
@@ -34,7 +34,7 @@ record LeaseContext(
         return runtime.time();
     }
 
-    /** Runs {@code task} on the scheduler after {@code nanos}. Null if the scheduler was shut down. */
+    /** Schedules {@code task} to run after {@code nanos}. Returns null if the scheduler has been shut down. */
     @Nullable
     ScheduledFuture<?> after(long nanos, Runnable task) {
         try {
@@ -46,7 +46,7 @@ record LeaseContext(
         }
     }
 
-    /** Wraps {@code task} so that every exception is caught: an exception would stop a periodic task for good. */
+    /** Wraps {@code task} to catch and log all exceptions, because an exception would cancel a periodic task. */
     static Runnable guarded(Runnable task) {
         return () -> {
             try {

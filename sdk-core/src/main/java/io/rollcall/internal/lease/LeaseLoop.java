@@ -19,14 +19,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one instance registered: gets the due request from its {@link LeaseState}, sends it, applies the result, and
- * sets a timer for the next one.
+ * Keeps one instance registered. In each iteration, the loop takes the due request from its {@link LeaseState}, sends
+ * it, applies the result and schedules the next request.
  *
- * <p><b>Concurrency.</b> The state, {@code sending} and the timer are guarded by this object's monitor. Setting
- * {@code sending} claims the right to send. The claim's holder, one thread of the IO pool, chooses a request under the
- * monitor, sends it without, and applies the result before the claim is released. So requests of one instance never
- * overlap: a removal is sent after every earlier request has ended, and no request follows it. Events are recorded in
- * {@link RegistrationEvents} under the monitor and published outside it, after the claim has been released.
+ * <p><b>Concurrency.</b> This object's monitor guards the state, the timer and the {@code sending} flag. Only the I/O
+ * thread for which {@code sending} was set may send a request. That thread chooses the request under the monitor, sends
+ * it outside the monitor, and applies the result before clearing the flag. Requests for one instance therefore never
+ * overlap, and the deregistration is always the last request. Events are recorded in {@link RegistrationEvents} under
+ * the monitor, and published after the flag is cleared.
  */
 public final class LeaseLoop implements ManagedRegistration {
     private final LeaseContext context;
@@ -40,7 +40,11 @@ public final class LeaseLoop implements ManagedRegistration {
     private boolean sending;
     private long reportedOverdue;
 
-    /** @param health the combined result of the checks that this instance depends on; must not block */
+    /**
+     * Creates a loop that has not started yet.
+     *
+     * @param health returns the combined result of the instance's health checks without blocking
+     */
     LeaseLoop(CompletedInstance completed, LeaseContext context, Supplier<Health> health) {
         ServiceInstance instance = completed.instance();
         this.context = context;
@@ -56,7 +60,7 @@ public final class LeaseLoop implements ManagedRegistration {
         }
     }
 
-    /** Sends the due request, or sets the timer for the next one. May be called at any time, from any thread. */
+    /** Sends the due request, or schedules the next request. Any thread may call this method at any time. */
     void wake() {
         synchronized (this) {
             cancelTimer();
@@ -71,17 +75,17 @@ public final class LeaseLoop implements ManagedRegistration {
         }
         try {
             context.runtime().io().execute(this::sendAndContinue);
-        } catch (Throwable e) { // Also an Error: the system may be unable to create a thread.
+        } catch (Throwable e) { // The JVM throws OutOfMemoryError if it cannot create a thread.
             releaseSending();
             log.rejected(e);
         }
     }
 
-    /** Sends one request and continues, whatever the result. */
+    /** Sends one request, and schedules the next request regardless of the result. */
     private void sendAndContinue() {
         try {
             sendNext();
-        } catch (Throwable e) { // A turn that failed is followed by a backoff, even if it cannot be logged.
+        } catch (Throwable e) { // Set the backoff first, because logging may fail too.
             synchronized (this) {
                 state.turnFailed(now());
             }
@@ -100,7 +104,7 @@ public final class LeaseLoop implements ManagedRegistration {
     private void sendNext() {
         try {
             identity.updateHost();
-        } catch (IllegalStateException e) { // A lookup without a result counts as a failed request.
+        } catch (IllegalStateException e) { // Treat a failed address lookup like a failed request.
             RegistryException unknown =
                     new RegistryException(RegistryException.Kind.UNAVAILABLE, String.valueOf(e.getMessage()), e);
             apply(new LeaseResult(LeaseRequest.nothing(instance()), null, unknown, now()));
@@ -126,7 +130,7 @@ public final class LeaseLoop implements ManagedRegistration {
         return request.kind() == Kind.NOTHING ? null : request.sendTo(context.backend(), sentAt, log);
     }
 
-    /** Without a host, nothing can have been registered. */
+    /** Returns whether the instance has a host. An instance without a host cannot have been registered. */
     private boolean hasHost() {
         return !instance().host().isEmpty();
     }
@@ -160,7 +164,10 @@ public final class LeaseLoop implements ManagedRegistration {
         return reached;
     }
 
-    /** Called periodically by the watchdog: reports an overdue request, and wakes a loop whose timer was lost. */
+    /**
+     * Reports an overdue request, and wakes the loop in case its timer was lost. The watchdog calls this method
+     * periodically.
+     */
     void checkOverdue() {
         long lateBy;
         boolean late;
@@ -248,7 +255,7 @@ public final class LeaseLoop implements ManagedRegistration {
         return context.runtime().stage(future);
     }
 
-    /** As {@link #whenUp}, for the SDK. */
+    /** Returns the internal future behind {@link #whenUp}. */
     synchronized CompletableFuture<Void> up() {
         return events.whenUp(isUp());
     }
@@ -262,7 +269,7 @@ public final class LeaseLoop implements ManagedRegistration {
         return events.whenOver();
     }
 
-    /** Whether callers see the instance as DRAINING, or not at all. */
+    /** Returns whether the instance is DRAINING in the registry or is not listed. */
     synchronized boolean isOutOfTraffic() {
         return state.isOutOfTraffic(sending, now());
     }
@@ -281,7 +288,7 @@ public final class LeaseLoop implements ManagedRegistration {
         return state.chosen();
     }
 
-    /** @return false if another update intervened */
+    /** Applies {@code change}, and returns false if a concurrent update changed the instance first. */
     private boolean replace(ServiceInstance before, Consumer<ServiceInstance.Builder> change) {
         ServiceInstance after = DesiredState.changed(before, change);
         synchronized (this) {
@@ -297,7 +304,7 @@ public final class LeaseLoop implements ManagedRegistration {
         }
     }
 
-    /** Starts closing, unless that has started already; completes with the final state. */
+    /** Starts closing if it has not started yet. The returned stage completes with the final state. */
     @Override
     public CompletionStage<State> closeAsync() {
         synchronized (this) {
@@ -315,7 +322,7 @@ public final class LeaseLoop implements ManagedRegistration {
         return stage(whenOver());
     }
 
-    /** Like {@link #closeAsync}, but with only one attempt to remove the instance: if that fails, the lease expires. */
+    /** Starts closing, but tries to deregister only once. If that attempt fails, the lease is left to expire. */
     void closeWithOneAttempt() {
         synchronized (this) {
             state.limitRemovalToOneAttempt();
@@ -380,7 +387,7 @@ public final class LeaseLoop implements ManagedRegistration {
         return context.time().nanoTime();
     }
 
-    /** Whether another registration may claim the id. */
+    /** Returns whether this registration is closing or closed, which frees its id for a new registration. */
     synchronized boolean isClosing() {
         return state.phase() != Phase.OPEN;
     }

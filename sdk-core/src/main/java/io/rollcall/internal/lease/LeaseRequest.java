@@ -12,20 +12,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request to the registry about one lease.
  *
- * @param kind what is requested; {@link Kind#NOTHING} for no request
- * @param instance the desired state when the request was created
- * @param checked whether to also check that the registry still lists the instance
+ * @param kind the type of request, or {@link Kind#NOTHING} if no request is needed
+ * @param instance the desired state at the time the request was created
+ * @param checked whether to also verify that the registry still lists the instance
  */
 record LeaseRequest(Kind kind, ServiceInstance instance, boolean checked) {
 
-    /** Paces the requests of an instance that is not listed, and so has no lease to keep. */
+    /** A placeholder lease that sets the request interval for an instance that is not listed. */
     static final Lease UNLISTED = new Lease(Duration.ofSeconds(30), Duration.ofSeconds(10));
 
     enum Kind {
         NOTHING,
         REGISTER,
         RENEW,
-        /** Removes the instance until it is UP, because the registry stores no status. */
+        /** Removes the instance while it is not UP, for registries that cannot store a status. */
         WITHHOLD,
         DEREGISTER
     }
@@ -35,9 +35,9 @@ record LeaseRequest(Kind kind, ServiceInstance instance, boolean checked) {
     }
 
     /**
-     * Sends the request. Blocks, and never throws.
+     * Sends the request and blocks until it completes. Failures are returned in the result, never thrown.
      *
-     * @param log reports a lease that was not within {@link LeaseBounds}
+     * @param log reports a lease that is outside the {@link LeaseBounds}
      */
     LeaseResult sendTo(RegistryBackend backend, long sentAt, RegistrationLog log) {
         try {
@@ -49,8 +49,10 @@ record LeaseRequest(Kind kind, ServiceInstance instance, boolean checked) {
     }
 
     /**
-     * @return the lease, if the registry granted one
-     * @throws RegistryException if it failed; NOT_FOUND also if a renewed instance is not listed
+     * Sends the request, and returns the granted lease or null.
+     *
+     * @throws RegistryException if the request fails, or with kind {@code NOT_FOUND} if a renewed instance is not
+     *     listed
      */
     private @Nullable Lease granted(RegistryBackend backend) {
         return switch (kind) {

@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a request to the registry.
  *
- * @param request the request
- * @param lease the granted lease; null if none was granted or the request failed
- * @param failure null if the request succeeded
- * @param sentAt when it was sent, monotonic nanoseconds
+ * @param request the request that was sent
+ * @param lease the granted lease, or null if the registry granted none or the request failed
+ * @param failure the failure, or null if the request succeeded
+ * @param sentAt the monotonic time at which the request was sent, in nanoseconds
  */
 record LeaseResult(
         LeaseRequest request,

@@ -12,24 +12,24 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of one registration: which request is due, and how a result changes the state. {@link LeaseLoop}
- * sends the requests and waits.
+ * The state machine of one registration. It decides which request is due and how each result changes the state. {@link
+ * LeaseLoop} does the sending and scheduling.
  *
  * <pre>
  *   OPEN ──close──► DRAINING ──drain delay──► REMOVING ──acknowledged, or given up──► OVER
  *     └──────────────── a newer generation is registered ───────────────────────────► OVER
  * </pre>
  *
- * While OPEN the instance is registered, and again whenever the registry does not know it. While DRAINING it is only
- * renewed, so that nothing registers it again. While REMOVING only the removal is sent, until the registry acknowledges
- * it.
+ * <p>In the OPEN phase, the instance is registered again whenever the registry loses it. In the DRAINING phase, the
+ * lease is renewed but the instance is never registered again. In the REMOVING phase, the deregistration is retried
+ * until the registry acknowledges it.
  *
  * <p>A newer generation ends the registration only if the user chose the id. With a default id, the newer process is a
- * replica at the same address. If even a unique id does not resolve that conflict, the registry holds one entry per
- * address. The instance is then on <em>standby</em>: it counts as registered, because callers reach it through the
- * replica's entry, and it tries to register with every heartbeat.
+ * replica at the same address. If even a unique id causes a conflict, the registry allows only one entry per address,
+ * and the instance goes on <em>standby</em>. A standby instance counts as registered, because callers reach it through
+ * the replica's entry. It tries to register again at every heartbeat.
  *
- * <p>Times are monotonic nanoseconds. Not threadsafe: guarded by the loop.
+ * <p>Times are monotonic nanoseconds. This class is not thread-safe, and is guarded by its {@link LeaseLoop}.
  */
 final class LeaseState {
     enum Phase {
@@ -55,7 +55,10 @@ final class LeaseState {
     private int failures;
 
     /**
-     * @param keepsStatus whether the registry stores the status; otherwise only instances that are UP are registered
+     * Creates the state of a new registration.
+     *
+     * @param keepsStatus whether the registry can store a status. If not, the instance is registered only while it is
+     *     UP.
      */
     LeaseState(CompletedInstance completed, LeaseTiming timing, boolean keepsStatus, long now) {
         this.desired = new DesiredState(completed.instance());
@@ -78,7 +81,9 @@ final class LeaseState {
         };
     }
 
-    /** A withheld instance is registered when it is UP. */
+    /**
+     * Returns whether a renewal is enough. If the registry stores no status, any change requires a full registration.
+     */
     private boolean isRenewalEnough() {
         return keepsStatus ? desired.differsInStatusOnly() : !desired.isUnacknowledged();
     }
@@ -95,13 +100,13 @@ final class LeaseState {
         return !keepsStatus && instance().status() != InstanceStatus.UP;
     }
 
-    /** When the next request is due; empty if none will be. */
+    /** Returns when the next request is due, or empty if no further request is needed. */
     OptionalLong due() {
         boolean none = phase == Phase.OVER || (phase == Phase.DRAINING && !validity.isNotReportedLost());
         return none ? OptionalLong.empty() : OptionalLong.of(due);
     }
 
-    /** How long a request has been due; negative if there is time left or none is needed. */
+    /** Returns how long the next request has been due. The value is negative if no request is due yet. */
     long lateBy(long now) {
         OptionalLong when = due();
         return when.isPresent() ? now - when.getAsLong() : -1;
@@ -112,7 +117,7 @@ final class LeaseState {
         due = now;
     }
 
-    /** @return whether the status that the health checks report has changed while the registration is open */
+    /** Applies the status from the health checks. Returns true if the status changed and the registration is open. */
     boolean health(InstanceStatus status, long now) {
         if (phase != Phase.OPEN || status == desired.health()) {
             return false;
@@ -198,10 +203,10 @@ final class LeaseState {
     }
 
     /**
-     * Raises the generation above the generation of an older process. If this instance was already registered, the
-     * other process is newer.
+     * Raises the generation above that of an older process. This applies only before the first successful registration,
+     * because any later conflict comes from a newer process.
      *
-     * @return false if it is not to be registered
+     * @return whether the generation was raised
      */
     boolean succeed(long generation) {
         boolean registering = phase == Phase.OPEN && !validity.wasEverValid();
@@ -211,16 +216,16 @@ final class LeaseState {
         return registering;
     }
 
-    /** A turn of the loop ended with an exception: the next turn has to wait. */
+    /** Backs off after an iteration of the loop threw an unexpected exception. */
     void turnFailed(long now) {
         failures++;
         due = now + timing.untilNextTurn(failures);
     }
 
     /**
-     * Starts closing.
+     * Starts closing the registration.
      *
-     * @param sending whether a request is in flight that may yet register the instance
+     * @param sending whether a request that may register the instance is in flight
      */
     void drain(boolean sending, long now) {
         if (!validity.mayBeListed() && !sending) {
@@ -236,9 +241,9 @@ final class LeaseState {
     }
 
     /**
-     * The rest of the drain delay: callers may have seen DRAINING before closing started.
+     * Returns the remaining drain delay. Time that the instance already spent as DRAINING counts toward the delay.
      *
-     * @param sending whether a request is in flight that may yet register the instance
+     * @param sending whether a request that may register the instance is in flight
      */
     long remainingDrainDelay(long delay, boolean sending, long now) {
         if (!sending && !validity.isValid(now)) {
@@ -248,9 +253,9 @@ final class LeaseState {
     }
 
     /**
-     * Whether callers see the instance as DRAINING, or not at all.
+     * Returns whether the instance is DRAINING in the registry or is not listed.
      *
-     * @param sending whether a request is in flight that may yet register the instance
+     * @param sending whether a request that may register the instance is in flight
      */
     boolean isOutOfTraffic(boolean sending, long now) {
         return phase == Phase.OVER || drainingAcknowledged || !(sending || validity.isValid(now));
@@ -283,7 +288,7 @@ final class LeaseState {
         return validity.wasEverValid() ? State.LOST : State.REGISTERING;
     }
 
-    /** Whether callers see the instance as UP. */
+    /** Returns whether the registry lists the instance as UP. */
     boolean isUp(long now) {
         ServiceInstance known = desired.acknowledged();
         return phase == Phase.OPEN
@@ -293,7 +298,7 @@ final class LeaseState {
                 && !isTakenOut();
     }
 
-    /** Whether an operator has set a status in the registry with which callers ignore the instance. */
+    /** Returns whether an operator has overridden the status in the registry, so that the instance gets no traffic. */
     boolean isTakenOut() {
         Lease lease = validity.lease();
         InstanceStatus set = lease == null ? null : lease.operatorStatus();
@@ -304,7 +309,7 @@ final class LeaseState {
         return desired.instance();
     }
 
-    /** The instance with the status that the user chose, whatever the health checks report. */
+    /** Returns the instance with the status that the user set, ignoring health checks. */
     ServiceInstance chosen() {
         return desired.chosen();
     }

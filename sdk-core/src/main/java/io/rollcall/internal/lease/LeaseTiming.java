@@ -7,9 +7,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When the next request is due. Heartbeats are spread by ±10 %. After a failure: exponential backoff with full jitter,
- * never longer than a third of the TTL, so that a lease survives a short outage and two attempts fit before it ends.
- * Immutable.
+ * Computes the delays between lease requests. Heartbeats have a jitter of ±10%. Failed requests use exponential backoff
+ * with full jitter. The backoff is capped at a third of the TTL, so that two retries fit in before the lease expires.
+ * This class is immutable.
  */
 record LeaseTiming(Randomness randomness, @Nullable Duration heartbeat) {
     private static final Duration DEFAULT_TTL = Duration.ofSeconds(30);
@@ -32,9 +32,10 @@ record LeaseTiming(Randomness randomness, @Nullable Duration heartbeat) {
     }
 
     /**
-     * The wait after a failure. While no lease is known, a configured heartbeat bounds it.
+     * Returns the backoff after a failed request. Before the first lease, a configured heartbeat interval caps the
+     * backoff.
      *
-     * @param failures in a row, at least 1
+     * @param failures the number of consecutive failures, at least 1
      */
     long untilNextAttempt(int failures, @Nullable Lease lease) {
         long max = maxBackoff(lease);
@@ -42,7 +43,7 @@ record LeaseTiming(Randomness randomness, @Nullable Duration heartbeat) {
         return new Backoff(FIRST_BACKOFF, Duration.ofNanos(bound)).fullJitterNanos(failures, randomness);
     }
 
-    /** The wait after an exception that was not expected: at least a second. */
+    /** Returns the backoff after an unexpected exception, which is at least one second. */
     long untilNextTurn(int failures) {
         return TURN_BACKOFF.equalJitterNanos(failures, randomness);
     }

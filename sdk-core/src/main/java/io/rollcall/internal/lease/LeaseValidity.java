@@ -4,8 +4,8 @@ import io.rollcall.registry.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the lease is valid according to the registry's responses: for one TTL after the last acknowledged request was
- * sent. Times are monotonic nanoseconds. Not threadsafe: guarded by the loop.
+ * Tracks whether a lease is valid. A lease is valid for one TTL after the last acknowledged request was sent. Times are
+ * monotonic nanoseconds. This class is not thread-safe, and is guarded by its {@link LeaseLoop}.
  */
 final class LeaseValidity {
     private static final int HEARTBEATS_BETWEEN_CHECKS = 10;
@@ -17,13 +17,16 @@ final class LeaseValidity {
     private long confirmedAt;
     private int heartbeats;
 
-    /** The registry acknowledged a registration that was sent at {@code sentAt}. */
+    /** Records that the registry acknowledged a registration sent at {@code sentAt}. */
     void registered(Lease granted, long sentAt) {
         heartbeats = 0;
         confirm(granted, sentAt);
     }
 
-    /** The registry acknowledged a renewal; {@code granted} is null if the lease continues as granted before. */
+    /**
+     * Records that the registry acknowledged a renewal. If {@code granted} is null, the previous lease terms still
+     * apply.
+     */
     void renewed(@Nullable Lease granted, long sentAt) {
         heartbeats++;
         confirm(granted == null ? lease : granted, sentAt);
@@ -36,28 +39,28 @@ final class LeaseValidity {
         confirmedAt = sentAt;
     }
 
-    /** A registration failed in a way that leaves open whether the registry accepted it. */
+    /** Records that a failed registration request may still have reached the registry. */
     void maybeRegistered() {
         maybeRegistered = true;
     }
 
-    /** The registry does not know the instance, or the registration has ended. */
+    /** Marks the lease as lost, because the registry does not know the instance or the registration has ended. */
     void lost() {
         valid = false;
     }
 
-    /** Whether the registry has acknowledged the instance within the TTL. */
+    /** Returns whether the registry has acknowledged the instance within the TTL. */
     boolean isValid(long now) {
         return valid && now - confirmedAt <= LeaseTiming.ttl(lease);
     }
 
-    /** As {@link #isValid}; a lease that ran out is lost from here on. */
+    /** Returns whether the lease is valid, and marks an expired lease as lost. */
     boolean stillValid(long now) {
         valid = isValid(now);
         return valid;
     }
 
-    /** Whether the lease was not reported lost; it may have run out since. */
+    /** Returns true if the lease has not been marked as lost, even if it has expired. */
     boolean isNotReportedLost() {
         return valid;
     }
@@ -66,17 +69,17 @@ final class LeaseValidity {
         return everValid;
     }
 
-    /** Whether the registry may list the instance, now or for the rest of a lease. */
+    /** Returns whether the registry may still list the instance. */
     boolean mayBeListed() {
         return everValid || maybeRegistered;
     }
 
-    /** Whether the next heartbeat also checks that the registry still lists the instance. */
+    /** Returns whether the next heartbeat should also verify that the registry lists the instance. */
     boolean isCheckDue() {
         return heartbeats % HEARTBEATS_BETWEEN_CHECKS == HEARTBEATS_BETWEEN_CHECKS - 1;
     }
 
-    /** The most recently granted lease. */
+    /** Returns the most recently granted lease, or null if there is none. */
     @Nullable
     Lease lease() {
         return lease;

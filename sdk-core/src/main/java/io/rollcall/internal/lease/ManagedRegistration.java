@@ -4,27 +4,27 @@ import io.rollcall.registration.Registration;
 import io.rollcall.registry.RegistryException;
 import java.util.concurrent.CompletableFuture;
 
-/** A registration as the SDK and the relay see it. */
+/** A {@link Registration} with additional operations for Rollcall's internals and the relay. */
 public interface ManagedRegistration extends Registration {
 
-    /** Applies the latest result of the health checks. Call it when that has changed. */
+    /** Applies the latest result of the health checks. Call this method whenever the result changes. */
     void healthChanged();
 
-    /** Completes with the final state. */
+    /** Returns a future that completes with the final state. */
     CompletableFuture<State> whenOver();
 
     /**
-     * Ends this registration and leaves the instance in the registry until its lease expires, for an instance that
-     * another process keeps registered from now on. Returns at once; afterwards the {@link #state()} is ABANDONED,
-     * unless the registration was over before.
+     * Ends this registration without deregistering the instance. Use this method when another process takes over the
+     * renewal of the lease. The {@link #state()} becomes ABANDONED, unless the registration has already ended. This
+     * method does not block.
      */
     void abandon();
 
     /**
-     * Removes the instance once more after the end, because the registry lists it again, or still. Blocks until the
-     * registry has confirmed it; an instance that is not registered is no failure.
+     * Deregisters the instance again after this registration has ended, in case the registry still lists it. Blocks
+     * until the registry responds. The call succeeds if the instance is not registered.
      *
-     * @throws RegistryException if the request fails; CONFLICT if a newer generation is registered, which stays
+     * @throws RegistryException if the request fails, or with kind {@code CONFLICT} if a newer generation is registered
      */
     void removeAgain();
 }

@@ -21,9 +21,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * The registrations of a process, and the health checks that all of them share. Threadsafe.
+ * Manages the registrations of a process and the health checks that they share. This class is thread-safe.
  *
- * <p>Closing it closes all registrations before the checks, which decide the status until then.
+ * <p>On close, the health checks keep running until all registrations have ended.
  */
 public final class ProcessRegistrations implements AutoCloseable {
     private final Registrars registrars;
@@ -37,13 +37,13 @@ public final class ProcessRegistrations implements AutoCloseable {
     private volatile boolean draining;
 
     /**
-     * Not started yet.
+     * Creates the manager without starting the health checks.
      *
-     * @param networks the allowed networks for own instances
-     * @param common the options of all registrations: the checks of the process
-     * @param config the configuration of all checks, those of the process and of single registrations
-     * @param scheduler starts checks; nothing on it blocks
-     * @param threads runs checks
+     * @param networks the rules that the hosts of registered instances must satisfy
+     * @param common the process-wide options, which apply to all registrations
+     * @param config the timing and thresholds of all health checks
+     * @param scheduler triggers the health checks, and is never blocked
+     * @param threads runs the health checks
      */
     public ProcessRegistrations(
             Registrars registrars,
@@ -71,7 +71,11 @@ public final class ProcessRegistrations implements AutoCloseable {
         health.start(registrars::healthChanged);
     }
 
-    /** @throws RegistryException if the registry does not accept registrations */
+    /**
+     * Registers {@code instance} and starts its health checks.
+     *
+     * @throws RegistryException if the registry does not accept registrations
+     */
     public Registration register(ServiceInstance instance, RegistrationOptions options) {
         if (!registers()) {
             throw new RegistryException(
@@ -81,7 +85,7 @@ public final class ProcessRegistrations implements AutoCloseable {
                             + " Next: leave register(…) out, or connect to a registry that takes registrations.");
         }
         Map<String, HealthCheck> ownChecks = options.healthChecks();
-        ownChecks.forEach(common.toBuilder()::healthCheck); // refuses a name that is in use
+        ownChecks.forEach(common.toBuilder()::healthCheck); // Throws if a name is already in use.
         CompletedInstance completed = registrars.complete(instance);
         ServiceInstance complete = networks.checkOwn(completed.instance());
         HealthMonitor own = monitor(complete.service() + "/" + complete.id(), ownChecks);
@@ -93,24 +97,24 @@ public final class ProcessRegistrations implements AutoCloseable {
         return added;
     }
 
-    /**
-     * Whether the process registers itself. Otherwise the platform does that, and readiness means the process's health.
-     */
+    /** Returns whether the registry accepts registrations. If not, readiness depends only on the health checks. */
     public boolean registers() {
         return registrars.registry().capabilities().contains(Capability.REGISTRATION);
     }
 
-    /** The health of the process, and whether it drains. */
+    /** Returns the result of the process-wide health checks, or DRAINING if the process is draining. */
     public Health health() {
         return draining ? Health.of(InstanceStatus.DRAINING, "draining") : health.health();
     }
 
-    /** The registrations that have not ended. */
+    /** Returns the active registrations. */
     public List<Registration> registrations() {
         return List.copyOf(registrars.registrations());
     }
 
-    /** Drains all registrations; completes with false if the registry did not acknowledge it in time. */
+    /**
+     * Drains all registrations. The stage completes with false if the registry does not acknowledge the change in time.
+     */
     public CompletionStage<Boolean> drain() {
         draining = true;
         return registrars.drain();

@@ -18,11 +18,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Keeps any number of instances registered with one registry, on the threads of its runtime: the scheduler only wakes
- * loops, the IO pool sends requests.
+ * Keeps any number of instances registered in one registry. The scheduler wakes the lease loops, and the I/O pool sends
+ * their requests.
  *
- * <p><b>Concurrency.</b> Threadsafe. The map holds each registration until it is over; its entries are replaced
- * atomically, so an id has one owner. Each loop has its own lock.
+ * <p><b>Concurrency.</b> This class is thread-safe. The map holds each registration until it ends. Map entries are
+ * replaced atomically, so each id has one owner. Each lease loop has its own lock.
  */
 public final class Registrar implements AutoCloseable {
     private static final Duration WATCHDOG_PERIOD = Duration.ofSeconds(5);
@@ -34,10 +34,10 @@ public final class Registrar implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * A registrar without registrations. It closes neither the backend nor the runtime.
+     * Creates a registrar. The caller remains responsible for closing the backend and the runtime.
      *
-     * @param ownAddress the host for instances without a host; called when one is registered, and again as long as it
-     *     throws an IllegalStateException
+     * @param ownAddress supplies the host for instances that have none. If it throws an IllegalStateException, it is
+     *     called again later.
      * @param listeners receive the events of all registrations
      */
     public Registrar(
@@ -53,17 +53,17 @@ public final class Registrar implements AutoCloseable {
                         this::checkOverdue, WATCHDOG_PERIOD.toNanos(), WATCHDOG_PERIOD.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** The registry in which it registers. */
+    /** Returns the registry that this registrar uses. */
     public RegistryBackend registry() {
         return context.backend();
     }
 
     /**
-     * Registers {@code instance} and keeps it registered. Returns at once, unless fail-fast is configured.
+     * Registers {@code instance} and keeps it registered. Blocks only if fail-fast is enabled.
      *
-     * @param health the combined result of the checks that the instance depends on; must not block
-     * @throws IllegalStateException if this process has registered the id already, or the registrar is closed
-     * @throws RegistryException with fail-fast, if the first attempt failed
+     * @param health returns the combined result of the instance's health checks without blocking
+     * @throws IllegalStateException if this process has already registered the id, or the registrar is closed
+     * @throws RegistryException if fail-fast is enabled and the first attempt fails
      */
     public LeaseLoop register(CompletedInstance completed, Supplier<Health> health) {
         ServiceInstance instance = completed.instance();
@@ -83,12 +83,13 @@ public final class Registrar implements AutoCloseable {
     }
 
     /**
-     * Returns {@code instance} with defaults for what is unset: this process's host, the time, the next generation. A
-     * host that is not known yet, since its look-up is slow, is left to the registration.
+     * Fills in the host, registration time and generation of {@code instance} if they are unset. If the host cannot be
+     * detected yet, the lease loop detects it later.
      */
     public CompletedInstance complete(ServiceInstance instance) {
         ServiceInstance.Builder builder = instance.toBuilder();
-        // An instance with a registration time was registered before, under its id. The relay forwards such instances.
+        // An instance that has a registration time was registered elsewhere and keeps its id. The relay forwards such
+        // instances.
         boolean isNew = instance.registeredAt() == 0;
         if (isNew) {
             builder.registeredAt(context.time().currentTimeMillis());
@@ -157,25 +158,25 @@ public final class Registrar implements AutoCloseable {
         }
     }
 
-    /** Call it when the result of the checks that all registrations depend on has changed. */
+    /** Applies a change of the process-wide health checks to all registrations. */
     public void healthChanged() {
         loops.values().forEach(loop -> LeaseContext.guarded(loop::healthChanged).run());
     }
 
     /**
-     * Drains all registrations. Completes with true when the registry has acknowledged DRAINING for all and the drain
-     * delay has passed; with false if it has not within the close timeout.
+     * Drains all registrations. The future completes after the drain delay. Its value is false if the registry did not
+     * acknowledge all changes within the close timeout.
      */
     public CompletableFuture<Boolean> drain() {
         return new Draining(List.copyOf(loops.values()), context).start();
     }
 
-    /** The registrations that are not over. */
+    /** Returns the active registrations. */
     public List<LeaseLoop> registrations() {
         return List.copyOf(loops.values());
     }
 
-    /** Closes all registrations in parallel, and returns when all are over. The state of each shows how it ended. */
+    /** Closes all registrations in parallel, and blocks until all of them have ended. */
     @Override
     public void close() {
         if (!Waiting.forEnd(closeAsync(), context.config().closeBound())) {

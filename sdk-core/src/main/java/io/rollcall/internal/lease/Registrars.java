@@ -20,19 +20,21 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The registrars of all registries in which this process registers: nearly always one, and during a migration one for
- * each. Threadsafe.
+ * Combines the registrars of all registries in which this process registers. There is usually one registrar, but a
+ * migration or a fallback adds more. This class is thread-safe.
  */
 public final class Registrars implements AutoCloseable {
     private final List<Registrar> registrars;
     private final Listeners listeners;
-    /** Joint registrations by each of their parts; empty if there is one registrar. */
+    /**
+     * Maps each per-registry registration to its joint registration. The map is empty if there is only one registrar.
+     */
     private final Map<Registration, JointRegistration> joints = new ConcurrentHashMap<>();
 
     /**
-     * Closes the registrars when it is closed.
+     * Creates the registrars, which are closed together with this object.
      *
-     * @param registrars create a registrar with listeners; the preferred registry comes first
+     * @param registrars a factory for each registrar, starting with the primary registry
      * @param listeners receive the events of all registrations
      */
     public Registrars(List<Function<Listeners, Registrar>> registrars, Listeners listeners) {
@@ -42,22 +44,25 @@ public final class Registrars implements AutoCloseable {
                 registrars.stream().map(registrar -> registrar.apply(own)).toList();
     }
 
-    /** The preferred registry. */
+    /** Returns the primary registry. */
     public RegistryBackend registry() {
         return registrars.get(0).registry();
     }
 
-    /** Returns {@code instance} as {@link Registrar#complete} does. */
+    /**
+     * Fills in the unset values of {@code instance}.
+     *
+     * @see Registrar#complete
+     */
     public CompletedInstance complete(ServiceInstance instance) {
         return registrars.get(0).complete(instance);
     }
 
     /**
-     * Registers {@code instance} in all registries, as {@link Registrar#register} does in one. Fail-fast concerns the
-     * preferred registry.
+     * Registers {@code instance} in all registries. Fail-fast applies only to the primary registry.
      *
-     * @throws IllegalStateException if this process has registered the id already, or the registrars are closed
-     * @throws RegistryException with fail-fast, if the first attempt failed
+     * @throws IllegalStateException if this process has already registered the id, or the registrars are closed
+     * @throws RegistryException if fail-fast is enabled and the first attempt fails
      */
     public ManagedRegistration register(CompletedInstance instance, Supplier<Health> health) {
         if (registrars.size() == 1) {
@@ -65,7 +70,7 @@ public final class Registrars implements AutoCloseable {
         }
         List<LeaseLoop> parts = new ArrayList<>();
         try {
-            for (int i = registrars.size() - 1; i >= 0; i--) { // The registrar that may wait comes last.
+            for (int i = registrars.size() - 1; i >= 0; i--) { // The primary registrar goes last, because it may block.
                 parts.add(0, registrars.get(i).register(instance, health));
             }
         } catch (RuntimeException e) {
@@ -79,22 +84,19 @@ public final class Registrars implements AutoCloseable {
         return joint;
     }
 
-    /** Call it when the result of the checks that all registrations depend on has changed. */
+    /** Applies a change of the process-wide health checks to all registrations. */
     public void healthChanged() {
         registrars.forEach(Registrar::healthChanged);
     }
 
-    /** The registrations that are not over. */
+    /** Returns the active registrations. */
     public List<? extends Registration> registrations() {
         return registrars.size() == 1
                 ? registrars.get(0).registrations()
                 : joints.values().stream().distinct().toList();
     }
 
-    /**
-     * Drains all registrations, as {@link Registrar#drain} does; completes with true if all registries have
-     * acknowledged it.
-     */
+    /** Drains all registrations. The future completes with true if all registries acknowledge the change. */
     public CompletableFuture<Boolean> drain() {
         return registrars.stream()
                 .map(Registrar::drain)
@@ -102,18 +104,18 @@ public final class Registrars implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** Closes all registrations in parallel, and returns when all are over. */
+    /** Closes all registrations in parallel, and blocks until all of them have ended. */
     @Override
     public void close() {
         registrars.forEach(Registrar::closeAsync);
         registrars.forEach(Registrar::close);
     }
 
-    /** Forwards the events of parts to their joint registration. */
+    /** Forwards the events of per-registry registrations to their joint registration. */
     private final class PartListener implements RollcallListener {
         private void with(Registration part, Consumer<JointRegistration> action) {
             JointRegistration joint = joints.get(part);
-            if (joint != null) { // Otherwise it is being created, and checks its parts itself.
+            if (joint != null) { // A joint registration that is still being created checks its parts itself.
                 action.accept(joint);
             }
         }

@@ -13,12 +13,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the events of one registration: completes futures, writes the log, and notifies the listener of each change
+ * Publishes the events of one registration to futures, the log and listeners. Listeners receive each change exactly
  * once and in order.
  *
- * <p><b>Concurrency.</b> Guarded by its own monitor, which is taken last: the loop records changes while it holds its
- * own. Events are published outside both, on the thread that calls {@link #publish}; the listener is notified by one
- * thread at a time.
+ * <p><b>Concurrency.</b> This object's monitor guards its state. The lease loop records changes while holding its own
+ * monitor, so this monitor is always acquired second. Events are published outside both monitors, on the thread that
+ * calls {@link #publish}. Only one thread at a time notifies listeners.
  */
 final class RegistrationEvents {
     private final Registration registration;
@@ -37,7 +37,7 @@ final class RegistrationEvents {
         this.listeners = listeners;
     }
 
-    /** Records the state; the loop calls this whenever it may have changed, before it changes again. */
+    /** Records the current state. The lease loop calls this method after every possible state change. */
     synchronized void record(State now, boolean upNow) {
         State before = state;
         state = now;
@@ -49,14 +49,14 @@ final class RegistrationEvents {
         }
     }
 
-    /** Records another result of the health checks. */
+    /** Records a new result of the health checks. */
     synchronized void record(Health health) {
         pending.add(() -> listeners.notify(
                 RollcallListener::onHealthChanged,
                 new HealthChangedEvent(registration, health.isUp(), health.isUp() ? null : health.reason())));
     }
 
-    /** Publishes recorded changes. Futures are completed first: a listener that blocks delays only other events. */
+    /** Publishes the recorded changes. Futures complete first, so that a blocking listener cannot delay them. */
     void publish() {
         completeFutures();
         for (Runnable next = begin(); next != null; next = next()) {
@@ -92,7 +92,7 @@ final class RegistrationEvents {
         return next;
     }
 
-    /** Completes when the registration is up, now or later. */
+    /** Returns a future that completes when the registration is up. */
     synchronized CompletableFuture<Void> whenUp(boolean upNow) {
         if (state.isOver()) {
             return CompletableFuture.failedFuture(log.isOver(state));
@@ -103,7 +103,7 @@ final class RegistrationEvents {
         return up;
     }
 
-    /** Completes with the final state. */
+    /** Returns a future that completes with the final state. */
     CompletableFuture<State> whenOver() {
         return over;
     }

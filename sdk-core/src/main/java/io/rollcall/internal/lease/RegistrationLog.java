@@ -11,15 +11,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the log of one registration: an outage is logged once when it begins and once when it ends, not per attempt.
+ * Writes the log messages of one registration. An outage is logged once when it starts and once when it ends.
  *
- * <p><b>Concurrency.</b> Results are logged by one thread at a time; {@code currentFailure} is volatile because that
- * thread changes.
+ * <p><b>Concurrency.</b> Only one thread at a time logs results. The fields are volatile because that thread can
+ * change.
  */
 final class RegistrationLog {
     private static final Logger LOG = LoggerFactory.getLogger("io.rollcall.internal.lease");
 
-    /** Why callers do not receive a healthy instance. */
+    /** The problem that is reported when an operator has overridden the status of an instance. */
     static final String TAKEN_OUT = "taken out by the registry's operator";
 
     private final String name;
@@ -36,7 +36,11 @@ final class RegistrationLog {
         return name;
     }
 
-    /** @param before the state when the result arrived */
+    /**
+     * Logs the result of a request.
+     *
+     * @param before the state of the registration when the result arrived
+     */
     void result(LeaseResult result, State before) {
         if (result.failure() == null) {
             acknowledged(result.request(), result.lease());
@@ -68,13 +72,13 @@ final class RegistrationLog {
                 failure.getMessage());
     }
 
-    /** Logs a change only. */
+    /** Logs when an operator sets or removes a status override. */
     void takenOut(boolean now) {
         if (now != takenOut) {
             takenOut = now;
             if (now) {
                 LOG.warn(
-                        "{}: {}. Next: nothing; it returns when the operator's status is removed there.",
+                        "{}: {}. Next: remove the status override in the registry to restore traffic.",
                         name,
                         TAKEN_OUT);
             } else {
@@ -85,8 +89,8 @@ final class RegistrationLog {
 
     void succeeds(long generation) {
         LOG.info(
-                "{}: an earlier process is still registered, with a higher generation: its clock ran ahead. This one takes"
-                        + " over, with generation {}.",
+                "{}: an earlier process whose clock ran ahead is still registered with a higher generation. This process"
+                        + " takes over with generation {}.",
                 name,
                 generation);
     }
@@ -121,8 +125,8 @@ final class RegistrationLog {
                         name);
             case ABANDONED ->
                 LOG.warn(
-                        "{}: the registry did not confirm the removal in time. Next: nothing; it removes the instance when its"
-                                + " lease ends.",
+                        "{}: the registry did not confirm the removal in time. The registry will remove the instance when its"
+                                + " lease expires.",
                         name);
             default -> LOG.info("{} is {}", name, state);
         }
@@ -130,7 +134,7 @@ final class RegistrationLog {
 
     IllegalStateException isOver(State finalState) {
         return new IllegalStateException(name + " is " + finalState
-                + ": its registration is over. Next: register the instance again if it is to return.");
+                + ", so its registration is over. Next: register the instance again if you still need it.");
     }
 
     void overdue() {
@@ -140,7 +144,7 @@ final class RegistrationLog {
                 name);
     }
 
-    /** The registry granted a lease that is out of bounds; logged once. */
+    /** Logs once that the registry granted a lease outside the allowed range. */
     void clamped(Lease granted, Lease used) {
         if (!clampReported) {
             clampReported = true;
@@ -156,10 +160,10 @@ final class RegistrationLog {
     }
 
     void turnFailed(Throwable e) {
-        LOG.error("{}: keeping the lease failed and is retried after a wait. Next: {}.", name, NextStep.after(e), e);
+        LOG.error("{}: lease renewal failed; retrying. Next: {}.", name, NextStep.after(e), e);
     }
 
     void rejected(Throwable e) {
-        LOG.warn("{}: no thread is available for a request to the registry, which is retried: {}", name, e.toString());
+        LOG.warn("{}: no thread is available for a request to the registry; retrying. Cause: {}", name, e.toString());
     }
 }

@@ -8,19 +8,18 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * Decides whether a registration may replace one with a higher generation. Generations are wall-clock times, so a
- * killed process whose clock ran ahead leaves a generation that is too high for its successor. Two durations tell which
- * process is newer, without comparing clocks: an instance that has been registered for longer than this registration
- * has existed is older.
+ * Decides whether a registration may replace an entry that has a higher generation. Generations are wall-clock times,
+ * so a killed process with a fast clock can leave an entry that blocks its successor. This class compares durations
+ * instead of clocks. If the entry has existed for longer than this registration, the entry belongs to an older process.
  *
- * <p>Time in which this process or its machine was suspended counts if either of its clocks has noticed.
+ * <p>Time during which this process was suspended counts if either the monotonic clock or the wall clock recorded it.
  *
- * <p>Immutable.
+ * <p>This class is immutable.
  */
 final class Succession {
-    /** Clocks of two machines may run at a different rate. */
+    /** The tolerance for clocks that run at different rates on different machines. */
     private static final int DRIFT_PERCENT = 1;
-    /** Successors that start at the same time differ, as do generations otherwise. */
+    /** The range of a random offset that gives concurrent successors different generations. */
     private static final int SPREAD = 1_000;
 
     private final boolean possible;
@@ -29,7 +28,11 @@ final class Succession {
     private final long beganNanos;
     private final long beganMillis;
 
-    /** @param possible false if the user sets the generations, which then decide alone */
+    /**
+     * Starts to measure the age of a registration.
+     *
+     * @param possible false if the user set the generation, which must then not be changed
+     */
     Succession(boolean possible, TimeSource time, Randomness randomness) {
         this.possible = possible;
         this.time = time;
@@ -38,7 +41,7 @@ final class Succession {
         this.beganMillis = time.currentTimeMillis();
     }
 
-    /** The generation with which to register after {@code refusal}; empty if the registered instance may be newer. */
+    /** Returns the generation to use after a conflict, or empty if the registered instance may be newer. */
     OptionalLong generationAfter(RegistryException refusal) {
         return refusal.newerGeneration().stream()
                 .filter(other -> possible && other.number() < Long.MAX_VALUE - SPREAD && isOlder(other))

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Bounded, interruptible waits for a registration on the caller's thread. */
+/** Helper methods that block the calling thread on a registration, with a timeout and support for interrupts. */
 final class Waiting {
     private Waiting() {}
 
@@ -33,8 +33,8 @@ final class Waiting {
     }
 
     /**
-     * Waits until {@code end} is done; returns false if that takes longer than {@code bound}. An interrupted thread
-     * stops waiting and remains interrupted, but {@code end} continues.
+     * Waits until {@code end} is done, and returns false if {@code bound} passes first. On an interrupt, returns true
+     * and keeps the interrupt flag set.
      */
     static boolean forEnd(Future<?> end, Duration bound) {
         try {
@@ -51,7 +51,7 @@ final class Waiting {
     }
 
     private static RegistryException notUp(Registration registration, String problem) {
-        return failure(Kind.TIMEOUT, registration, problem, "nothing, if the registry starts later: it is retried");
+        return failure(Kind.TIMEOUT, registration, problem, "check that the registry is running. Rollcall keeps retrying");
     }
 
     private static RegistryException failure(Kind kind, Registration registration, String problem, String advice) {

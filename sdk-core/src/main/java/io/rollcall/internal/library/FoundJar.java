@@ -4,9 +4,12 @@ import java.security.CodeSource;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A jar of the class path, and the version in its name or its manifest. */
+/** A jar on the class path, with the version from its file name or manifest. */
 record FoundJar(String version, String location) {
-    /** {@code jar:nested:/app.jar/!BOOT-INF/lib/okio-jvm-3.9.0.jar!/}, and what is around the path in it. */
+    /**
+     * Matches the prefix and suffix around the path in URLs such as {@code
+     * jar:nested:/app.jar/!BOOT-INF/lib/okio-jvm-3.9.0.jar!/}.
+     */
     private static final Pattern AROUND_PATH = Pattern.compile("^(?:jar:)?(?:nested:|file:)?|!?/$");
 
     private static final Pattern VERSION_IN_NAME = Pattern.compile("-(\\d[^/]*)\\.jar$");

@@ -1,11 +1,11 @@
 package io.rollcall.internal.library;
 
 /**
- * A library that is incompatible with the SDK.
+ * Describes a library whose version is incompatible with Rollcall.
  *
- * @param problem the library, the jars that were found, and what is expected
- * @param pomLines the entries for the dependency management that make it right
- * @param gradleLines the same for the dependencies of a Gradle build
- * @param missing what the SDK did not find in it
+ * @param problem a message that names the library, the jars found and the version expected
+ * @param pomLines the Maven dependency management entries that fix the problem
+ * @param gradleLines the Gradle dependency declarations that fix the problem
+ * @param missing the error that was thrown when Rollcall tried to use the library
  */
 public record Incompatibility(String problem, String pomLines, String gradleLines, LinkageError missing) {}

@@ -17,12 +17,11 @@ import okio.Socket;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
- * A library of which an application may have an incompatible version, because another dependency or a BOM sets it.
- * Checked by use of what its oldest sufficient version added, so that a jar without a version, as in a shaded
- * application, is judged right.
+ * A required library whose version another dependency or a BOM may override. Each library is checked by using an API
+ * that its minimum version introduced. This approach also works for shaded jars, which carry no version.
  */
 public enum Library {
-    /** Before OkHttp, which does not load without it. */
+    /** Okio is checked before OkHttp, because OkHttp cannot load without it. */
     OKIO(
             "com.squareup.okio:okio-jvm 3.13 or newer",
             () -> Socket.class,
@@ -32,7 +31,7 @@ public enum Library {
             "com.squareup.okhttp3:okhttp-jvm 5.4 or newer, before any older okhttp",
             () -> (BiConsumer<Call, EventListener>) Call::addEventListener,
             List.of("okhttp3.OkHttpClient"),
-            // From version 5 on the artifact okhttp is empty.
+            // Since OkHttp 5, the okhttp artifact is empty.
             "com.squareup.okhttp3:okhttp:5.5.1",
             "com.squareup.okhttp3:okhttp-jvm:5.5.1"),
     RESILIENCE4J(
@@ -51,10 +50,10 @@ public enum Library {
 
     private final String expected;
     private final Supplier<?> use;
-    /** The name of a class of each jar, which all its versions have. */
+    /** One class name per jar, chosen so that the class exists in every version. */
     private final List<String> jars;
 
-    /** What belongs into the dependency management, as {@code group:artifact:version}. */
+    /** The dependency management entries that fix the version, each as {@code group:artifact:version}. */
     final List<String> remedy;
 
     Library(String expected, Supplier<?> use, List<String> jars, String... remedy) {
@@ -65,14 +64,14 @@ public enum Library {
     }
 
     /**
-     * Those that the SDK needs to start. With any OkHttp since 4.12, and the okio that comes with it, only balanced
-     * OkHttp clients are missing.
+     * Returns the libraries that must be compatible at startup. OkHttp and okio are left out if OkHttp is too old,
+     * because only the load-balancing clients need a version newer than 4.12.
      */
     public static Set<Library> toStart() {
         return OKHTTP.incompatibility().isPresent() ? EnumSet.of(RESILIENCE4J, JACKSON) : EnumSet.allOf(Library.class);
     }
 
-    /** Its problem, if it is incompatible. */
+    /** Returns the incompatibility of this library, or empty if its version is compatible. */
     public Optional<Incompatibility> incompatibility() {
         try {
             Objects.requireNonNull(use.get());

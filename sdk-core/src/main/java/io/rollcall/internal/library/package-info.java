@@ -1,4 +1,4 @@
-/** Checks whether the libraries on the class path are compatible with the SDK. */
+/** Checks that the libraries on the class path are compatible with Rollcall. Start with {@code Library}. */
 @NullMarked
 package io.rollcall.internal.library;
 

@@ -10,11 +10,11 @@ import java.util.Map;
 import okio.Buffer;
 import tools.jackson.databind.JsonNode;
 
-/** The metrics of ORCA in a response's headers, as TEXT, JSON or BIN. What is not valid is ignored. */
+/** Parses ORCA load reports from response headers in the TEXT, JSON and BIN formats. Invalid data is ignored. */
 public final class LoadMetrics {
     private static final int MAX_LENGTH = 8_192;
     private static final String NAMED = "named_metrics";
-    /** The names of the message's numbers, by field. */
+    /** Maps protobuf field numbers to metric names. */
     private static final Map<Integer, String> FIELDS = Map.of(
             1, "cpu_utilization", 2, "mem_utilization", 6, "rps_fractional", 7, "eps", 9, "application_utilization");
 
@@ -22,7 +22,7 @@ public final class LoadMetrics {
 
     private LoadMetrics() {}
 
-    /** The metrics of a header's value by name; empty without valid ones. */
+    /** Parses a header value into metrics by name. Returns an empty map if the value has no valid metrics. */
     public static Map<String, Double> of(String header) {
         String value = header.strip();
         if (value.startsWith("JSON ") || value.startsWith("{")) {
@@ -31,7 +31,10 @@ public final class LoadMetrics {
         return value.startsWith("BIN ") ? ofMessage(value.substring(4)) : text(value.replaceFirst("^TEXT ", ""));
     }
 
-    /** {@code cpu_utilization=0.62, named_metrics.queue=3}; some write a colon. */
+    /**
+     * Parses the TEXT format, such as {@code cpu_utilization=0.62, named_metrics.queue=3}. A colon is also accepted as
+     * the separator.
+     */
     private static Map<String, Double> text(String value) {
         Map<String, Double> metrics = new HashMap<>();
         if (value.length() <= MAX_LENGTH) {
@@ -74,7 +77,7 @@ public final class LoadMetrics {
         return metrics;
     }
 
-    /** The same of a message {@code xds.data.orca.v3.OrcaLoadReport} in Base64. */
+    /** Parses a Base64-encoded {@code xds.data.orca.v3.OrcaLoadReport} message into metrics by name. */
     public static Map<String, Double> ofMessage(String base64) {
         Map<String, Double> metrics = new HashMap<>();
         if (base64.length() <= MAX_LENGTH) {

@@ -1,4 +1,4 @@
-/** Reads what instances report of their load. */
+/** Parses the load reports that instances send in response headers. {@code LoadMetrics} is the only class. */
 @NullMarked
 package io.rollcall.internal.load;
 

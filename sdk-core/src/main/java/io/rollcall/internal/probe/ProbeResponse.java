@@ -8,7 +8,7 @@ import io.rollcall.registry.internal.json.Json;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A response: a status and a JSON object. */
+/** The HTTP status and JSON body of a probe response. */
 record ProbeResponse(int status, ObjectNode json) {
     static final int OK = 200;
     static final int UNAVAILABLE = 503;
@@ -23,7 +23,7 @@ record ProbeResponse(int status, ObjectNode json) {
         return new ProbeResponse(status, Json.newObject().put("error", error));
     }
 
-    /** Readiness: 200 if the process may have traffic, else 503 with the reason. */
+    /** Returns 200 if the process is ready for traffic, and otherwise 503 with the reason. */
     static ProbeResponse readiness(ProcessRegistrations process) {
         return process.registers() ? readiness(process.registrations()) : readiness(process.health());
     }
@@ -36,7 +36,10 @@ record ProbeResponse(int status, ObjectNode json) {
         return reply;
     }
 
-    /** Ready if there are registrations and all are up; otherwise lists the registrations that are not up. */
+    /**
+     * Returns 200 if there is at least one registration and all registrations are up. Otherwise, the response lists the
+     * problems.
+     */
     private static ProbeResponse readiness(List<Registration> registered) {
         List<Registration> missing =
                 registered.stream().filter(one -> !one.isUp()).toList();

@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles {@code /healthz/live}, {@code /healthz/ready} and {@code /drain}. Threadsafe.
+ * Handles {@code /healthz/live}, {@code /healthz/ready} and {@code /drain}. This class is thread-safe.
  *
- * @param threads send delayed responses
+ * @param threads sends the delayed responses to drain requests
  */
 record ProbeRoutes(ProcessRegistrations process, SchedulerPulse pulse, Executor threads) implements HttpHandler {
     private static final Logger LOG = LoggerFactory.getLogger(ProbeRoutes.class);
@@ -48,7 +48,7 @@ record ProbeRoutes(ProcessRegistrations process, SchedulerPulse pulse, Executor 
         return ProbeResponse.error(405, "method " + exchange.getRequestMethod() + " (expected: " + allowed + ")");
     }
 
-    /** Responds when draining is done; no thread waits for that. */
+    /** Starts draining, and responds asynchronously when draining completes. */
     private void drain(HttpExchange exchange) throws IOException {
         if (!exchange.getRequestMethod().equals("POST")) {
             send(exchange, notAllowed(exchange, "POST"));
@@ -63,7 +63,10 @@ record ProbeRoutes(ProcessRegistrations process, SchedulerPulse pulse, Executor 
         }
     }
 
-    /** A browser on this host sends Origin with every POST: a web page must not drain a developer's service. */
+    /**
+     * Returns whether the request comes from loopback and not from a browser. Browsers send Origin with every POST, so
+     * this check stops web pages from draining a developer's service.
+     */
     private static boolean isFromThisHost(HttpExchange exchange) {
         return exchange.getRemoteAddress().getAddress().isLoopbackAddress()
                 && !exchange.getRequestHeaders().containsKey("Origin");

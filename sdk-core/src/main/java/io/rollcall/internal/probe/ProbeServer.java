@@ -17,10 +17,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A small HTTP server for the probes of an orchestrator, built on the JDK's, for processes without a web server.
+ * A small server for orchestrator probes, built on the JDK's HTTP server.
  *
- * <p><b>Concurrency.</b> Two threads handle requests; what does not fit into their short queue is rejected. A request
- * that takes longer than {@link #MAX_EXCHANGE} is aborted, so that slow clients cannot occupy both threads.
+ * <p><b>Concurrency.</b> Two threads handle requests, and requests are rejected when their short queue is full. A
+ * request that takes longer than {@link #MAX_EXCHANGE} is aborted, so that slow clients cannot occupy both threads.
  */
 public final class ProbeServer implements AutoCloseable {
     private static final int THREADS = 2;
@@ -36,10 +36,10 @@ public final class ProbeServer implements AutoCloseable {
     /**
      * Starts the server.
      *
-     * @param at where it listens; port 0 for any free port
-     * @param scheduler the scheduler that liveness reports on
+     * @param at the address to listen on. Port 0 picks a free port.
+     * @param scheduler the scheduler that the liveness probe monitors
      * @param threadFactory creates daemon threads
-     * @throws UncheckedIOException if it cannot listen there
+     * @throws UncheckedIOException if the address cannot be bound
      */
     public ProbeServer(
             InetSocketAddress at,
@@ -65,21 +65,21 @@ public final class ProbeServer implements AutoCloseable {
         listen();
     }
 
-    /** On a daemon thread: the server's own thread inherits that from the thread that starts it. */
+    /** Starts the server from a daemon thread, so that the server's own thread is a daemon too. */
     private void listen() {
         try {
             threads.submit(server::start).get();
         } catch (InterruptedException e) {
             close();
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("probes: interrupted while they started", e);
+            throw new IllegalStateException("Interrupted while starting the probe server", e);
         } catch (ExecutionException e) {
             close();
-            throw new IllegalStateException("probes: could not start", e.getCause());
+            throw new IllegalStateException("Failed to start the probe server", e.getCause());
         }
     }
 
-    /** An interrupt closes the connection that the thread uses. */
+    /** Runs an exchange with a timeout. The timeout interrupts the thread, which closes the connection. */
     private void bounded(Runnable exchange) {
         Thread reader = Thread.currentThread();
         ScheduledFuture<?> limit;
@@ -100,7 +100,7 @@ public final class ProbeServer implements AutoCloseable {
         return server.getAddress();
     }
 
-    /** Stops at once, with its threads and connections. */
+    /** Stops the server immediately, and closes its threads and connections. */
     @Override
     public void close() {
         pulse.close();

@@ -7,15 +7,15 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Detects whether the scheduler, which renews all leases, still runs. A registry that is down does not stop it; a
- * listener that blocks it for good does, and then a restart helps.
+ * Detects whether the scheduler, which triggers all lease renewals, is still running. A registry outage does not stop
+ * the scheduler. A listener that blocks forever does stop it, and only a restart can fix that.
  *
- * <p><b>Concurrency.</b> The scheduler's thread writes one volatile field, any thread reads it.
+ * <p><b>Concurrency.</b> The scheduler thread writes one volatile field, which any thread may read.
  */
 final class SchedulerPulse implements AutoCloseable {
     private static final long EVERY_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** The usual lease: callers have lost the instance by then. */
+    /** This limit equals the typical lease TTL, after which callers no longer see the instance. */
     private static final long MAX_SILENCE_NANOS = Duration.ofSeconds(30).toNanos();
 
     private final TimeSource time;
@@ -29,7 +29,7 @@ final class SchedulerPulse implements AutoCloseable {
                 () -> last = time.nanoTime(), EVERY_NANOS, EVERY_NANOS, TimeUnit.NANOSECONDS);
     }
 
-    /** Whether the scheduler ran within the last 30 s. */
+    /** Returns whether the scheduler has run within the last 30 s. */
     boolean isAlive() {
         return time.nanoTime() - last <= MAX_SILENCE_NANOS;
     }

@@ -1,4 +1,4 @@
-/** The HTTP endpoint for an orchestrator's probes of this process. */
+/** Serves the liveness, readiness and drain endpoints for an orchestrator. Start with {@code ProbeServer}. */
 @NullMarked
 package io.rollcall.internal.probe;
 

@@ -17,10 +17,11 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open {@code Rollcall}, as a {@code MockRegistry} in the same JVM reaches it. The registry looks up
- * {@link #refreshAll} by name and passes the JSON of the HTTP contract, so the two share no class. See ADR 7.
+ * Lets a {@code MockRegistry} in the same JVM update an open {@code Rollcall} synchronously. The mock registry calls
+ * {@link #refreshAll} by reflection and passes JSON, so the two modules share no classes. See ADR 7.
  *
- * <p><em>Concurrency:</em> threadsafe. A refresh runs on the thread that changed the registry and makes no request.
+ * <p><em>Concurrency:</em> this class is thread-safe. A refresh runs on the thread that changed the registry, and sends
+ * no request.
  */
 public final class LocalCaller implements AutoCloseable {
     private static final Set<LocalCaller> OPEN = ConcurrentHashMap.newKeySet();
@@ -31,8 +32,10 @@ public final class LocalCaller implements AutoCloseable {
     private final UnaryOperator<LoadBalancer> freshBalancer;
 
     /**
+     * Creates a caller that is not open yet.
+     *
      * @param urls the URL of each of the {@code sources}
-     * @param freshBalancer replaces a balancer with one that has the same policy and has learned nothing
+     * @param freshBalancer replaces a balancer with a new balancer that has the same policy
      */
     public LocalCaller(
             List<String> urls,
@@ -45,22 +48,24 @@ public final class LocalCaller implements AutoCloseable {
         this.freshBalancer = freshBalancer;
     }
 
-    /** Receives refreshes until {@link #close()}. */
+    /** Starts receiving refreshes, until {@link #close()} is called. */
     public void open() {
         OPEN.add(this);
     }
 
     /**
-     * Updates every open caller that discovers services in a registry. {@code MockRegistry} depends on this signature.
+     * Updates every open caller that uses the given registry for discovery. {@code MockRegistry} depends on this
+     * signature.
      *
-     * @param registryUrls the URLs under which callers may know the registry
-     * @param lists returns the body of {@code GET /services/{service}/instances}, or null to leave the service as it is
-     * @param reset whether the callers also discard what they have learned from calls
+     * @param registryUrls the URLs by which callers may refer to the registry
+     * @param lists returns the body of {@code GET /services/{service}/instances}, or null to leave the service
+     *     unchanged
+     * @param reset whether the callers also discard their call statistics
      */
     public static void refreshAll(Set<String> registryUrls, Function<String, byte @Nullable []> lists, boolean reset)
             throws UnreadableException {
         if (Listeners.holdsBalancerLock()) {
-            return; // A refresh could deadlock with the push of the same change, which will arrive anyway.
+            return; // Refreshing could deadlock, and the watch delivers the same change anyway.
         }
         for (LocalCaller caller : OPEN) {
             for (int registry = 0; registry < caller.urls.size(); registry++) {

@@ -1,4 +1,6 @@
-/** Lets a test's registry update the callers in its own JVM before the test continues. */
+/**
+ * Lets a mock registry update the callers in its JVM before a test continues. {@code LocalCaller} is the only class.
+ */
 @NullMarked
 package io.rollcall.internal.refresh;
 

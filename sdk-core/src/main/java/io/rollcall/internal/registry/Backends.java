@@ -16,9 +16,12 @@ import java.util.ServiceLoader;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the backend for a registry's URL by its scheme, among the providers that {@link ServiceLoader} finds. */
+/**
+ * Creates the backend for a registry URL. The URL's scheme selects one of the providers that {@link ServiceLoader}
+ * finds.
+ */
 public final class Backends {
-    /** The providers in Rollcall's backend modules, by their schemes without TLS. */
+    /** Maps each non-TLS scheme to the provider class in Rollcall's backend modules. */
     private static final Map<String, String> OWN_MODULES = Map.of(
             "consul", "io.rollcall.consul.ConsulRegistryProvider",
             "dns", "io.rollcall.dns.DnsRegistryProvider",
@@ -32,9 +35,9 @@ public final class Backends {
     private Backends() {}
 
     /**
-     * One backend for each endpoint.
+     * Creates one backend for each URL.
      *
-     * @throws IllegalArgumentException if there is no endpoint, or one that no provider serves
+     * @throws IllegalArgumentException if the list is empty, or no provider supports a URL
      */
     public static List<RegistryBackend> of(List<String> urls, BackendContext context) {
         if (urls.isEmpty()) {
@@ -83,7 +86,10 @@ public final class Backends {
         return OWN_MODULES.containsKey(scheme) ? scheme : scheme.replaceFirst("s$", "");
     }
 
-    /** A fat jar keeps only one of several service files by default, so Rollcall's providers are also found by name. */
+    /**
+     * Returns the provider for a scheme, or null. Rollcall's own providers are also loaded by class name, because fat
+     * jars often lose service files.
+     */
     private static @Nullable RegistryBackendProvider provider(
             String scheme, Map<String, RegistryBackendProvider> loaded) {
         String own = OWN_MODULES.get(withoutTls(scheme));
@@ -103,7 +109,7 @@ public final class Backends {
         }
     }
 
-    /** Whether the registry at {@code url}, for which there is a backend, is an agent of this host. */
+    /** Returns whether the registry at {@code url} is an agent that runs on each host. */
     public static boolean isAgent(String url) {
         RegistryBackendProvider provider = provider(parsed(url).getScheme().toLowerCase(Locale.ROOT), providers());
         return provider != null && provider.isAgentOnEachHost();
@@ -116,7 +122,7 @@ public final class Backends {
                 return parsed;
             }
         } catch (URISyntaxException e) {
-            // It is refused like a text without a scheme.
+            // Fall through to the same error as for a URL without a scheme.
         }
         throw new IllegalArgumentException(
                 "registry: \"" + redacted(url) + "\" (expected: a URL, such as http://localhost:8848)");
@@ -128,21 +134,21 @@ public final class Backends {
         return end < 0 ? url : URI.create(url.toString().replace(authority, authority.substring(end + 1)));
     }
 
-    /** The scheme and authority: path and query may hold secrets. */
+    /** Returns only the scheme and authority, because the path and query may contain secrets. */
     private static String redacted(URI endpoint) {
         return endpoint.getHost() == null
                 ? endpoint.getScheme() + ":…"
                 : endpoint.getScheme() + "://" + endpoint.getRawAuthority();
     }
 
-    /** Text that is not a URL, without what may be a password. */
+    /** Removes anything that could be a password or token from an invalid URL. */
     private static String redacted(String text) {
         int at = text.lastIndexOf('@');
         int query = text.indexOf('?');
         if (query < 0) {
             return at < 0 ? text : "…" + text.substring(at);
         }
-        // Before an @, the question mark may be that of a password, and in a query, the @ may be that of a token.
+        // If the ? precedes the @, either character could be part of a secret, so hide everything.
         return at > query ? "…" : (at < 0 ? "" : "…") + text.substring(Math.max(at, 0), query) + "?…";
     }
 

@@ -1,4 +1,4 @@
-/** Finds the backend of a registry by its URL. */
+/** Selects the backend for a registry URL. Start with {@code Backends}. */
 @NullMarked
 package io.rollcall.internal.registry;
 

@@ -7,12 +7,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Closes something once. Every caller returns when closing is done, or when the caller is interrupted. A JVM that shuts
- * down while its main thread closes must not exit before closing is done.
+ * Runs a close action exactly once. Every caller blocks until the action completes or the caller is interrupted. This
+ * keeps the JVM from exiting while another thread is still closing.
  *
- * <p><b>Concurrency.</b> Closing runs on a separate thread, which is never interrupted and for which the JVM waits.
- * Callers wait on a latch, for a limited time, because closing may be waiting for the caller: for example, for a
- * listener that calls {@code System.exit}.
+ * <p><b>Concurrency.</b> The action runs on a separate non-daemon thread that is never interrupted. Callers wait with a
+ * timeout, because the action may in turn be waiting for the caller. For example, that happens if a listener calls
+ * {@code System.exit}.
  */
 public final class Closing {
     private final AtomicReference<@Nullable Thread> closer = new AtomicReference<>();
@@ -40,7 +40,7 @@ public final class Closing {
         if (closer.compareAndSet(null, thread)) {
             try {
                 thread.start();
-            } catch (OutOfMemoryError e) { // The system has no thread left; this one will do.
+            } catch (OutOfMemoryError e) { // No thread can be created, so close on the current thread.
                 all.run();
             }
         }

@@ -21,23 +21,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads of one {@link io.rollcall.Rollcall}, however many services it registers or follows: one scheduler, a few
- * for requests to the registry, a few for health checks, some to probe instances, two for listeners and one for the
- * disk; all but the scheduler end when idle. All are daemons, so that a process may exit without closing, and all names
- * begin with {@code rollcall-}.
+ * The thread pools of one {@link io.rollcall.Rollcall}, whose sizes do not depend on the number of services. There is
+ * one scheduler thread, plus pools for registry requests, health checks, instance probes, callbacks and disk access.
+ * Idle pool threads exit. All threads are daemons, so they never keep the JVM alive, and their names start with {@code
+ * rollcall-}.
  */
 public final class SdkThreads implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SdkThreads.class);
     /**
-     * OkHttp connects on another thread for each calling thread, so each thread here counts twice. Two carry the
-     * heartbeats of 1,000 registrations every 10 s while the registry responds within 20 ms.
+     * Two threads can send 1,000 heartbeats every 10 s if the registry responds within 20 ms. The pool is small because
+     * OkHttp adds a connect thread for each calling thread.
      */
     private static final int IO_THREADS = 2;
 
     private static final int CALLBACK_THREADS = 2;
-    /** So many checks may hang before they delay others. */
+    /** This many health checks can hang before other checks are delayed. */
     private static final int HEALTH_THREADS = 32;
-    /** A probe of a host that is gone takes two seconds. */
+    /** Probing an unreachable host blocks a thread for two seconds. */
     private static final int PROBE_THREADS = 8;
 
     private static final Duration IDLE = Duration.ofSeconds(3);
@@ -57,7 +57,7 @@ public final class SdkThreads implements AutoCloseable {
         scheduler.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         io = pool(IO_THREADS, "rollcall-io");
         health = pool(HEALTH_THREADS, "rollcall-health");
-        health.setKeepAliveTime(1, TimeUnit.SECONDS); // Each check takes a new thread while there are fewer.
+        health.setKeepAliveTime(1, TimeUnit.SECONDS); // Each run starts a new thread until the pool is full.
         disk = pool(1, "rollcall-disk");
         callbacks = pool(CALLBACK_THREADS, "rollcall-listeners");
         callbacks.setRejectedExecutionHandler(SdkThreads::afterTheEnd);
@@ -71,48 +71,51 @@ public final class SdkThreads implements AutoCloseable {
         return pool;
     }
 
-    /** Runs tasks that never block. */
+    /** Returns the scheduler, whose tasks must never block. */
     public ScheduledExecutorService scheduler() {
         return scheduler;
     }
 
-    /** Runs tasks that may block. */
+    /** Returns the pool for blocking I/O. */
     public ExecutorService io() {
         return io;
     }
 
-    /** Runs the requests to one of several registries, which must not wait for requests to the others. */
+    /** Creates a separate I/O pool for one of several registries, so that a slow registry cannot delay another. */
     public Executor ownIo() {
         ThreadPoolExecutor pool = pool(IO_THREADS, "rollcall-io-" + (ownIo.size() + 1));
         ownIo.add(pool);
         return pool;
     }
 
-    /** Runs health checks, which may hang. */
+    /** Returns the pool for health checks, which may hang. */
     public Executor health() {
         return health;
     }
 
-    /** Runs users' code, subscribers and stages of look-ups, which must not delay heartbeats. */
+    /** Returns the pool for application callbacks, which is separate so that callbacks cannot delay heartbeats. */
     public Executor callbacks() {
         return callbacks;
     }
 
-    /** Runs disk access, one task at a time: a slow disk must not delay heartbeats. */
+    /**
+     * Returns the single-threaded executor for disk access, which is separate so that a slow disk cannot delay
+     * heartbeats.
+     */
     public ExecutorService disk() {
         return disk;
     }
 
-    /** Compiles a plan in the background; after the end it is not needed. */
+    /** Compiles a load balancing plan in the background. The task is dropped after shutdown. */
     public void compile(Runnable task) {
         try {
             io.execute(task);
         } catch (RejectedExecutionException e) {
-            LOG.debug("The SDK is closed; a plan is not compiled.", e);
+            LOG.debug("Not compiling a load balancing plan because Rollcall is closed.", e);
         }
     }
 
-    /** Whether an instance can be connected to, which may take seconds; false after the end. */
+    /** Runs a connection test in the background. After shutdown, the stage completes with false. */
     public CompletionStage<Boolean> probe(BooleanSupplier connects) {
         try {
             return CompletableFuture.supplyAsync(connects::getAsBoolean, probes);
@@ -121,7 +124,7 @@ public final class SdkThreads implements AutoCloseable {
         }
     }
 
-    /** Makes daemon threads whose names begin with {@code prefix}. */
+    /** Returns a factory for daemon threads whose names start with {@code prefix}. */
     public static ThreadFactory named(String prefix) {
         AtomicInteger count = new AtomicInteger();
         return task -> {
@@ -131,19 +134,22 @@ public final class SdkThreads implements AutoCloseable {
         };
     }
 
-    /** Runs each task on a new thread, for what may block. */
+    /** Returns an executor that runs each task on a new daemon thread. */
     public static Executor newThreads(String prefix) {
         return task -> named(prefix).newThread(task).start();
     }
 
-    /** A task that will not run: it is cancelled, so that nothing waits for it. */
+    /** Cancels a task that will never run, so that no thread waits for it forever. */
     private static void cancel(Runnable task) {
         if (task instanceof Future<?> awaited) {
             awaited.cancel(false);
         }
     }
 
-    /** A registration, or a call, ends just before the threads do, and completes its stages just after. */
+    /**
+     * Handles a task that was rejected after shutdown. Stage completions still run, because registrations and calls can
+     * finish during shutdown.
+     */
     public static void afterTheEnd(Runnable task, ThreadPoolExecutor closed) {
         if (!(task instanceof CompletableFuture.AsynchronousCompletionTask)) {
             throw new RejectedExecutionException("the SDK is closed");
@@ -151,7 +157,7 @@ public final class SdkThreads implements AutoCloseable {
         complete(List.of(task));
     }
 
-    /** Stages for which all threads were busy: somebody may wait for them. */
+    /** Runs the dropped stage completions on a new thread, because application code may be waiting for them. */
     private static void complete(List<Runnable> dropped) {
         List<Runnable> stages = dropped.stream()
                 .filter(CompletableFuture.AsynchronousCompletionTask.class::isInstance)

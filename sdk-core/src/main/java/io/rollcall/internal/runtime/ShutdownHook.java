@@ -3,7 +3,7 @@ package io.rollcall.internal.runtime;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Closes a {@link io.rollcall.Rollcall} when the JVM shuts down, unless it was closed before. Threadsafe. */
+/** Closes a {@link io.rollcall.Rollcall} when the JVM shuts down. This class is thread-safe. */
 public record ShutdownHook(Thread thread) {
     private static final Logger LOG = LoggerFactory.getLogger(ShutdownHook.class);
 
@@ -17,7 +17,9 @@ public record ShutdownHook(Thread thread) {
         return hook;
     }
 
-    /** Removes the hook. Call it after everything is closed: until then the JVM must wait. */
+    /**
+     * Removes the hook. Call this method only after closing has finished, because the hook is what makes the JVM wait.
+     */
     public void remove() {
         try {
             Runtime.getRuntime().removeShutdownHook(thread);

@@ -2,9 +2,12 @@ package io.rollcall.internal.runtime;
 
 import java.util.concurrent.ThreadFactory;
 
-/** Creates virtual threads. This takes reflection, because Rollcall is compiled for Java 17. Stateless. */
+/** Creates virtual threads through reflection, because Rollcall is compiled for Java 17. This class is stateless. */
 public final class VirtualThreads {
-    /** Before JDK 24 (JEP 491), waiting on one of OkHttp's monitors pins the carrier thread. */
+    /**
+     * Whether Rollcall uses virtual threads. Before JDK 24 (JEP 491), waiting on OkHttp's monitors pins the carrier
+     * thread.
+     */
     public static final boolean ARE_USED = Runtime.version().feature() >= 24;
 
     private VirtualThreads() {}

@@ -1,4 +1,4 @@
-/** The threads of one {@link io.rollcall.Rollcall}, and its end. */
+/** The thread pools and shutdown handling of a {@link io.rollcall.Rollcall}. Start with {@code SdkThreads}. */
 @NullMarked
 package io.rollcall.internal.runtime;
 

@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the site's instances registered in another registry: the one upstream, or the site's other relay. What leaves
- * the site leaves it there as well; what was never seen here is never registered there.
+ * Mirrors the site's instances into another registry, which is either the upstream registry or the site's other relay.
+ * When an instance leaves the site, it is also removed from that registry.
  *
- * <p>Not threadsafe: used by the relay's own thread.
+ * <p>This class is not thread-safe, and is used only by the relay thread.
  */
 final class Forwarding implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Forwarding.class);
@@ -33,7 +33,7 @@ final class Forwarding implements AutoCloseable {
         return daemon;
     });
 
-    /** @param names the services that may be registered there */
+    /** Creates a forwarder that registers only the services that match {@code names}. */
     Forwarding(Rollcall registry, Predicate<String> names) {
         this.registry = registry;
         this.names = names;
@@ -44,10 +44,10 @@ final class Forwarding implements AutoCloseable {
     }
 
     /**
-     * Registers, updates and removes what is due.
+     * Registers, updates and removes the instances of {@code service} in the target registry.
      *
      * @param here the instances that send their heartbeats to this relay, by id
-     * @param inSite the ids of all instances of the site: those that are not here are for the other relay to forward
+     * @param inSite the ids of all instances in the site, including the instances that the other relay forwards
      */
     void keep(String service, Map<String, ServiceInstance> here, Set<String> inSite) {
         Map<String, ManagedRegistration> registrations = kept.getOrDefault(service, Map.of());
@@ -71,7 +71,7 @@ final class Forwarding implements AutoCloseable {
         }
     }
 
-    /** The registration of an instance that is kept, or else the one {@code before}. */
+    /** Returns the current registration of an instance, or {@code before} if the instance is no longer forwarded. */
     @Nullable
     ManagedRegistration registration(String service, String id, @Nullable ManagedRegistration before) {
         ManagedRegistration now = kept.getOrDefault(service, Map.of()).get(id);
@@ -79,10 +79,10 @@ final class Forwarding implements AutoCloseable {
     }
 
     /**
-     * Removes an instance that has left the site and is listed there again, or still: a request that the line held back
-     * may arrive long after it was sent.
+     * Deregisters an instance that has left the site but is still listed in the target registry. This can happen when a
+     * delayed registration request arrives after the removal.
      *
-     * @param whenDone runs on another thread, with whether the registry has confirmed it
+     * @param whenDone receives, on another thread, whether the registry confirmed the removal
      */
     void remove(ManagedRegistration ended, Consumer<Boolean> whenDone) {
         removals.execute(() -> {
@@ -91,7 +91,7 @@ final class Forwarding implements AutoCloseable {
                 ended.removeAgain();
                 done = true;
             } catch (RuntimeException e) {
-                LOG.debug("{} is not removed yet", ended, e);
+                LOG.debug("Failed to deregister {}", ended, e);
             }
             whenDone.accept(done);
         });
@@ -114,7 +114,7 @@ final class Forwarding implements AutoCloseable {
         }
     }
 
-    /** A registration that a newer process has taken over stays as it is, so that it is not tried again. */
+    /** Updates a registration, unless it has ended because a newer process took over its id. */
     private static void update(ManagedRegistration registration, ServiceInstance instance) {
         ServiceInstance before = registration.instance();
         if (!registration.state().isOver() && !before.equals(instance)) {
@@ -130,7 +130,9 @@ final class Forwarding implements AutoCloseable {
         }
     }
 
-    /** Leaves everything registered: the other relay, or this one after its restart, goes on before leases expire. */
+    /**
+     * Stops forwarding without deregistering anything. The other relay or a restarted relay can then renew the leases.
+     */
     @Override
     public void close() {
         removals.shutdownNow();

@@ -5,10 +5,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 
 /**
- * Warnings about what is tried again with each heartbeat: the first {@value #MOST} are logged, each once. Threadsafe.
+ * Logs each distinct warning once, for failures that recur with every heartbeat. At most {@value #MAX_WARNINGS} warnings are
+ * logged. This class is thread-safe.
  */
 final class OnceEach {
-    private static final int MOST = 100;
+    private static final int MAX_WARNINGS = 100;
 
     private final Logger log;
     private final Set<String> logged = ConcurrentHashMap.newKeySet();
@@ -18,7 +19,7 @@ final class OnceEach {
     }
 
     void warn(String message) {
-        if (logged.size() < MOST && logged.add(message)) {
+        if (logged.size() < MAX_WARNINGS && logged.add(message)) {
             log.warn(message);
         }
     }

@@ -12,19 +12,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registry of a site at the edge. It follows another registry, of any kind, and serves the site from memory; while
- * the line there is cut, the site's instances still find each other, and new ones register.
+ * A local registry for an edge site, such as a shop or a factory. The relay watches an upstream registry of any kind
+ * and serves the site from memory. While the site is offline, its instances can still register and find each other.
  *
  * <pre>{@code
  * try (Relay relay = Relay.to(Rollcall.builder().registry("consul://consul.example:8500"))
  *         .register("till-*")
  *         .dataDirectory(Path.of("/var/lib/relay"))
  *         .start()) {
- *     serve(relay.uri()); // Rollcall's own protocol, for the clients of the site
+ *     serve(relay.uri()); // the site's clients connect here with Rollcall's native protocol
  * }
  * }</pre>
  *
- * <p>Threadsafe.
+ * <p>This class is thread-safe.
  *
  * @since 0.1
  */
@@ -64,22 +64,22 @@ public final class Relay implements AutoCloseable {
     }
 
     /**
-     * A builder for a relay.
+     * Returns a builder for a relay.
      *
-     * @param upstream the connection to the other registry
+     * @param upstream the connection settings for the upstream registry
      */
     public static RelayBuilder to(RollcallBuilder upstream) {
         return new RelayBuilder(upstream);
     }
 
-    /** The URL for clients on this machine. */
+    /** Returns the URL at which clients on this machine can reach the relay. */
     public URI uri() {
         return server.uri();
     }
 
     /**
-     * Ends the relay. What it has registered elsewhere stays there until the leases expire, so that the site's other
-     * relay, or this one after a restart, can go on.
+     * Stops the relay. Forwarded instances stay registered until their leases expire, so that the site's other relay or
+     * a restarted relay can take over.
      */
     @Override
     public void close() {

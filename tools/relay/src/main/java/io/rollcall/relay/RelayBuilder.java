@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Configures a {@link Relay}. Not threadsafe.
+ * A builder for {@link Relay}. This class is not thread-safe.
  *
  * @since 0.1
  */
@@ -33,15 +33,15 @@ public final class RelayBuilder {
     }
 
     /**
-     * Changes the server for the site: {@code server(options -> options.port(8848).token(secret))}. Default: any free
-     * port of the loopback address, without a token.
+     * Configures the server that the site's clients connect to, as in {@code server(options ->
+     * options.port(8848).token(secret))}. By default, the server listens on a free loopback port and requires no token.
      */
     public RelayBuilder server(Consumer<RelayServerOptions> change) {
         change.accept(server);
         return this;
     }
 
-    /** The lease of the site's instances, and the interval of their heartbeats. Default: 30 s and 10 s. */
+    /** Sets the lease TTL and the heartbeat interval for the site's instances. The defaults are 30 s and 10 s. */
     public RelayBuilder lease(Duration ttl, Duration newHeartbeat) {
         server.registry.ttl(ttl).heartbeat(newHeartbeat);
         this.heartbeat = newHeartbeat;
@@ -49,8 +49,9 @@ public final class RelayBuilder {
     }
 
     /**
-     * The services whose instances are also registered upstream, with the relay's own credentials there; a name may end
-     * with {@code *}. Instances of other services are only known in the site. Default: none.
+     * Adds services whose instances the relay also registers upstream, using its own credentials. A name that ends with
+     * {@code *} matches a prefix. Instances of other services are visible only within the site. By default, no service
+     * is registered upstream.
      */
     public RelayBuilder register(String... services) {
         registered.addAll(List.of(services));
@@ -58,15 +59,19 @@ public final class RelayBuilder {
     }
 
     /**
-     * The connection to the site's other relay, for what registers here; its URL ends with {@code /relayed}, such as
-     * {@code http://relay-2:8848/relayed}. The other relay needs the same for this one. Default: none.
+     * Sets the connection to the site's other relay, to which this relay forwards its registrations. The URL must end
+     * with {@code /relayed}, as in {@code http://relay-2:8848/relayed}. Configure each of the two relays with the
+     * address of its peer. By default, the relay has no peer.
      */
     public RelayBuilder otherRelay(RollcallBuilder connection) {
         this.otherRelay = Objects.requireNonNull(connection);
         return this;
     }
 
-    /** Where the relay stores what it knows, so that it can restart while the line is cut. Default: nowhere. */
+    /**
+     * Sets the directory in which the relay stores its state, so that it can restart while the site is offline. By
+     * default, the state is kept only in memory.
+     */
     public RelayBuilder dataDirectory(Path directory) {
         this.dataDirectory = Objects.requireNonNull(directory);
         return this;
@@ -80,7 +85,7 @@ public final class RelayBuilder {
                         : service.equals(name));
     }
 
-    /** A connection that leaves what it has registered when the relay ends. */
+    /** Builds a connection that has no shutdown hook and closes without delay. */
     static Rollcall connected(RollcallBuilder connection) {
         return connection
                 .closeOnShutdown(false)
@@ -90,10 +95,10 @@ public final class RelayBuilder {
     }
 
     /**
-     * Starts the relay, which serves the site when this method returns.
+     * Starts the relay. The relay accepts requests when this method returns.
      *
-     * @throws io.rollcall.mock.PortUnavailableException if the port is taken
-     * @throws IllegalArgumentException if a URL or the data directory cannot be used
+     * @throws io.rollcall.mock.PortUnavailableException if the port is already in use
+     * @throws IllegalArgumentException if a URL or the data directory is invalid
      */
     public Relay start() {
         return new Relay(this);

@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * Where a {@link Relay} listens, and who may call it. Not threadsafe.
+ * The listening address and access control settings of a {@link Relay}. This class is not thread-safe.
  *
  * @since 0.1
  */
 public final class RelayServerOptions {
-    /** Without what only tests need; the last responses have time. */
+    /** The embedded registry, with its test features disabled and a grace period for responses at shutdown. */
     final MockRegistryBuilder registry = MockRegistry.builder()
             .refreshCallers(false)
             .pageControls(false)
@@ -21,40 +21,40 @@ public final class RelayServerOptions {
 
     RelayServerOptions() {}
 
-    /** The address to listen on. Default: {@code 127.0.0.1}, which other machines cannot reach. */
+    /** Sets the address to listen on. The default is {@code 127.0.0.1}, which other machines cannot reach. */
     public RelayServerOptions host(String address) {
         registry.host(address);
         return this;
     }
 
-    /** The port to listen on. Default: 0, any free port. */
+    /** Sets the port to listen on. The default is 0, which picks a free port. */
     public RelayServerOptions port(int number) {
         registry.port(number);
         return this;
     }
 
     /**
-     * Further host names for the relay, such as {@code relay.till.example}; {@code "*"} allows every name. Requests
-     * with another name in {@code Host} are refused. IP addresses, {@code localhost} and the {@link #host} are always
-     * allowed. Default: none.
+     * Allows additional names in the {@code Host} header, such as {@code relay.till.example}. The name {@code "*"}
+     * allows all hosts. The relay rejects requests for any other name. IP addresses, {@code localhost} and the {@link
+     * #host} are always allowed.
      */
     public RelayServerOptions allowedHosts(String... names) {
         registry.allowedHosts(names);
         return this;
     }
 
-    /** The token that the site's clients must send. Default: none. */
+    /** Sets the token that the site's clients must send. By default, no token is required. */
     public RelayServerOptions token(String secret) {
         registry.token(secret);
         return this;
     }
 
     /**
-     * Uses HTTPS.
+     * Enables HTTPS.
      *
-     * @param certificateChain a PEM file with the relay's certificate first
-     * @param privateKey a PEM file with its key in PKCS #8, without a password
-     * @throws IllegalArgumentException if a file cannot be read or used
+     * @param certificateChain a PEM file that starts with the relay's certificate
+     * @param privateKey a PEM file with the unencrypted PKCS #8 private key
+     * @throws IllegalArgumentException if a file is unreadable or invalid
      */
     public RelayServerOptions tls(Path certificateChain, Path privateKey) {
         registry.tls(certificateChain, privateKey);

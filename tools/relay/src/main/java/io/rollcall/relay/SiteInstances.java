@@ -8,13 +8,13 @@ import io.rollcall.model.ServiceInstance;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Instances as the relay's server has them, and as the SDK has them. */
+/** Converts instances between the types of the relay's embedded server and the types of the SDK. */
 final class SiteInstances {
     private static final OnceEach WARNINGS = new OnceEach(LoggerFactory.getLogger(SiteInstances.class));
 
     private SiteInstances() {}
 
-    /** Generations begin with 1 for the SDK, which would choose one for an instance without. */
+    /** Returns a generation of at least 1, because the SDK would replace 0 with a generation of its own. */
     static long generation(RegisteredInstance instance) {
         return Math.max(1, instance.generation());
     }
@@ -36,7 +36,7 @@ final class SiteInstances {
         return InstanceStatus.valueOf(instance.status().name());
     }
 
-    /** Null if the server refuses it: its rules are stricter than those of some registries. */
+    /** Converts an upstream instance, or returns null if the embedded server's stricter validation rejects it. */
     static @Nullable RegisteredInstance toServer(ServiceInstance instance) {
         try {
             return new RegisteredInstance(

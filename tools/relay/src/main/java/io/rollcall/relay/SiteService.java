@@ -23,39 +23,42 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One service: what the registry upstream lists of it, beside what has registered in the site.
+ * Merges the upstream instances of one service with the instances that registered in the site.
  *
- * <p>An instance of the site is also listed upstream, since the relay forwards it. That list is older: it may still
- * have an instance that has left, for as long as the line is cut. So the site knows best about the generations that it
- * has seen, and the list only about others. One thing in it comes from elsewhere: a status that the instance never
- * reported is an operator's, and prevails.
+ * <p>The relay forwards local instances, so the upstream registry lists them too. While the site is offline, the
+ * upstream list may still contain instances that have left. Local data therefore takes precedence for every generation
+ * that the site has seen. The exception is an upstream status that the instance never reported. Such a status must come
+ * from an operator, so it overrides the local status.
  *
- * <p>Not threadsafe: used by the relay's own thread.
+ * <p>This class is not thread-safe, and is used only by the relay thread.
  */
 final class SiteService {
     private static final Set<InstanceStatus> OPERATORS_STATUSES =
             EnumSet.of(InstanceStatus.DRAINING, InstanceStatus.DOWN);
 
-    /** Both relays may think that an instance is theirs, if they do not reach each other: that must end. */
+    /** Limits repeated removals, because two relays that cannot reach each other may both claim an instance. */
     private static final int MOST_REMOVALS = 3;
 
     private final String name;
-    /** The instances that have registered in the site, by id, until neither site nor upstream lists them. */
+    /**
+     * The locally registered instances by id. An entry is kept until neither the site nor the upstream registry lists
+     * it.
+     */
     private final Map<String, Seen> seen = new HashMap<>();
-    /** What the server lists of each instance upstream. Those that have not changed are the same objects as before. */
+    /** Caches the converted form of each upstream instance. Unchanged instances are recognized by object identity. */
     private IdentityHashMap<ServiceInstance, RegisteredInstance> held = new IdentityHashMap<>();
 
-    /** The newest generation of an instance. */
+    /** The state of the newest known generation of an instance. */
     private static final class Seen {
         final long generation;
         final String address;
         final Set<InstanceStatus> reported = EnumSet.noneOf(InstanceStatus.class);
         boolean isInSite;
-        /** That of this relay upstream, also after its end. */
+        /** This relay's upstream registration of the instance, which is kept after it ends. */
         @Nullable
         ManagedRegistration forwarded;
 
-        /** How often it may still be removed upstream after it has left. */
+        /** The remaining number of upstream removals after the instance has left the site. */
         final AtomicInteger removals = new AtomicInteger(MOST_REMOVALS);
 
         final AtomicBoolean isRemoving = new AtomicBoolean();
@@ -66,13 +69,17 @@ final class SiteService {
         }
     }
 
-    /** @param ended the instances that had ended before this relay started */
+    /**
+     * Creates the state of a service.
+     *
+     * @param ended the instances that left the site before this relay started
+     */
     SiteService(String name, Set<Ended> ended) {
         this.name = name;
         ended.forEach(one -> seen.put(one.id(), new Seen(one.generation(), one.address())));
     }
 
-    /** The instances that have ended in the site while they are listed upstream. */
+    /** Returns the instances that have left the site but are still listed upstream. */
     Set<Ended> ended() {
         return seen.entrySet().stream()
                 .filter(one -> !one.getValue().isInSite)
@@ -80,7 +87,7 @@ final class SiteService {
                 .collect(Collectors.toSet());
     }
 
-    /** Whether no instance of the site is known. */
+    /** Returns whether no local instance is known. */
     boolean isEmpty() {
         return seen.isEmpty();
     }
@@ -90,11 +97,11 @@ final class SiteService {
     }
 
     /**
-     * Brings the site's registry and the others up to date.
+     * Synchronizes the site's registry, the upstream registry and the other relay.
      *
-     * @param listed what the registry upstream lists; null if that is not known yet
-     * @param above registers the site's instances there
-     * @param beside registers them at the other relay; null if there is none
+     * @param listed the upstream instances, or null if they are not known yet
+     * @param above forwards the site's instances upstream
+     * @param beside forwards the site's instances to the other relay, or null if there is no other relay
      */
     void refresh(
             MockRegistry site,
@@ -111,7 +118,7 @@ final class SiteService {
             RegisteredInstance instance = leased.instance();
             String id = instance.id();
             Seen known = seen(leased);
-            // Decided before the operator's word is obeyed: this instance still has the status of the last one.
+            // Read the instance's own status before applying an operator's override.
             InstanceStatus own = leased.drained() ? InstanceStatus.UP : SiteInstances.status(instance);
             ServiceInstance echo = upstream.get(id);
             if (echo != null && echo.generation() == known.generation) {
@@ -140,7 +147,7 @@ final class SiteService {
         }
     }
 
-    /** Converts what has changed. */
+    /** Returns the upstream instances that did not originate in this site, converting only the changed instances. */
     private List<RegisteredInstance> fromElsewhere(Collection<ServiceInstance> upstream) {
         IdentityHashMap<ServiceInstance, RegisteredInstance> now = new IdentityHashMap<>();
         List<RegisteredInstance> inOrder = new ArrayList<>();

@@ -25,16 +25,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All services that the site has or asks for. A service is followed upstream from the first time that somebody asks for
- * it, or that an instance of it is to be registered there.
+ * Manages all services that the site provides or requests. The relay starts to watch a service upstream when a client
+ * first requests it, or when an instance must be forwarded.
  *
- * <p><b>Concurrency.</b> Threadsafe. Whoever learns of a change only marks the service; the relay's one thread brings
- * it up to date.
+ * <p><b>Concurrency.</b> This class is thread-safe. Any thread may mark a service as changed, but only the relay thread
+ * updates it.
  */
 final class SiteServices implements InstanceSource {
     private static final Logger LOG = LoggerFactory.getLogger(SiteServices.class);
     static final int MOST_FOLLOWED = 10_000;
-    /** Less than clients wait for a response. */
+    /** This timeout is shorter than the request timeout of clients. */
     private static final Duration LONGEST_LOAD = Duration.ofSeconds(1);
 
     private final Rollcall upstream;
@@ -46,15 +46,18 @@ final class SiteServices implements InstanceSource {
     private final CompletableFuture<MockRegistry> site = new CompletableFuture<>();
     private final Map<String, Followed> followed = new ConcurrentHashMap<>();
     private final Set<String> due = ConcurrentHashMap.newKeySet();
-    /** Confined to the thread. */
+    /** Only the relay thread accesses this map. */
     private final Map<String, SiteService> services = new HashMap<>();
-    /** The instances of each service that have ended while it is listed upstream. Confined to the thread. */
+    /**
+     * The instances of each service that have left the site but are still listed upstream. Only the relay thread
+     * accesses this map.
+     */
     private final Map<String, Set<Ended>> ended;
 
-    /** A service that is followed upstream. */
+    /** A service that the relay watches upstream. */
     private static final class Followed {
         final DiscoveredService service;
-        /** Completes when the site lists what was found; fails if the first look-up has failed. */
+        /** Completes when the site lists the upstream instances, or fails if the first lookup fails. */
         final CompletableFuture<Void> listed = new CompletableFuture<>();
 
         volatile boolean isKnown;
@@ -65,7 +68,7 @@ final class SiteServices implements InstanceSource {
             this.service = service;
         }
 
-        /** Null as long as nothing is known. Never blocks. */
+        /** Returns the upstream instances without blocking, or null if they are not known yet. */
         @Nullable
         Collection<ServiceInstance> instances() {
             return isKnown ? service.instances() : null;
@@ -73,11 +76,14 @@ final class SiteServices implements InstanceSource {
     }
 
     /**
-     * @param above registers the site's instances upstream
-     * @param beside registers them at the other relay; null if there is none
-     * @param stored what an earlier run has stored
-     * @param thread the relay's own; it drops what comes after its end
-     * @param mostFollowed the number of followed services from which those without an instance are forgotten
+     * Creates the services of a site.
+     *
+     * @param above forwards the site's instances upstream
+     * @param beside forwards the site's instances to the other relay, or null if there is no other relay
+     * @param stored the state that an earlier run stored
+     * @param thread the relay thread, which drops tasks after shutdown
+     * @param mostFollowed the maximum number of watched services. At this limit, services without instances are
+     *     evicted.
      */
     SiteServices(
             Rollcall upstream,
@@ -95,10 +101,7 @@ final class SiteServices implements InstanceSource {
         this.mostFollowed = mostFollowed;
     }
 
-    /**
-     * Begins to list instances in the site's registry, and to forward what registers there. The services of the earlier
-     * run are followed at once.
-     */
+    /** Starts to synchronize the site's registry, and immediately watches the services that the previous run stored. */
     void start(MockRegistry registry, Duration heartbeat) {
         site.complete(registry);
         thread.execute(() -> List.copyOf(ended.keySet()).forEach(this::follow));
@@ -123,7 +126,7 @@ final class SiteServices implements InstanceSource {
         if (known != null) {
             return known;
         }
-        changed(name); // The site has to know that nothing is known yet.
+        changed(name); // Mark the service as not yet loaded in the site's registry.
         fresh.changes = fresh.service.onChange(change -> found(name, fresh, true));
         lookUp(name, fresh);
         thread.execute(() -> {
@@ -134,7 +137,7 @@ final class SiteServices implements InstanceSource {
         return fresh;
     }
 
-    /** The first answer may be that there is no instance, which is no change. */
+    /** Waits asynchronously for the first lookup, because an empty result triggers no change event. */
     private void lookUp(String name, Followed service) {
         service.service.ready().whenComplete((snapshot, failure) -> found(name, service, failure == null));
     }
@@ -155,16 +158,16 @@ final class SiteServices implements InstanceSource {
         }
     }
 
-    /** Must not throw, or no round would follow. */
+    /** Refreshes all services and logs any exception, because an exception would cancel the periodic task. */
     private void runRound() {
         try {
             refreshAll();
         } catch (RuntimeException | Error e) {
-            LOG.warn("The services of this site were not all checked; that is done with the next heartbeat.", e);
+            LOG.warn("Failed to refresh the services of this site; retrying at the next heartbeat.", e);
         }
     }
 
-    /** Instances move to the other relay, and come from it, without a change here. */
+    /** Refreshes every service, because instances can move between the two relays without a change event. */
     private void refreshAll() {
         boolean isFull = followed.size() >= mostFollowed;
         followed.forEach((name, service) -> {
@@ -181,7 +184,10 @@ final class SiteServices implements InstanceSource {
         stored.writeIfMissed(ended);
     }
 
-    /** Names that nobody has, such as misspelt ones, would keep other services out, also after a restart. */
+    /**
+     * Evicts a service that has no instances. Otherwise, misspelled names could permanently fill the limit of watched
+     * services.
+     */
     private void forgetIfAbsent(String name, Followed service) {
         SiteService inSite = services.get(name);
         Collection<ServiceInstance> listed = service.instances();
@@ -195,7 +201,7 @@ final class SiteServices implements InstanceSource {
 
     private void refresh(String name) {
         if (!site.isDone()) {
-            return; // The start refreshes what is due.
+            return; // Pending services are refreshed after startup.
         }
         due.remove(name);
         try {
@@ -217,10 +223,10 @@ final class SiteServices implements InstanceSource {
             } else if (service.isEmpty()) {
                 services.remove(name);
             } else if (above.concerns(name)) {
-                follow(name); // An operator upstream may have a word for the site's instances.
+                follow(name); // An upstream operator may drain the site's instances.
             }
         } catch (RuntimeException | Error e) {
-            LOG.warn("{} is not up to date; it is tried again with the next heartbeat.", name, e);
+            LOG.warn("Failed to refresh {}; retrying at the next heartbeat.", name, e);
         }
     }
 }

@@ -16,11 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file with the services that a relay follows, so that it follows them after a restart, too, before anybody asks;
- * and with the instances of the site that have ended while the registry upstream lists them, so that its stored list
- * does not bring them back. A line has a service's name, or also an instance's id, generation, host and port.
+ * The file in which a relay stores its watched services, so that it can resume watching them after a restart. The file
+ * also lists instances that left the site but are still listed upstream. This list keeps a stored upstream snapshot
+ * from reviving those instances.
  *
- * <p>Not threadsafe.
+ * <p>Each line has a service name, optionally followed by an instance's id, generation, host and port. This class is
+ * not thread-safe.
  */
 final class StoredServices {
     private static final Logger LOG = LoggerFactory.getLogger(StoredServices.class);
@@ -28,15 +29,15 @@ final class StoredServices {
     private final @Nullable Path file;
     private boolean failed;
 
-    /** An instance that has ended. Its address has host and port, with a space between them. */
+    /** An instance that has left the site. The address is the host and port, separated by a space. */
     record Ended(String id, long generation, String address) {}
 
-    /** @param directory null to store nothing */
+    /** Creates a store in {@code directory}, or a store that does nothing if the directory is null. */
     StoredServices(@Nullable Path directory) {
         this.file = directory == null ? null : directory.resolve("services");
     }
 
-    /** The ended instances of each followed service. */
+    /** Reads the watched services and the instances that have left each service. */
     Map<String, Set<Ended>> read() {
         Map<String, Set<Ended>> services = new TreeMap<>();
         try {
@@ -50,7 +51,7 @@ final class StoredServices {
         } catch (NoSuchFileException firstStart) {
             return services;
         } catch (IOException | NumberFormatException e) {
-            LOG.warn("{} cannot be read: services are followed when somebody asks for them", file, e);
+            LOG.warn("{} cannot be read. Services will be watched when a client first requests them.", file, e);
         }
         return services;
     }
@@ -75,8 +76,8 @@ final class StoredServices {
         } catch (IOException e) {
             if (!failed) {
                 LOG.warn(
-                        "{} cannot be written ({}): until it is up to date again, a restart while the line is cut finds no"
-                                + " service that is new in the site, and instances that have left it.",
+                        "{} cannot be written ({}). If the relay restarts while the site is offline, it may miss new"
+                                + " services and list instances that have left.",
                         file,
                         e.toString());
             }
@@ -84,7 +85,7 @@ final class StoredServices {
         }
     }
 
-    /** Writes what could not be written the last time. */
+    /** Retries the write if the previous write failed. */
     void writeIfMissed(Map<String, Set<Ended>> services) {
         if (failed) {
             write(services);

@@ -1,4 +1,7 @@
-/** The registry of a site at the edge: it serves the site while the line to the other registry is cut. */
+/**
+ * A local registry that keeps an edge site working while the upstream registry is unreachable. Start with {@link
+ * io.rollcall.relay.Relay}.
+ */
 @NullMarked
 package io.rollcall.relay;
 

@@ -28,14 +28,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A directory with a file for each service. A file is written completely under a temporary name, forced to disk, and
- * then replaces the previous one atomically: a reader in any process sees a complete file. Where the file system has
- * owners, only the owner may read the files.
+ * A directory that holds one snapshot file per service. Each file is written under a temporary name, synced to disk and
+ * then renamed atomically, so readers never see a partial file. On file systems with permissions, only the owner can
+ * read the files.
  *
- * <p>Nothing here throws: a file that cannot be read is logged and ignored; failures to write are logged when they
- * begin and when the last one has ended.
+ * <p>Reading and writing never throw. Unreadable files are logged and ignored. Write failures are logged once when they
+ * start and once when they stop.
  *
- * <p><em>Concurrency:</em> threadsafe, and safe with other processes that use the same directory.
+ * <p><em>Concurrency:</em> this class is thread-safe, and several processes can share the directory.
  */
 public final class SnapshotDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotDirectory.class);
@@ -48,15 +48,16 @@ public final class SnapshotDirectory {
     private final TimeSource time;
     private final UnaryOperator<ServiceView> restriction;
     private volatile boolean cleaned;
-    /** The services whose last state is not on disk. */
+    /** The services whose latest state could not be written. */
     private final Set<String> unwritten = ConcurrentHashMap.newKeySet();
 
     /**
-     * The files of one registry. The directory need not exist.
+     * Creates a store for the snapshots of one registry. The directory does not need to exist.
      *
-     * @param registry the registry's endpoints, without secrets
-     * @param maxAge older files are ignored
-     * @param restriction applied to each view that is read: what is allowed may be less than when it was written
+     * @param registry the endpoints of the registry, without credentials
+     * @param maxAge the age above which files are ignored
+     * @param restriction filters each view that is read, because the allowed networks may have changed since it was
+     *     written
      */
     public SnapshotDirectory(
             Path directory,
@@ -70,12 +71,12 @@ public final class SnapshotDirectory {
         this.restriction = restriction;
     }
 
-    /** After which an unchanged service is written again, so that the file's age stays meaningful. */
+    /** Returns the interval at which an unchanged service is rewritten, to keep its file from expiring. */
     Duration renewal() {
         return format.maxAge().dividedBy(24);
     }
 
-    /** The stored view of {@code service}, if there is one that is usable. */
+    /** Returns the stored view of {@code service}, or empty if there is no usable file. */
     public Optional<StoredView> read(String service) {
         Path file = file(service);
         try {
@@ -102,7 +103,7 @@ public final class SnapshotDirectory {
         }
     }
 
-    /** Writes {@code view}; if it has no instances, deletes the file instead. Returns false after a failure. */
+    /** Writes {@code view}, or deletes the file if the view has no instances. Returns false if that fails. */
     boolean write(ServiceView view) {
         Path file = file(view.service());
         try {
@@ -119,8 +120,8 @@ public final class SnapshotDirectory {
         } catch (IOException e) {
             if (unwritten.add(view.service()) && unwritten.size() == 1) {
                 LOG.warn(
-                        "Snapshots cannot be written to {} ({}): until they are up to date again, a start without the"
-                                + " registry finds old ones, or none.",
+                        "Snapshots cannot be written to {} ({}). A restart during a registry outage may find"
+                                + " outdated snapshots or none.",
                         directory,
                         e.toString());
             }
@@ -180,8 +181,8 @@ public final class SnapshotDirectory {
     }
 
     /**
-     * But for colons, which Windows refuses, service names are safe in file names; with prefix and suffix they are no
-     * names that a system reserves.
+     * Returns the file of {@code service}. Colons are escaped because Windows forbids them, and the prefix avoids
+     * reserved file names.
      */
     private Path file(String service) {
         return directory.resolve("rollcall-" + service.replace(":", "%3A") + ".json");

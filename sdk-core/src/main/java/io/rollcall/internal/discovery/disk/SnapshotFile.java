@@ -14,11 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file of one service: read once, as a fallback for a failed first look-up, and written when the service changes,
- * at most once a second, by an executor that runs one task at a time.
+ * The snapshot file of one service. The file is read once, as a fallback for a failed first lookup. It is written when
+ * the service changes, at most once per second.
  *
- * <p><em>Concurrency:</em> guarded by this object's monitor, which is never held during disk access or while foreign
- * code runs.
+ * <p><em>Concurrency:</em> this object's monitor guards the state. The monitor is never held during disk access or
+ * callbacks.
  */
 public final class SnapshotFile {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFile.class);
@@ -38,8 +38,10 @@ public final class SnapshotFile {
     private boolean scheduled;
 
     /**
-     * @param directory null if snapshots are not stored
-     * @param disk runs one task at a time; it may block
+     * Creates a handle for the file of {@code service}.
+     *
+     * @param directory the snapshot directory, or null if snapshots are not stored
+     * @param disk runs blocking tasks one at a time
      */
     public SnapshotFile(
             @Nullable SnapshotDirectory directory,
@@ -58,7 +60,7 @@ public final class SnapshotFile {
     /**
      * Reads the file in the background.
      *
-     * @param onLateFailure receives the look-up's failure if that came while the file was still being read
+     * @param onLateFailure receives the lookup failure if the lookup failed while the file was being read
      */
     public void read(Consumer<RegistryException> onLateFailure) {
         SnapshotDirectory from = directory;
@@ -71,7 +73,7 @@ public final class SnapshotFile {
         try {
             disk.execute(() -> found(from.read(service).orElse(null), onLateFailure));
         } catch (RejectedExecutionException e) {
-            LOG.debug("The executor is closed: {} is not read from disk.", service, e);
+            LOG.debug("Not reading {} from disk because the executor is shut down.", service, e);
             found(null, onLateFailure);
         }
     }
@@ -88,20 +90,20 @@ public final class SnapshotFile {
         }
     }
 
-    /** Whether the file is still being read; {@code lookupFailure} is reported again when that has ended. */
+    /** Returns whether the file is still being read. If so, {@code lookupFailure} is reported again after the read. */
     public synchronized boolean isPending(RegistryException lookupFailure) {
         failure = lookupFailure;
         return reading;
     }
 
-    /** Returns the view that an earlier run stored, once; null afterwards, or if there is none that is usable. */
+    /** Returns the view that was read from disk and clears it. Returns null if no view is available. */
     public synchronized @Nullable StoredView take() {
         StoredView taken = stored;
         stored = null;
         return taken;
     }
 
-    /** Schedules {@code view} to be written for the next run, unless the same one was written recently. */
+    /** Schedules a write of {@code view}, unless the same view was written recently. */
     public void save(ServiceView view) {
         if (directory == null) {
             return;
@@ -126,11 +128,11 @@ public final class SnapshotFile {
                 scheduler.schedule(this::submit, delay, TimeUnit.NANOSECONDS);
             }
         } catch (RejectedExecutionException e) {
-            LOG.debug("The scheduler is closed: {} is not written to disk.", service, e);
+            LOG.debug("Not writing {} to disk because the scheduler is shut down.", service, e);
         }
     }
 
-    /** Writes a scheduled view at once. */
+    /** Starts any scheduled write immediately. */
     public void flush() {
         if (directory != null) {
             submit();
@@ -145,7 +147,7 @@ public final class SnapshotFile {
         try {
             disk.execute(this::write);
         } catch (RejectedExecutionException | OutOfMemoryError e) {
-            LOG.debug("No thread is available, or the executor is closed: {} is not written to disk.", service, e);
+            LOG.debug("Not writing {} to disk: no thread is available, or the executor is shut down.", service, e);
             synchronized (this) {
                 scheduled = false;
             }

@@ -15,11 +15,11 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The content of a snapshot file: format, registry, time of writing by the wall clock, and the view. A file with an
- * invalid instance is rejected as a whole, because this SDK did not write it.
+ * Reads and writes snapshot files. A file contains the format version, the registry, the wall-clock write time and the
+ * view. A file with any invalid instance is rejected, because Rollcall cannot have written it.
  *
- * @param registry the registry's endpoints; a file belongs to the same registry if it shares at least one of them
- * @param maxAge older files are rejected
+ * @param registry the endpoints of the registry. A file is accepted if it names at least one of these endpoints.
+ * @param maxAge the age above which files are rejected
  */
 record SnapshotFormat(List<String> registry, Duration maxAge) {
     private static final int VERSION = 1;
@@ -36,7 +36,10 @@ record SnapshotFormat(List<String> registry, Duration maxAge) {
         return Json.write(json.put("checksum", checksum(json)));
     }
 
-    /** The checksum of everything else in the file: a damaged digit could otherwise result in another valid address. */
+    /**
+     * Returns the checksum of all other fields. Without a checksum, a corrupted digit could produce a wrong but valid
+     * address.
+     */
     private static long checksum(ObjectNode json) {
         CRC32 sum = new CRC32();
         sum.update(Json.write(json));
@@ -63,7 +66,9 @@ record SnapshotFormat(List<String> registry, Duration maxAge) {
                 .anyMatch(endpoint -> registry.contains(endpoint.stringValue("")));
     }
 
-    /** A file slightly in the future, after the clock was set back, counts as new; far in the future it is rejected. */
+    /**
+     * Returns the age of a file. A future timestamp counts as age zero, unless it is more than {@code maxAge} ahead.
+     */
     private Duration age(long writtenMillis, long nowMillis) throws UnreadableException {
         Duration age = Duration.ofMillis(nowMillis - writtenMillis);
         if (age.abs().compareTo(maxAge) > 0) {

@@ -4,9 +4,9 @@ import io.rollcall.registry.ServiceView;
 import java.time.Duration;
 
 /**
- * A view stored by an earlier run.
+ * A view that an earlier run stored on disk.
  *
- * @param view as the registry reported it then, without a validator
- * @param age how long ago it was written, by the wall clock; never negative
+ * @param view the view as the registry reported it, without a validator
+ * @param age the wall-clock time since the view was written, which is never negative
  */
 public record StoredView(ServiceView view, Duration age) {}

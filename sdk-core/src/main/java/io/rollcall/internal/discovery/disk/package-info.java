@@ -1,4 +1,7 @@
-/** Snapshots of services on disk, for a start without the registry. */
+/**
+ * Stores service snapshots on disk, so that a process can start while the registry is down. Start with {@code
+ * SnapshotFile}.
+ */
 @NullMarked
 package io.rollcall.internal.discovery.disk;
 

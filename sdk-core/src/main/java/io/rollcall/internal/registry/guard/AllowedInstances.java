@@ -12,14 +12,18 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Leaves out instances at addresses outside of the allowed networks, whichever backend or file lists them. They are
- * refused entries, like invalid ones. A host name is checked when it is resolved. Threadsafe.
+ * Filters out instances whose addresses are outside the allowed networks, and reports them as invalid entries. Host
+ * names are checked later, when they are resolved. This class is thread-safe.
  */
 public final class AllowedInstances implements UnaryOperator<ServiceView> {
     private final AllowedNetworks networks;
     private final RefusedEntries refusedEntries;
 
-    /** @param reporter receives the number of instances that are left out of each view that has any */
+    /**
+     * Creates a filter.
+     *
+     * @param reporter receives the service name and the number of instances whenever instances are filtered out
+     */
     public AllowedInstances(AllowedNetworks networks, String registry, ObjIntConsumer<String> reporter) {
         this.networks = networks;
         this.refusedEntries = new RefusedEntries(registry, reporter);

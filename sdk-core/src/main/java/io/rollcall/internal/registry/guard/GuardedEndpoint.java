@@ -14,14 +14,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One endpoint and its circuit breaker. Two failures within the last four calls open it; it permits one trial call
- * after 1 s, doubling to 8 s while that fails, each wait shortened at random by up to a half so that clients do not
- * return together. Only {@linkplain RegistryException.Kind#isTransient() transient} failures count: an endpoint that
- * rejects a request is healthy. Responses about one service that cannot be read count against that service only: its
- * caller backs off. Only if the responses about two services in a row are unreadable does the endpoint count as failed.
+ * A registry endpoint with a circuit breaker. The breaker opens when two of the last four calls have failed. It permits
+ * a trial call after 1 s, and the delay doubles up to 8 s while trials fail. Jitter shortens each delay by up to 50%,
+ * so that clients do not all return together.
  *
- * <p>Threadsafe, as resilience4j's circuit breakers are; {@code unreadable} and the creation of the breaker are guarded
- * by this object's monitor.
+ * <p>Only {@linkplain RegistryException.Kind#isTransient() transient} failures count, because an endpoint that rejects
+ * a request is still healthy. An unreadable response for one service does not count either. If consecutive responses
+ * for two different services are unreadable, the endpoint counts as failed.
+ *
+ * <p>This class is thread-safe. Its monitor guards {@code unreadable} and the creation of the breaker.
  */
 final class GuardedEndpoint {
     private static final int WINDOW = 4;
@@ -31,9 +32,9 @@ final class GuardedEndpoint {
     private final RegistryBackend backend;
     private final TimeSource time;
     private final Randomness randomness;
-    /** Created by the first failure, since most processes never see one. */
+    /** The breaker is created on the first failure, because most processes never need it. */
     private volatile @Nullable CircuitBreaker breaker;
-    /** The service whose response was unreadable last; empty since another response was readable. */
+    /** The service whose response was last unreadable, or an empty string after a readable response. */
     private String unreadable = "";
 
     GuardedEndpoint(RegistryBackend backend, TimeSource time, Randomness randomness) {
@@ -42,7 +43,7 @@ final class GuardedEndpoint {
         this.randomness = randomness;
     }
 
-    /** The breaker, which knows of the calls before it that they succeeded. */
+    /** Returns the breaker, creating it if necessary. A new breaker starts with a window of successful calls. */
     private synchronized CircuitBreaker createdBreaker() {
         CircuitBreaker created = breaker;
         if (created == null) {
@@ -72,13 +73,15 @@ final class GuardedEndpoint {
         return !(failure instanceof RegistryException e) || e.kind().isTransient();
     }
 
-    /** Whether a call may be made now. Each true must be followed by {@link #call}. */
+    /** Returns whether a call is permitted now. If so, the caller must invoke {@link #call}. */
     boolean acquire() {
         CircuitBreaker known = breaker;
         return known == null || known.tryAcquirePermission();
     }
 
-    /** Whether a watch may start now. It holds no permission, because it may be closed without having a result. */
+    /**
+     * Returns whether a watch may start now. A watch holds no breaker permit, because it may close without a result.
+     */
     boolean permitsWatch() {
         boolean permitted = acquire();
         if (permitted) {
@@ -95,9 +98,9 @@ final class GuardedEndpoint {
     }
 
     /**
-     * Makes a call that {@link #acquire()} permitted, or one that is made although the breaker is open.
+     * Makes a call and records its result. The call is made even if the breaker is open.
      *
-     * @param service the service of the call; empty if it concerns no particular service
+     * @param service the service that the call is about, or an empty string
      */
     <T> T call(String service, Function<RegistryBackend, T> call) {
         long startedNanos = time.nanoTime();
@@ -120,14 +123,14 @@ final class GuardedEndpoint {
         unreadable = "";
     }
 
-    /** Whether an unreadable response only affects {@code service}. */
+    /** Returns whether the unreadable responses are limited to {@code service}. */
     private synchronized boolean concernsOnly(String service) {
         boolean only = !service.isEmpty() && (unreadable.isEmpty() || unreadable.equals(service));
         unreadable = service;
         return only;
     }
 
-    /** The endpoint responded. Even a call that was made although the breaker is open closes it. */
+    /** Records a response from the endpoint. If the breaker is open, the response closes it. */
     void succeeded(long startedNanos) {
         CircuitBreaker known = breaker;
         if (known == null) {

@@ -28,24 +28,23 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several endpoints of one registry as one backend. Each process shuffles the endpoints into its own order; a call goes
- * to the first whose circuit breaker permits it, and on a transient failure to the next. So a process stays with one
- * endpoint while it is healthy, leaves it when it fails, and returns when a trial call finds it recovered. A read goes
- * to the next after a rejection, too: of two relays, one may know what the other does not.
+ * A backend that fails over between the endpoints of one registry. Each process shuffles the endpoints once. A call
+ * goes to the first endpoint whose circuit breaker permits it, and moves to the next endpoint after a transient
+ * failure. A process therefore sticks to one endpoint while that endpoint is healthy. Reads also move on after a
+ * rejection, because one relay may know a service that another relay does not.
  *
- * <p>Retries:
+ * <p>Retries depend on the operation:
  *
  * <ul>
- *   <li><b>Reads</b> (fetch, services): after all endpoints failed, retried as {@link ReadRetry} says. While every
- *       breaker is open, they fail without a request.
- *   <li><b>Register, renew, deregister, watch</b>: never retried here, since their callers schedule them against the
- *       lease or with their own backoff. While every breaker is open, one endpoint is called anyway: a due attempt is
- *       never skipped, and its success closes the breaker.
+ *   <li><b>Reads</b> are retried according to {@link ReadRetry} after all endpoints have failed. While all breakers are
+ *       open, reads fail without sending a request.
+ *   <li><b>Registrations, renewals, removals and watches</b> are not retried here, because their callers have their own
+ *       backoff. While all breakers are open, one endpoint is called anyway, and a success closes its breaker.
  * </ul>
  *
- * <p>Each call is reported to the listeners once, on the thread that made it, with its retries.
+ * <p>Listeners receive one event per call, including its retries, on the calling thread.
  *
- * <p><b>Concurrency.</b> Threadsafe. The list never changes and breakers are threadsafe. Calls run on the caller's
+ * <p><b>Concurrency.</b> This class is thread-safe, and its endpoint list is immutable. Calls run on the caller's
  * thread.
  */
 public final class GuardedRegistry implements RegistryBackend {
@@ -59,7 +58,7 @@ public final class GuardedRegistry implements RegistryBackend {
     private volatile @Nullable RegistryException lastFailure;
 
     /**
-     * Combines {@code backends} into one, which closes them when it is closed.
+     * Combines {@code backends} into one backend. Closing the combined backend closes all of them.
      *
      * @throws IllegalArgumentException if {@code backends} is empty
      */
@@ -186,7 +185,7 @@ public final class GuardedRegistry implements RegistryBackend {
         }
     }
 
-    /** @param millis negative if no attempt is left */
+    /** Waits before a retry, or throws {@code failure} if {@code millis} is negative because no attempts remain. */
     private void waitBeforeNext(long millis, RegistryException failure) {
         if (millis < 0) {
             throw failure;
@@ -241,12 +240,12 @@ public final class GuardedRegistry implements RegistryBackend {
         RegistryException last = lastFailure;
         return new RegistryException(
                 Kind.UNAVAILABLE,
-                (last == null ? "" : last.getMessage() + " ") + "No endpoint of " + this
-                        + " is called for some seconds, because all failed recently.",
+                (last == null ? "" : last.getMessage() + " ") + "The circuit breakers of all registry endpoints are open: " + this
+                        + ". Requests resume in a few seconds.",
                 last);
     }
 
-    /** The endpoints in the order in which they are called. */
+    /** Returns the endpoints in the order in which they are tried. */
     @Override
     public String toString() {
         return endpoints.toString();

@@ -8,11 +8,16 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.concurrent.TimeUnit;
 
-/** Monotonic time as the {@link Clock} that resilience4j needs, so that steps of the wall clock affect no breaker. */
+/**
+ * Adapts monotonic time to the {@link Clock} that resilience4j needs, so that wall-clock jumps do not affect circuit
+ * breakers.
+ */
 public final class MonotonicClock {
     private MonotonicClock() {}
 
-    /** Makes a breaker use {@code time}. With resilience4j 2.2, the wall clock still decides how long it stays open. */
+    /**
+     * Configures a breaker to use {@code time}. With resilience4j 2.2, the open state is still timed by the wall clock.
+     */
     public static CircuitBreakerConfig.Builder applyTo(CircuitBreakerConfig.Builder config, TimeSource time) {
         config.currentTimestampFunction(clock -> time.nanoTime(), TimeUnit.NANOSECONDS);
         try {
@@ -22,7 +27,7 @@ public final class MonotonicClock {
         }
     }
 
-    /** A clock that starts at the epoch. */
+    /** Returns a monotonic clock that starts at the epoch. */
     private static Clock of(TimeSource time) {
         long start = time.nanoTime();
         InstantSource monotonic = () -> Instant.EPOCH.plusNanos(time.nanoTime() - start);

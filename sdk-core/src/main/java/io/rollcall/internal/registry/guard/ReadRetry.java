@@ -7,7 +7,7 @@ import io.rollcall.random.Randomness;
 import io.rollcall.registry.RegistryException;
 import org.jspecify.annotations.Nullable;
 
-/** The resilience4j {@link Retry} for reads from service registries. Thread-safe. */
+/** The resilience4j {@link Retry} for reads from service registries. This class is thread-safe. */
 public final class ReadRetry implements AutoCloseable {
     private static final String NAME = "rollcall-registry";
     private static final int DEFAULT_ATTEMPTS = 2;
@@ -18,8 +18,10 @@ public final class ReadRetry implements AutoCloseable {
     private final @Nullable RetryRegistry registry;
 
     /**
-     * @param config the attempts and the delays between them, or null for one retry after 50 to 250 ms
-     * @param registry contains the retry until this object is closed, or null
+     * Creates the retry.
+     *
+     * @param config the attempts and delays, or null for one retry after 50 to 250 ms
+     * @param registry the resilience4j registry that holds the retry until this object is closed, or null
      */
     public ReadRetry(@Nullable RetryConfig config, @Nullable RetryRegistry registry, Randomness randomness) {
         RetryConfig transientOnly = transientOnly(config == null ? defaults(randomness) : config);
@@ -27,7 +29,7 @@ public final class ReadRetry implements AutoCloseable {
         if (registry == null) {
             this.retry = Retry.of(NAME, transientOnly);
         } else {
-            registry.remove(NAME); // An existing one may have inherited the application's default configuration.
+            registry.remove(NAME); // An existing retry may use the application's default configuration.
             this.retry = registry.retry(NAME, transientOnly);
         }
     }

@@ -6,8 +6,9 @@ import io.rollcall.registry.WatchListener;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards a watch's events, and reports to the circuit breaker: a success with the first sign of life, a failure if
- * the watch ends with an exception. Called by one thread at a time, like its listener.
+ * Forwards the events of a watch and reports its health to the endpoint's circuit breaker. The first keep-alive counts
+ * as a success, and a watch that closes with an exception counts as a failure. The backend calls this listener from one
+ * thread at a time.
  */
 final class WatchedEndpoint implements WatchListener {
     private final GuardedEndpoint endpoint;

@@ -1,4 +1,4 @@
-/** Several endpoints of one registry as one backend: endpoint order, failover and recovery. */
+/** Adds failover, circuit breakers and retries to the endpoints of a registry. Start with {@code GuardedRegistry}. */
 @NullMarked
 package io.rollcall.internal.registry.guard;
 

@@ -18,13 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that the registry's name no longer resolves to the addresses to which the streams of one watch are connected.
- * A working stream would stay with the old address for as long as anything responds there. The name is looked up every
- * 30 s while the registry responds. The registry has moved when two results in a row lack a connected address: one is
- * not enough, since a name server may return some of many addresses at a time. A look-up that fails changes nothing.
+ * Detects when the registry's host name no longer resolves to the addresses that a watch is connected to. Without this
+ * check, a stream would stay on the old address for as long as a server responds there.
  *
- * <p><b>Concurrency.</b> Threadsafe. One look-up runs at a time, on the executor, because it may block. Only the
- * look-up uses {@code mismatches}.
+ * <p>The name is resolved every 30 s while the registry responds. The registry counts as moved when two consecutive
+ * results lack a connected address. One result is not enough, because a DNS server may return only a subset of the
+ * addresses. Failed lookups are ignored.
+ *
+ * <p><b>Concurrency.</b> This class is thread-safe. Lookups may block, so they run on the executor, one at a time. Only
+ * the running lookup accesses {@code mismatches}.
  */
 final class DnsWatch {
     static final Duration INTERVAL = Duration.ofSeconds(30);
@@ -41,7 +43,7 @@ final class DnsWatch {
     private volatile long lookedUpNanos;
     private volatile int mismatches;
 
-    /** @param onMoved runs each time the name is found to resolve elsewhere */
+    /** Creates a watch that runs {@code onMoved} whenever {@code host} has moved to another address. */
     DnsWatch(String host, Dns dns, TimeSource time, Executor executor, Runnable onMoved) {
         this.host = host;
         this.dns = dns;
@@ -51,7 +53,10 @@ final class DnsWatch {
         this.lookedUpNanos = time.nanoTime();
     }
 
-    /** A stream is connected. Connections through a proxy, and IP addresses in the URL, involve no name to look up. */
+    /**
+     * Records the address of a connected stream. Proxied connections and IP literals are ignored, because they involve
+     * no DNS lookup.
+     */
     void connected(Route route) {
         InetAddress address = route.socketAddress().getAddress();
         if (route.proxy().type() == Proxy.Type.DIRECT && address != null && !IpLiteral.hasForm(host)) {
@@ -59,7 +64,7 @@ final class DnsWatch {
         }
     }
 
-    /** To be called with each sign of life of the registry: starts a look-up if one is due. Never blocks. */
+    /** Starts a lookup if it is due, without blocking. Call this method whenever data arrives from the registry. */
     void checkIfDue() {
         long now = time.nanoTime();
         boolean due = !connectedAddresses.isEmpty() && now - lookedUpNanos >= INTERVAL.toNanos();
@@ -69,7 +74,7 @@ final class DnsWatch {
                 executor.execute(this::lookUp);
             } catch (RejectedExecutionException | OutOfMemoryError e) {
                 running.set(false);
-                LOG.debug("The registry's client is closed, or no thread is available: {} is not looked up.", host, e);
+                LOG.debug("Skipping the DNS lookup of {}: the registry client is closed, or no thread is available.", host, e);
             }
         }
     }
@@ -77,7 +82,7 @@ final class DnsWatch {
     private void lookUp() {
         try {
             if (hasMoved()) {
-                LOG.info("The registry's name {} resolves to another address: connecting there.", host);
+                LOG.info("The registry host {} now resolves to another address; reconnecting.", host);
                 onMoved.run();
             }
         } finally {
@@ -90,7 +95,7 @@ final class DnsWatch {
             List<InetAddress> addresses = dns.lookup(host);
             mismatches = addresses.containsAll(connectedAddresses) ? 0 : mismatches + 1;
         } catch (UnknownHostException e) {
-            LOG.debug("The registry's name {} cannot be looked up: its streams stay connected as they are.", host, e);
+            LOG.debug("Failed to resolve the registry host {}; keeping the existing connections.", host, e);
         }
         boolean moved = mismatches >= MISMATCHES_TO_MOVE;
         mismatches = moved ? 0 : mismatches;

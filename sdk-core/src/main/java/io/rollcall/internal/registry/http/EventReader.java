@@ -7,16 +7,16 @@ import okio.BufferedSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the events of a stream as the <a
- * href="https://html.spec.whatwg.org/multipage/server-sent-events.html#parsing-an-event-stream">HTML standard</a>
- * defines them, except that lines end with LF or CRLF only. Ids and retry times are ignored. The rest of an event that
- * is larger than 32 MiB is skipped; if its end does not come, the stream fails. The number of events is unlimited.
+ * Parses server-sent events according to the <a
+ * href="https://html.spec.whatwg.org/multipage/server-sent-events.html#parsing-an-event-stream">HTML standard</a>,
+ * except that lines must end with LF or CRLF. The id and retry fields are ignored. An event that exceeds 32 MiB is
+ * truncated, and an event that never ends fails the stream.
  *
- * <p>Not threadsafe.
+ * <p>This class is not thread-safe.
  */
 final class EventReader {
     private static final long MAX_EVENT = 32 << 20;
-    /** An event that goes on for longer than this has no end. */
+    /** The stream fails if more than this many bytes of one event have to be skipped. */
     private static final long MAX_REST = 4 * MAX_EVENT;
 
     static final String TOO_LARGE = "an event is larger than " + MAX_EVENT + " bytes";
@@ -26,30 +26,34 @@ final class EventReader {
     private static final int LONGEST_FIELD = "event".length();
 
     private final BufferedSource source;
-    /** The received bytes that are not read yet. */
+    /** The bytes that have been received but not parsed yet. */
     private final Buffer received;
 
     private final Events events;
-    /** The first line of an event's data, nearly always the only one. */
+    /** The first data line of the current event. Most events have only one data line. */
     private byte @Nullable [] data;
-    /** All lines of data, if there are more. */
+    /** All data lines of the current event, if it has more than one. */
     private final Buffer lines = new Buffer();
 
     private String type = DEFAULT_TYPE;
-    /** The bytes since the last blank line. */
+    /** The number of bytes since the last blank line. */
     private long size;
-    /** Whether the event is too large. */
+    /** Whether the current event was truncated. */
     private boolean cut;
 
-    /** Receives the events, on the reading thread. */
+    /** Receives the parsed events on the reading thread. */
     interface Events {
-        /** Data was received, if only a comment or a part of an event. */
+        /** Called whenever bytes arrive, even if they are only a comment or part of an event. */
         void signOfLife();
 
-        /** @param isCut whether the event was too large, so that the end of its data is missing */
+        /**
+         * Called for each complete event.
+         *
+         * @param isCut whether the data was truncated because the event was too large
+         */
         void event(String type, byte[] data, boolean isCut);
 
-        /** All received data has been read; more may take long to arrive. */
+        /** Called when all received data has been parsed and the reader is about to block. */
         default void caughtUp() {}
     }
 
@@ -59,7 +63,7 @@ final class EventReader {
         this.events = events;
     }
 
-    /** Reads until the stream ends. An event that is not complete then is dropped, as the standard wants. */
+    /** Reads events until the stream ends. An incomplete last event is dropped, as the standard requires. */
     void readAll() throws IOException {
         while (true) {
             long room = MAX_EVENT - size;
@@ -77,7 +81,9 @@ final class EventReader {
         }
     }
 
-    /** Where the next LF is. Negative if the next {@code length} bytes have none, or the stream ends before. */
+    /**
+     * Returns the index of the next LF, or -1 if there is none within {@code length} bytes or the stream ends first.
+     */
     private long endOfLine(long length) throws IOException {
         long searched = 0;
         while (true) {
@@ -92,11 +98,11 @@ final class EventReader {
         }
     }
 
-    /** Waits for more. False if the stream has ended. */
+    /** Blocks until more data arrives. Returns false at the end of the stream. */
     private boolean receive() throws IOException {
         events.caughtUp();
         boolean isEmpty = received.exhausted();
-        if (isEmpty) { // then okio would take over a segment of the connection, which needs a new one for each event
+        if (isEmpty) { // A dummy byte stops okio from allocating a new segment for each event.
             received.writeByte(0);
         }
         boolean more;
@@ -113,7 +119,7 @@ final class EventReader {
         return more;
     }
 
-    /** @param end where its LF is */
+    /** Consumes one line, whose LF is at index {@code end}. */
     private void line(long end) throws IOException {
         boolean crlf = end > 0 && received.getByte(end - 1) == '\r';
         long length = crlf ? end - 1 : end;
@@ -127,7 +133,9 @@ final class EventReader {
         }
     }
 
-    /** Reads the begin of a line and skips the rest of its event. False if the stream ends before. */
+    /**
+     * Parses the start of an oversized line and skips the rest of its event. Returns false if the stream ends first.
+     */
     private boolean skipRestOf(long begin) throws IOException {
         field(begin);
         boolean inLine = true;
@@ -148,7 +156,7 @@ final class EventReader {
         throw new UnreadableException("an event is larger than " + MAX_REST + " bytes");
     }
 
-    /** Reads a line of so many bytes, without its end. */
+    /** Parses a field from the next {@code length} bytes, which exclude the line ending. */
     private void field(long length) throws IOException {
         long colon = received.indexOf((byte) ':', 0, Math.min(length, LONGEST_FIELD + 1));
         if (colon < 0 && length > LONGEST_FIELD) {

@@ -24,21 +24,20 @@ import okio.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One endpoint of a registry that speaks Rollcall's own protocol.
+ * The client for one endpoint of a registry that uses Rollcall's native protocol.
  *
- * <p>A successful response that is unreadable (not JSON, truncated, of another type, empty) counts as
- * {@link Kind#UNAVAILABLE}, for reads and for writes: the request was valid, something in between is broken, and a
- * retry or another endpoint may help. It never counts as an empty list.
+ * <p>A successful response with an empty, truncated or non-JSON body fails with {@link Kind#UNAVAILABLE}. Such a
+ * response usually comes from a broken proxy, so a retry or another endpoint may help. It is never treated as an empty
+ * instance list.
  *
- * <p>It creates its HTTP client in the first call. That takes longer than all other work for Rollcall when an
- * application starts, mostly because of the JVM's trusted certificates; but calls run on threads of the SDK.
+ * <p>The HTTP client is created on the first request, which runs on a background thread. Creating the client is the
+ * slowest part of Rollcall's startup, mostly because the JVM loads its trusted certificates.
  *
- * <p><b>Concurrency.</b> Threadsafe: immutable except for that client, which this object's monitor guards, and its
- * connections, which OkHttp manages. A call runs on the caller's thread; a watch uses one thread for each
- * {@value SnapshotStreams#SERVICES_PER_STREAM} services.
+ * <p><b>Concurrency.</b> This class is thread-safe, and its monitor guards the creation of the client. Requests run on
+ * the caller's thread. A watch uses one thread per {@value SnapshotStreams#SERVICES_PER_STREAM} services.
  */
 final class HttpRegistry implements RegistryBackend {
-    /** The registry is a relay that does not know the service yet. */
+    /** A relay responds with 202 if it has not looked up the service yet. */
     private static final int ACCEPTED = 202;
 
     private static final int NOT_MODIFIED = 304;
@@ -49,7 +48,10 @@ final class HttpRegistry implements RegistryBackend {
     private final Supplier<Transport> client;
     private final JointHeartbeats heartbeats;
     private @Nullable Transport transport;
-    /** The group that the registry knows. Guarded by the lock of the joint heartbeats. */
+    /**
+     * The id of the heartbeat group that the registry last accepted. The lock of {@link JointHeartbeats} guards this
+     * field.
+     */
     private String lastGroup = "";
 
     HttpRegistry(RegistryEndpoint endpoint, BackendContext context, Duration maxSilence) {
@@ -99,7 +101,9 @@ final class HttpRegistry implements RegistryBackend {
         return Optional.empty();
     }
 
-    /** Names the instances only if they are others than in the last request. */
+    /**
+     * Renews several leases with one request. The instance list is sent only if it has changed since the last request.
+     */
     private @Nullable Set<String> renewTogether(List<ServiceInstance> instances) {
         byte[] listed = format.heartbeats(instances);
         String group = ByteString.of(listed).sha256().hex().substring(0, 16);
@@ -174,7 +178,11 @@ final class HttpRegistry implements RegistryBackend {
         return staleIncarnation ? fetch(service, null) : Optional.ofNullable(fetched.view);
     }
 
-    /** @param view null if there is no news */
+    /**
+     * The result of a fetch.
+     *
+     * @param view the new view, or null if the registry sent no list
+     */
     private record FetchResult(
             @Nullable ServiceView view, @Nullable String incarnation) {}
 

@@ -6,7 +6,10 @@ import io.rollcall.registry.RegistryBackendProvider;
 import java.net.URI;
 import java.util.Set;
 
-/** Provides {@code http://} and {@code https://}: registries that speak Rollcall's own protocol. Threadsafe. */
+/**
+ * Provides the {@code http://} and {@code https://} backends, which use Rollcall's native protocol. This class is
+ * thread-safe.
+ */
 public final class HttpRegistryProvider implements RegistryBackendProvider {
 
     @Override

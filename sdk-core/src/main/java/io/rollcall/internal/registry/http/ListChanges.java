@@ -18,11 +18,11 @@ import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Applies a registry's changes to the last list of a service. All other instances stay the same objects. Lists are in
- * the order of ids, which the contract demands. Not threadsafe.
+ * Applies an incremental update to the last instance list of a service. Unchanged instances keep their object identity.
+ * Lists are sorted by id, as the protocol requires. This class is not thread-safe.
  */
 final class ListChanges {
-    /** A list names 32; changes that follow each other add up. */
+    /** A full list reports up to 32 removed instances, but incremental updates accumulate more. */
     private static final int MOST_DEPARTURES = 512;
 
     private static final Comparator<ServiceInstance> BY_ID = Comparator.comparing(ServiceInstance::id);
@@ -36,13 +36,13 @@ final class ListChanges {
     ListChanges(ServiceView before) {
         this.before = before;
         this.instances = new ArrayList<>(before.instances());
-        this.instances.sort(BY_ID); // They are in order already, if the registry keeps to the contract.
+        this.instances.sort(BY_ID); // A conforming registry has already sorted the list.
         this.suspects = new HashSet<>(before.suspects());
         this.departures = new HashMap<>(before.departures().size() < MOST_DEPARTURES ? before.departures() : Map.of());
         this.refused = new ArrayList<>(before.refused());
     }
 
-    /** The list after the changes in {@code json}. */
+    /** Returns the view that results from applying the changes in {@code json}. */
     ServiceView apply(JsonNode json, RefusedEntries refusedEntries) throws UnreadableException {
         JsonNode changed = json.path("changed");
         JsonNode removed = json.path("removed");
@@ -54,7 +54,7 @@ final class ListChanges {
                 before.service(), changed, entry -> InstanceJson.read(before.service(), entry), ListChanges::id);
         read.legal().forEach(this::put);
         refused.addAll(read.refused());
-        // An entry that is not legal any more is not what it was either.
+        // If an entry has become invalid, its previous version is outdated too.
         read.refused().forEach(entry -> remove(entry.id()));
         for (JsonNode entry : changed) {
             if (entry.path("suspect").booleanValue(false)) {

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Reads lists of instances, one after the other. An instance that is as it was in the list before is the same object,
- * so that whoever uses the lists tells quickly what has changed.
+ * Parses consecutive instance lists. An unchanged instance is returned as the same object as before, so consumers can
+ * detect changes cheaply.
  *
- * <p>Not threadsafe.
+ * <p>This class is not thread-safe.
  */
 final class ListReader {
     private static final Map<String, Departure> DEPARTURES = Map.of(
@@ -31,18 +31,18 @@ final class ListReader {
             "expired", Departure.EXPIRED,
             "ended", Departure.DEREGISTERED);
 
-    /** A registry may send unrequested lists. */
+    /** Limits the number of remembered lists, because a registry may send lists that were not requested. */
     private static final int MOST_KNOWN = SnapshotStreams.SERVICES_PER_STREAM;
 
     private final RefusedEntries refusedEntries;
-    /** Each service's last list, after the changes since. */
+    /** The last list of each service, with all later changes applied. */
     private final Map<String, ServiceView> known = new HashMap<>();
 
     ListReader(RefusedEntries refusedEntries) {
         this.refusedEntries = refusedEntries;
     }
 
-    /** Reads a list, which need not be of the same service as the one before. */
+    /** Parses a full instance list of any service. */
     ServiceView read(byte[] json, @Nullable String validator) throws UnreadableException {
         JsonNode list = Json.object(json);
         String service = list.path("serviceName").stringValue("");
@@ -70,7 +70,7 @@ final class ListReader {
         return view;
     }
 
-    /** Reads changes; null if they do not follow the last list or changes of that service. */
+    /** Applies an incremental update. Returns null if the update is not based on the last known revision. */
     @Nullable
     ServiceView change(byte[] json) throws UnreadableException {
         JsonNode changes = Json.object(json);
@@ -85,14 +85,17 @@ final class ListReader {
     }
 
     /**
-     * The ETag of a list that was pushed, so that the next check need not transfer it again. Of a registry that has
-     * other ETags it matches none.
+     * Computes the ETag of a pushed list, so that the next fetch can be conditional. A registry with another ETag
+     * format just sends the full list.
      */
     static @Nullable String validator(@Nullable String incarnation, long revision) {
         return incarnation == null ? null : "\"" + incarnation + "-" + revision + "\"";
     }
 
-    /** By id: of several entries of one id the newest generation, and the object in {@code before} that is equal. */
+    /**
+     * Returns the instances by id, keeping the newest generation of each id. Unchanged instances are reused from {@code
+     * before}.
+     */
     private static Map<String, ServiceInstance> instances(List<ServiceInstance> read, @Nullable ServiceView before) {
         Map<String, ServiceInstance> old = before == null
                 ? Map.of()
@@ -108,7 +111,7 @@ final class ListReader {
         return instances;
     }
 
-    /** The ids of the instances that the registry has not heard from. */
+    /** Returns the ids of the instances whose leases the registry reports as overdue. */
     private static Set<String> suspects(JsonNode entries, Set<String> instances) {
         Set<String> suspects = new HashSet<>();
         for (JsonNode entry : entries) {
@@ -119,7 +122,7 @@ final class ListReader {
         return suspects;
     }
 
-    /** Reasons that this version does not know are unknown reasons. */
+    /** Returns the removal reason of each instance, skipping reasons that this version does not recognize. */
     static Map<String, Departure> departures(JsonNode entries) {
         Map<String, Departure> departures = new HashMap<>();
         for (JsonNode entry : entries) {

@@ -4,17 +4,24 @@ import java.net.URI;
 import java.util.Collection;
 import okhttp3.HttpUrl;
 
-/** The URL of a registry, and the paths of its contract. It never holds credentials. Immutable. */
+/**
+ * The base URL of a registry and the paths of the native protocol. The URL never contains credentials. This class is
+ * immutable.
+ */
 record RegistryEndpoint(HttpUrl base) {
 
-    /** @throws IllegalArgumentException if {@code uri} has another scheme, user info, a query or a fragment */
+    /**
+     * Creates an endpoint from {@code uri}.
+     *
+     * @throws IllegalArgumentException if {@code uri} is not an HTTP URL, or has user info, a query or a fragment
+     */
     static RegistryEndpoint of(URI uri) {
         HttpUrl url = HttpUrl.parse(uri.toString());
         if (url == null || uri.getRawUserInfo() != null || url.query() != null || url.fragment() != null) {
             throw new IllegalArgumentException("registry: " + uri.getScheme() + "://" + uri.getHost()
                     + "… (expected: http://host:port or https://host:port, optionally a path, no query)");
         }
-        if (url.pathSegments().contains("eureka")) { // as eureka.client.service-url.defaultZone has it
+        if (url.pathSegments().contains("eureka")) { // Probably copied from eureka.client.service-url.defaultZone.
             throw new IllegalArgumentException("registry: " + new RegistryEndpoint(url)
                     + " (expected: a server of Rollcall's own protocol, and this is Eureka's). Next: write eureka://"
                     + uri.getRawAuthority() + ", and add rollcall-backend-eureka.");
@@ -74,7 +81,7 @@ record RegistryEndpoint(HttpUrl base) {
         return url.build();
     }
 
-    /** Scheme, host, port and path, for logs and messages. */
+    /** Returns the scheme, host, port and path, for use in messages. */
     @Override
     public String toString() {
         String text = base.toString();

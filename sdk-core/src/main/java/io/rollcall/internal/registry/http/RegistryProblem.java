@@ -10,18 +10,19 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The problem details of an error response (RFC 9457), sanitized for the log: short, without control characters.
+ * The problem details of an error response (RFC 9457). The strings are truncated and stripped of control characters, so
+ * they are safe to log.
  *
- * @param reason begins with a separator, or is empty
- * @param action what to do, or empty
- * @param newer the newer generation because of which a registration was refused, or null
+ * @param reason the reason with a leading separator, or an empty string
+ * @param action the suggested action, or an empty string
+ * @param newer the newer generation that caused a registration conflict, or null
  */
 record RegistryProblem(
         String reason, String action, @Nullable NewerGeneration newer) {
     private static final int MAX_BODY = 64 << 10;
     private static final RegistryProblem NONE = new RegistryProblem("", "", null);
 
-    /** Never fails: an error without a readable body has no details. */
+    /** Parses an error response. If the body is unreadable, returns empty details instead of throwing. */
     static RegistryProblem of(Response response) {
         try {
             JsonNode json = Json.object(Untrusted.bytes(response.body().byteStream(), MAX_BODY));

@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A response that was read completely.
+ * A registry response whose body has been read completely.
  *
- * @param status the HTTP status
- * @param etag its validator; null if it has none
- * @param incarnation the incarnation of the registry's data; null if the response does not say it
- * @param body empty if there is none, as with a 204 or a 304
+ * @param status the HTTP status code
+ * @param etag the ETag header, or null if it is absent
+ * @param incarnation the id that changes when the registry loses its data, or null if it is absent
+ * @param body the body, which is empty for status 204 and 304
  */
 record RegistryResponse(
         int status, @Nullable String etag, @Nullable String incarnation, byte[] body) {
@@ -49,7 +49,7 @@ record RegistryResponse(
         return bytes;
     }
 
-    /** The body, which is a JSON object in every response that has one. */
+    /** Parses the body as a JSON object. */
     JsonNode json() throws UnreadableException {
         return Json.object(body);
     }

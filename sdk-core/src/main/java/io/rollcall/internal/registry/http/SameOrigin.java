@@ -6,7 +6,7 @@ import okhttp3.HttpUrl;
 import okhttp3.Interceptor;
 import okhttp3.Response;
 
-/** Rejects redirects that leave the registry's scheme, host and port. Immutable. */
+/** Rejects redirects to a different scheme, host or port than the registry's. This class is immutable. */
 record SameOrigin(RegistryEndpoint endpoint) implements Interceptor {
     @Override
     public Response intercept(Chain chain) throws IOException {

@@ -9,11 +9,11 @@ import okio.AsyncTimeout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends a call whose response has been silent for too long. It replaces OkHttp's limit, which starts and stops a timer
- * for each read, under a lock that all connections of the process share. This limit has a single timer that checks the
- * call a few times within the limit, so the call may end up to a quarter later.
+ * Cancels a call that has received no data for too long. OkHttp's read timeout would restart a timer on every read,
+ * under a process-wide lock. This class instead uses one timer that checks the call four times per timeout period. The
+ * call may therefore be cancelled up to 25% late.
  *
- * <p><b>Concurrency.</b> Threadsafe. The timer is guarded by this object's monitor.
+ * <p><b>Concurrency.</b> This class is thread-safe, and its monitor guards the timer.
  */
 final class SilenceLimit implements AutoCloseable {
     private static final int LOOKS = 4;
@@ -30,7 +30,7 @@ final class SilenceLimit implements AutoCloseable {
         timer.timeout(limit.toNanos() / LOOKS, TimeUnit.NANOSECONDS);
     }
 
-    /** Looks after {@code limited} from now on, until this is closed. */
+    /** Monitors {@code limited} until this object is closed. */
     synchronized void start(Call limited) {
         call = limited;
         timer.enter();
@@ -42,7 +42,7 @@ final class SilenceLimit implements AutoCloseable {
         }
     }
 
-    /** Why the call failed with {@code cause}. */
+    /** Returns a timeout exception if this object cancelled the call, and otherwise returns {@code cause}. */
     IOException reason(IOException cause) {
         if (!exceeded) {
             return cause;
@@ -70,7 +70,7 @@ final class SilenceLimit implements AutoCloseable {
         }
     }
 
-    /** Runs on a thread that okio has for all timers. */
+    /** A timer that fires on okio's shared watchdog thread. */
     private final class Timer extends AsyncTimeout {
         @Override
         protected void timedOut() {

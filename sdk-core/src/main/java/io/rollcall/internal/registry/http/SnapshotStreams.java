@@ -21,16 +21,16 @@ import okhttp3.Route;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch: the event streams of its services, which end together. It does not reconnect; a new watch begins with full
- * snapshots, so no change is missed. An event that cannot be used concerns its service only.
+ * A watch that consists of one or more event streams. If one stream closes, the whole watch closes and does not
+ * reconnect. A new watch starts with full snapshots, so no change is missed. An invalid event affects only its own
+ * service.
  *
- * <p><b>Concurrency.</b> Each stream is read by its own thread. The listener is called under this object's monitor,
- * which also guards {@code closed}: so it is called by one thread at a time, notified of the end once, and not called
- * afterwards.
+ * <p><b>Concurrency.</b> Each stream is read by its own thread. The listener is called under this object's monitor, so
+ * calls never overlap. The listener is notified once when the watch ends, and is never called after that.
  */
 final class SnapshotStreams implements Watch {
     static final int SERVICES_PER_STREAM = 200;
-    /** A registry sends a sign of life every 5 s; a connection that misses three of them counts as dead. */
+    /** The registry sends a keep-alive every 5 s, and a connection that misses three keep-alives counts as dead. */
     static final Duration MAX_SILENCE = Duration.ofSeconds(15);
 
     private static final String OPERATION = "watching";
@@ -40,8 +40,8 @@ final class SnapshotStreams implements Watch {
     private final Transport transport;
     private final WatchListener listener;
     /**
-     * Not shared and used once, so that a new watch does not reuse a connection to an old address. It keeps no idle
-     * connections; the time only sets how often it checks used ones.
+     * Each watch has its own pool, so a new watch never reuses a connection to an old address. The pool keeps no idle
+     * connections, and the duration only sets its cleanup interval.
      */
     private final ConnectionPool connections = new ConnectionPool(0, 5, TimeUnit.MINUTES);
 
@@ -99,8 +99,10 @@ final class SnapshotStreams implements Watch {
     }
 
     /**
-     * @param lists reads what this stream receives
-     * @param events of one service, of which only the last state is of interest
+     * Applies consecutive events of one service, and reports only the final state.
+     *
+     * @param lists the parser of the stream that received the events
+     * @param events the events in the order of their arrival
      */
     void received(ListReader lists, List<StreamListener.Received> events) {
         StreamListener.Received last = events.get(events.size() - 1);
@@ -126,7 +128,7 @@ final class SnapshotStreams implements Watch {
         }
     }
 
-    /** @param service empty if it is unknown */
+    /** Reports an invalid event. The service name is empty if it is unknown. */
     private synchronized void unusable(String service, String reason, Exception cause) {
         if (!closed) {
             RegistryException failure = transport
@@ -149,7 +151,7 @@ final class SnapshotStreams implements Watch {
         end(transport.failures().broken(OPERATION, cause));
     }
 
-    /** @param cause null if a stream ended normally */
+    /** Closes the watch and notifies the listener. The cause is null if a stream ended normally. */
     synchronized void end(@Nullable RegistryException cause) {
         if (!closed) {
             close();

@@ -17,9 +17,9 @@ import okhttp3.Route;
 import okio.BufferedSource;
 
 /**
- * Receives one event stream for its watch. Ignores events of other types than {@code snapshot} and {@code changes}. The
- * first event after a pause is used at once. Of several events of one service that arrive together, only the state
- * after the last is used, so that fast changes do not queue. Used by the thread that reads the stream.
+ * Reads one event stream of a watch, and handles its {@code snapshot} and {@code changes} events. The first event after
+ * an idle period is applied immediately. Events that arrive in a burst are coalesced per service, so rapid changes
+ * cannot build up a queue. Only the thread that reads the stream uses this class.
  */
 final class StreamListener implements Callback, EventReader.Events {
     private final SnapshotStreams watch;
@@ -27,18 +27,18 @@ final class StreamListener implements Callback, EventReader.Events {
     private final ListReader lists;
     private final SilenceLimit silence;
     private final List<Received> received = new ArrayList<>();
-    /** Whether a snapshot was used since the last pause. */
+    /** Whether an event has been applied since the reader last blocked. */
     private boolean isBusy;
 
     /**
-     * An event that is not used yet.
+     * An event that has not been applied yet.
      *
-     * @param areChanges whether it has only changes
-     * @param isCut whether the event was too large, so that its end is missing
+     * @param areChanges whether the event is an incremental update
+     * @param isCut whether the event was truncated because it was too large
      */
     record Received(byte[] json, boolean areChanges, boolean isCut) {}
 
-    /** @param maxSilence after which the stream counts as dead */
+    /** Creates a listener that closes the stream after {@code maxSilence} without data. */
     StreamListener(SnapshotStreams watch, WireFormat format, Duration maxSilence) {
         this.watch = watch;
         this.format = format;
@@ -50,7 +50,9 @@ final class StreamListener implements Callback, EventReader.Events {
         watch.connected(route);
     }
 
-    /** Reads the stream until it ends. Whatever is thrown ends the watch: a watch that hangs would not be replaced. */
+    /**
+     * Reads the stream until it ends. Any throwable closes the watch, because a stuck watch would never be replaced.
+     */
     @Override
     public void onResponse(Call call, Response response) {
         try (response) {
@@ -123,7 +125,10 @@ final class StreamListener implements Callback, EventReader.Events {
         newest.forEach(each -> watch.received(lists, each));
     }
 
-    /** The last snapshot of each service and the changes that follow it; all without a known service together. */
+    /**
+     * Groups the events by service, keeping each service's last snapshot and later changes. Events of unknown services
+     * form one group.
+     */
     private List<List<Received>> newest() {
         Map<String, List<Received>> byService = new LinkedHashMap<>();
         for (Received each : received) {

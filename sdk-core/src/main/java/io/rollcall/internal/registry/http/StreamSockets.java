@@ -6,8 +6,9 @@ import java.net.Socket;
 import java.nio.channels.SocketChannel;
 
 /**
- * Creates the sockets of streams. They belong to channels: a plain socket that was connected within a time limit stays
- * non-blocking on newer JDKs (seen with 25), and then each read asks the system three times; these ask once. Stateless.
+ * Creates channel-based sockets for event streams. On newer JDKs (seen on 25), a plain socket stays non-blocking after
+ * a connect with a timeout. Each read then needs three system calls, while a channel-based socket needs one. This class
+ * is stateless.
  */
 final class StreamSockets extends UnconnectedSockets {
     @Override

@@ -31,17 +31,16 @@ import okhttp3.RequestBody;
 import okhttp3.Response;
 
 /**
- * The HTTP client of one endpoint. It is separate from the application's clients, whose calls may depend on the lists
- * that this client fetches. Bounds what it reads, stays within the endpoint's origin, and converts every failure into a
- * {@link RegistryException}.
+ * The HTTP client for one registry endpoint. It is separate from the application's clients, which depend on the
+ * instances that this client fetches. The client limits response sizes, stays on the endpoint's origin, and converts
+ * every failure to a {@link RegistryException}.
  *
- * <p><b>Concurrency.</b> Threadsafe. {@code closed} is written once; the connections of calls are replaced under this
- * object's monitor.
+ * <p><b>Concurrency.</b> This class is thread-safe. The connection pool is replaced under this object's monitor.
  */
 final class Transport implements AutoCloseable {
     private static final MediaType JSON = MediaType.get("application/json");
     private static final int MAX_STREAMS = 1_024;
-    /** After this time calls look up the registry's name again, if no watch has found a move before. */
+    /** Connections are replaced after this time, which forces a new DNS lookup of the registry. */
     private static final Duration MAX_CONNECTION_AGE = Duration.ofMinutes(5);
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
@@ -83,7 +82,7 @@ final class Transport implements AutoCloseable {
                 .dispatcher(streams)
                 .dns(dns)
                 .authenticator(authorizer)
-                .followRedirects(true) // within the origin
+                .followRedirects(true) // SameOrigin rejects redirects to other origins.
                 .addNetworkInterceptor(new SameOrigin(endpoint))
                 .build();
         this.streamClient = client.newBuilder()
@@ -104,7 +103,7 @@ final class Transport implements AutoCloseable {
         });
     }
 
-    /** Reads a stream of {@code endpoint}. OkHttp renames it meanwhile. */
+    /** A thread that reads an event stream. OkHttp renames running threads, so the endpoint is stored in a field. */
     static final class PushThread extends Thread {
         final RegistryEndpoint endpoint;
 
@@ -119,9 +118,9 @@ final class Transport implements AutoCloseable {
     }
 
     /**
-     * Sends {@code request} and reads the response if it is a success or a 304.
+     * Sends {@code request}, and reads the response if its status is 2xx or 304.
      *
-     * @param operation for messages: {@code registering order-service/o-1}
+     * @param operation a description for error messages, such as {@code registering order-service/o-1}
      */
     <T> T call(String operation, Request request, Reader<T> read) {
         try (Response response = execute(operation, request)) {
@@ -134,7 +133,7 @@ final class Transport implements AutoCloseable {
         }
     }
 
-    /** Sends {@code request} about a registered instance. Only the status of the response matters. */
+    /** Sends a request about a registered instance, and checks only the response status. */
     void send(String operation, Request request) {
         try (Response response = execute(operation, request)) {
             if (!response.isSuccessful()) {
@@ -146,9 +145,9 @@ final class Transport implements AutoCloseable {
     }
 
     /**
-     * Converts an unsuccessful response, whose body is read within bounds.
+     * Converts an error response to an exception.
      *
-     * @param missing the kind that a 404 stands for: an unknown instance, or a wrong URL
+     * @param missing the kind of exception for status 404, which can mean an unknown instance or a wrong URL
      */
     RegistryException rejected(String operation, Response response, Kind missing) {
         RegistryProblem problem = RegistryProblem.of(response);
@@ -174,8 +173,8 @@ final class Transport implements AutoCloseable {
     }
 
     /**
-     * Makes later calls look up the registry's name. Otherwise a registry that moves while the old address still
-     * responds would never be found, because heartbeats keep a connection busy. Calls in progress complete normally.
+     * Replaces the connection pool, so that later requests resolve the registry's name again. Otherwise, heartbeats
+     * would keep a connection to an old address alive indefinitely. Requests in flight complete normally.
      */
     private synchronized void renewConnections() {
         renewedNanos = time.nanoTime();
@@ -185,7 +184,10 @@ final class Transport implements AutoCloseable {
         retired.evictAll();
     }
 
-    /** A watch found that the name resolves elsewhere: calls follow as soon as a stream is connected there. */
+    /**
+     * Records that the registry's address has changed. Requests switch over as soon as a stream connects to the new
+     * address.
+     */
     void moved() {
         moved.set(true);
     }
@@ -200,7 +202,7 @@ final class Transport implements AutoCloseable {
         return new DnsWatch(host, streamClient.dns(), time, streamThreads, moved);
     }
 
-    /** Opens a stream and reads it on its own thread. */
+    /** Opens an event stream and reads it on a dedicated thread. */
     Call stream(Request request, ConnectionPool connections, StreamListener listener) {
         Request tagged = authorizer
                 .on(request)
@@ -214,7 +216,7 @@ final class Transport implements AutoCloseable {
         return call;
     }
 
-    /** How long a stream may be silent. */
+    /** Returns how long a stream may go without receiving data. */
     Duration maxSilence() {
         return Duration.ofMillis(streamClient.readTimeoutMillis());
     }
@@ -224,7 +226,7 @@ final class Transport implements AutoCloseable {
         Connection connection = chain.connection();
         if (listener != null && connection != null) {
             listener.connected(connection.route());
-            // SilenceLimit ends it. With a limit of the socket's own each read asks the system three times.
+            // SilenceLimit enforces the timeout. A socket timeout would cost three system calls per read.
             connection.socket().setSoTimeout(0);
         }
         return chain.proceed(chain.request());
@@ -246,7 +248,7 @@ final class Transport implements AutoCloseable {
         awaitStreams();
     }
 
-    /** A listener may close the registry on the very thread that this would wait for. */
+    /** Waits for the stream threads to exit. Skips the wait if a listener closes the registry from a stream thread. */
     private void awaitStreams() {
         if (Thread.currentThread() instanceof PushThread) {
             return;

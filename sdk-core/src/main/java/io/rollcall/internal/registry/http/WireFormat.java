@@ -22,13 +22,17 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Reads and writes the JSON bodies of the contract. Unknown fields are ignored; a list's entry that is not a valid
- * instance is dropped, counted, and logged once for each kind of error. Threadsafe.
+ * Reads and writes the JSON bodies of the native protocol. Unknown fields are ignored. Invalid instances are dropped
+ * and counted, and each kind of error is logged once. This class is thread-safe.
  */
 public final class WireFormat {
     private final RefusedEntries refusedEntries;
 
-    /** @param reporter receives the number of dropped entries of each list that has any */
+    /**
+     * Creates a format for one endpoint.
+     *
+     * @param reporter receives the service name and the number of entries whenever entries are dropped
+     */
     public WireFormat(String endpoint, ObjIntConsumer<String> reporter) {
         this.refusedEntries = new RefusedEntries(endpoint, reporter);
     }
@@ -55,7 +59,10 @@ public final class WireFormat {
         return Json.write(json);
     }
 
-    /** The keys of the instances whose leases were not renewed; none if the response is empty. */
+    /**
+     * Returns the keys of the instances whose leases were not renewed. An empty body means that all leases were
+     * renewed.
+     */
     Set<String> refused(RegistryResponse response) throws UnreadableException {
         Set<String> refused = new HashSet<>();
         if (response.body().length > 0) {
@@ -67,7 +74,7 @@ public final class WireFormat {
         return refused;
     }
 
-    /** A TTL that is missing or not positive makes the response unreadable. */
+    /** Parses a lease. A missing or non-positive TTL makes the response unreadable. */
     Lease lease(JsonNode json) throws UnreadableException {
         long ttl = json.path("ttlMillis").longValue(0);
         long heartbeat = json.path("heartbeatMillis").longValue(ttl / 3);
@@ -85,7 +92,7 @@ public final class WireFormat {
         return refusedEntries.legalNames(names);
     }
 
-    /** Returns the services that the list of all services shows with the incarnation and revision of their view. */
+    /** Returns the {@code known} services whose incarnation and revision match the registry's service list. */
     Set<String> unchanged(JsonNode json, List<ServiceView> known) throws UnreadableException {
         String incarnation = json.path("incarnation").stringValue("");
         Map<String, Long> revisions = new HashMap<>();
@@ -101,7 +108,7 @@ public final class WireFormat {
                 .collect(Collectors.toSet());
     }
 
-    /** The service of a list that may be damaged; empty if it is unknown. */
+    /** Extracts the service name from a possibly corrupt list. Returns an empty string if no valid name is found. */
     String serviceOf(byte[] list) {
         String service = Json.firstText(list, "serviceName");
         try {
@@ -112,12 +119,12 @@ public final class WireFormat {
         }
     }
 
-    /** Reads lists that follow each other. */
+    /** Returns a new parser for consecutive instance lists. */
     ListReader lists() {
         return new ListReader(refusedEntries);
     }
 
-    /** Reads a fetched list, which must be that of the requested service. */
+    /** Parses a fetched instance list, and verifies that it belongs to {@code service}. */
     public ServiceView view(String service, byte[] json, @Nullable String validator) throws UnreadableException {
         ServiceView view = lists().read(json, validator);
         if (!view.service().equals(service)) {

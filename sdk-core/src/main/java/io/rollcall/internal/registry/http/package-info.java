@@ -1,4 +1,7 @@
-/** Rollcall's own registry protocol, over HTTP and server-sent events. */
+/**
+ * The client for Rollcall's native registry protocol, which uses HTTP and server-sent events. Start with {@code
+ * HttpRegistry} for requests and {@code SnapshotStreams} for watches.
+ */
 @NullMarked
 package io.rollcall.internal.registry.http;
 

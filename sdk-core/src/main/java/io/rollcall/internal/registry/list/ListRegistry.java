@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A registry whose instances are listed by hand. Threadsafe. */
+/** A read-only registry that serves a manually maintained list of instances. This class is thread-safe. */
 final class ListRegistry implements RegistryBackend {
     private static final Duration PERIOD = Duration.ofSeconds(1);
     private static final int MAX_NAME = 120;
@@ -26,7 +26,11 @@ final class ListRegistry implements RegistryBackend {
     private final PollingWatches watches;
     private volatile boolean closed;
 
-    /** @param list the list in force; throws a {@link RegistryException} while there is none */
+    /**
+     * Creates a registry.
+     *
+     * @param list supplies the current list, and throws a {@link RegistryException} while no list is available
+     */
     ListRegistry(String url, Supplier<ServiceList> list) {
         this.name = url.length() <= MAX_NAME ? url : url.substring(0, MAX_NAME) + "…";
         this.list = list;

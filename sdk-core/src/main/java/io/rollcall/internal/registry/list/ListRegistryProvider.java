@@ -7,7 +7,7 @@ import java.net.URI;
 import java.util.Locale;
 import java.util.Set;
 
-/** Provides {@code static:} and {@code file:}, lists that are maintained by hand. Threadsafe. */
+/** Provides the {@code static:} and {@code file:} backends for manually maintained lists. This class is thread-safe. */
 public final class ListRegistryProvider implements RegistryBackendProvider {
 
     @Override

@@ -14,19 +14,20 @@ import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The services of one reading. Unchanged services keep their views. Immutable.
+ * One version of a manually maintained service list. Unchanged services keep their views from the previous version.
+ * This class is immutable.
  *
- * @param revision counts the readings
- * @param services the names, sorted
+ * @param revision the number of versions that have been read so far
+ * @param services the sorted service names
  */
 record ServiceList(long revision, List<String> services, Map<String, ServiceView> views) {
-    /** Before the first reading. */
+    /** The empty list that precedes the first version. */
     static final ServiceList NOTHING = new ServiceList(0, List.of(), Map.of());
 
     /**
-     * Reads the next list. An invalid entry does not affect the others.
+     * Parses the next version of the list. Invalid entries are skipped.
      *
-     * @param written a list of instances for each service
+     * @param written an object that maps each service name to its instances
      */
     ServiceList next(JsonNode written, RefusedEntries refused) {
         List<String> names = refused.legalNames(written.propertyNames());
@@ -42,7 +43,7 @@ record ServiceList(long revision, List<String> services, Map<String, ServiceView
 
     private ServiceView next(String service, JsonNode written, RefusedEntries refused) {
         Set<String> ids = new HashSet<>();
-        // A single entry needs no brackets.
+        // A single entry does not have to be wrapped in an array.
         Iterable<JsonNode> entries = written.isArray() ? written : List.of(written);
         Entries<ServiceInstance> read = refused.read(
                 service,

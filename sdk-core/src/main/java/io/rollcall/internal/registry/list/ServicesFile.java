@@ -22,11 +22,11 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The list in a file, in YAML or JSON. It is read by its path each time, so changed links are followed, which
- * Kubernetes uses for a ConfigMap. New content counts once it has stayed the same for a moment, so that a file that is
- * still being written is left alone. A file that cannot be read changes nothing.
+ * Reads a service list from a YAML or JSON file. The path is resolved for every read, which supports the symlinks that
+ * Kubernetes swaps for a ConfigMap. New content is used only after it has been stable for 500 ms, to avoid half-written
+ * files. If the file becomes unreadable, the previous list stays in use.
  *
- * <p><b>Concurrency.</b> Threadsafe: readings run one at a time, under this object's monitor.
+ * <p><b>Concurrency.</b> This class is thread-safe, and reads the file under its monitor.
  */
 final class ServicesFile implements Supplier<ServiceList> {
     private static final Logger LOG = LoggerFactory.getLogger(ServicesFile.class);
@@ -48,7 +48,10 @@ final class ServicesFile implements Supplier<ServiceList> {
         this.time = context.clock();
     }
 
-    /** The file of {@code file:/etc/services.yaml}, or of {@code file:services.yaml} in the working directory. */
+    /**
+     * Creates a reader for a URL such as {@code file:/etc/services.yaml}. Relative paths start at the working
+     * directory.
+     */
     static ServicesFile of(URI url, BackendContext context) {
         String path = url.getPath() == null ? url.getSchemeSpecificPart() : url.getPath();
         if (path.isBlank() || url.getRawAuthority() != null) {
@@ -82,9 +85,9 @@ final class ServicesFile implements Supplier<ServiceList> {
             String problem = file + " cannot be read as services: " + Untrusted.line(String.valueOf(e.getMessage()));
             if (!known) {
                 throw new RegistryException(
-                        RegistryException.Kind.UNAVAILABLE, problem + ". Next: correct the file; it is read again.", e);
+                        RegistryException.Kind.UNAVAILABLE, problem + ". Next: correct the file. Rollcall reloads it automatically.", e);
             }
-            LOG.warn("{}. The previous services stay in force. Next: correct the file; it is read again.", problem);
+            LOG.warn("{}. The previous services stay in use. Next: correct the file. Rollcall reloads it automatically.", problem);
         }
         return list;
     }

@@ -9,11 +9,18 @@ import java.util.stream.Stream;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The list in a URL: {@code static:user-service=10.0.0.1:8080,10.0.0.2:8080;order-service=10.0.0.3:9090}. */
+/**
+ * Parses a service list from a URL such as {@code
+ * static:user-service=10.0.0.1:8080,10.0.0.2:8080;order-service=10.0.0.3:9090}.
+ */
 final class StaticList {
     private StaticList() {}
 
-    /** @throws IllegalArgumentException if it is not of this form, or an instance is not valid */
+    /**
+     * Parses {@code url}.
+     *
+     * @throws IllegalArgumentException if the URL is malformed or an instance is invalid
+     */
     static Supplier<ServiceList> of(URI url, BackendContext context) {
         ObjectNode written = Json.newObject();
         for (String service : url.getRawSchemeSpecificPart().split(";", -1)) {
@@ -29,7 +36,7 @@ final class StaticList {
                         + " instances, as in static:user-service=10.0.0.1:8080,10.0.0.2:8080;order-service=…)");
             }
         }
-        // A URL cannot be corrected while the process runs, so errors are reported at the start.
+        // Fail at startup on invalid entries, because a URL cannot be corrected at runtime.
         written.properties()
                 .forEach(service -> service.getValue().forEach(entry -> WrittenInstance.read(service.getKey(), entry)));
         ServiceList list = ServiceList.NOTHING.next(written, new RefusedEntries("static:", context.refusedEntries()));

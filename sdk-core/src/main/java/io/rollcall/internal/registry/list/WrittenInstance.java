@@ -9,8 +9,8 @@ import okhttp3.HttpUrl;
 import tools.jackson.databind.JsonNode;
 
 /**
- * An instance as people write it: {@code 10.0.0.1:8080?zone=eu-1a&weight=50}, or an object with the keys of a
- * registration over HTTP.
+ * Parses a manually written instance. The input is either an address such as {@code
+ * 10.0.0.1:8080?zone=eu-1a&weight=50}, or an object with the fields of an HTTP registration.
  */
 final class WrittenInstance {
     private static final Set<String> KEYS =
@@ -19,7 +19,11 @@ final class WrittenInstance {
 
     private WrittenInstance() {}
 
-    /** @throws IllegalArgumentException if it is not a valid instance; the message begins with the offending field */
+    /**
+     * Parses one entry.
+     *
+     * @throws IllegalArgumentException if the entry is invalid. The message starts with the name of the invalid field.
+     */
     static ServiceInstance read(String service, JsonNode entry) {
         return entry.isString() ? address(service, entry.stringValue()) : object(service, entry);
     }

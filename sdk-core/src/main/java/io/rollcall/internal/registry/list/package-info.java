@@ -1,4 +1,4 @@
-/** Registries that are lists: in a URL or in a file. */
+/** Read-only registries that take their instances from a URL or a file. Start with {@code ListRegistryProvider}. */
 @NullMarked
 package io.rollcall.internal.registry.list;
 

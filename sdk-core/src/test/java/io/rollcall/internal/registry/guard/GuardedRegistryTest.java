@@ -161,7 +161,7 @@ class GuardedRegistryTest {
         int before = a.calls() + b.calls();
 
         assertThatThrownBy(guarded::services)
-                .hasMessageMatching("b fails as ordered.* No endpoint of \\[a, b] is called for some seconds, .*");
+                .hasMessageMatching("b fails as ordered.* The circuit breakers of all registry endpoints are open: \\[a, b].*");
         assertThat(a.calls() + b.calls()).isEqualTo(before);
         assertThatThrownBy(() -> guarded.deregister(ORDERS)).isInstanceOf(RegistryException.class);
         assertThat(a.calls() + b.calls()).isEqualTo(before + 1);
