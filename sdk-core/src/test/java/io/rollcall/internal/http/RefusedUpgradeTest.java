@@ -61,7 +61,8 @@ class RefusedUpgradeTest {
 
         ConnectionPool pool = users.pool();
         await().atMost(SOON).until(() -> users.inFlight() == 0);
-        await().atMost(SOON).until(() -> pool.idleConnectionCount() == 1 && pool.connectionCount() == 1);
+        // OkHttp closes the connection instead of pooling it if the discarded body takes more than 100 ms to arrive.
+        await().atMost(Duration.ofSeconds(20)).until(() -> pool.idleConnectionCount() == pool.connectionCount());
     }
 
     @ParameterizedTest

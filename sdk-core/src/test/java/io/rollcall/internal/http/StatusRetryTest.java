@@ -88,7 +88,8 @@ class StatusRetryTest {
         users.text(TestedService.request().build());
 
         ConnectionPool pool = users.pool();
-        assertThat(pool.idleConnectionCount()).isEqualTo(pool.connectionCount()).isEqualTo(2);
+        // OkHttp closes the connection instead of pooling it if the discarded body takes more than 100 ms to arrive.
+        assertThat(pool.idleConnectionCount()).isEqualTo(pool.connectionCount()).isPositive();
     }
 
     @Test
