@@ -1,8 +1,8 @@
 /**
- * The registry server in a test: HTTP over an in-memory map.
+ * An in-memory registry server for tests.
  *
- * <p>It runs on the class path. Undertow's own libraries look into each other by reflection and do not yet run as
- * modules.
+ * <p>Run this library on the class path. Undertow's libraries access each other by reflection and do not yet work on
+ * the module path.
  */
 module io.rollcall.mock {
     requires static org.jspecify;

@@ -1,4 +1,4 @@
-/** A registry for each JUnit test or class, with assertions on what it has received. */
+/** A JUnit extension and AssertJ assertions for the mock registry. */
 module io.rollcall.mock.junit {
     requires static org.jspecify;
     requires transitive io.rollcall.mock;

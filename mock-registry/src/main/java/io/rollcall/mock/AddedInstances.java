@@ -13,7 +13,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
-/** The instances that a test has {@linkplain MockRegistry#add added}. They have no lease. Threadsafe. */
+/**
+ * Tracks the instances that a test created with {@link MockRegistry#add}. Added instances never expire. Thread-safe.
+ */
 final class AddedInstances {
     private static final Pattern BASE_URL = Pattern.compile("https?://[^/?#@]+/?");
 
@@ -21,7 +23,7 @@ final class AddedInstances {
 
     private record Key(String service, String id) {}
 
-    /** Starts the request for the server at {@code baseUrl}. */
+    /** Creates a registration builder for the server at {@code baseUrl}. */
     static RegistrationRequest.Builder request(String service, String baseUrl) {
         Require.that(
                 BASE_URL.matcher(baseUrl).matches() && URI.create(baseUrl).getHost() != null,
@@ -41,12 +43,12 @@ final class AddedInstances {
         return instance;
     }
 
-    /** Notes that an instance was removed or replaced. Returns whether it was one of these. */
+    /** Stops tracking a removed or replaced instance, and returns whether the instance was tracked. */
     boolean remove(String service, String id) {
         return keys.remove(new Key(service, id));
     }
 
-    /** Changes the status of an instance. Returns false if it is not one of these. */
+    /** Changes the status of an added instance. Returns false if no such instance was added. */
     boolean setStatus(InstanceStore store, String service, String id, RegisteredStatus status) {
         Optional<RegisteredInstance> found =
                 keys.contains(new Key(service, id)) ? store.find(service, id) : Optional.empty();
@@ -54,14 +56,14 @@ final class AddedInstances {
         return found.isPresent();
     }
 
-    /** Returns those that {@code store} still lists. */
+    /** Returns the added instances that are still in the store. */
     List<RegisteredInstance> in(InstanceStore store) {
         return keys.stream()
                 .flatMap(key -> store.find(key.service, key.id).stream())
                 .toList();
     }
 
-    /** Ends the draining of the added instances of {@code service}, and removes its other held instances. */
+    /** Sets the service's draining added instances back to UP, and removes the service's other held instances. */
     void reset(InstanceStore store, String service) {
         keys.removeIf(key -> store.find(key.service, key.id).isEmpty());
         store.hold(

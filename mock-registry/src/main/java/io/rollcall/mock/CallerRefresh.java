@@ -9,8 +9,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands lists of instances to each {@code Rollcall} in this JVM that is connected to a registry. The registry shares no
- * class with the SDK, so it looks up one method by name. See ADR 7. Threadsafe.
+ * Passes instance lists directly to each {@code Rollcall} client in this JVM that is connected to the registry. This
+ * class uses reflection because the mock registry does not depend on the SDK (see ADR 7). Thread-safe.
  */
 final class CallerRefresh {
     private static final @Nullable Method REFRESH_ALL = find();
@@ -30,10 +30,10 @@ final class CallerRefresh {
     }
 
     /**
-     * Returns when the callers use the lists.
+     * Updates the clients, and blocks until they use the new instance lists.
      *
-     * @param lists returns the JSON list of a service, or null to leave the service as it is
-     * @param reset whether the callers also discard what they have learned from calls
+     * @param lists returns the instances of a service as JSON, or null to skip the service
+     * @param reset whether the clients also reset their call statistics
      */
     static void run(URI registry, Function<String, byte @Nullable []> lists, boolean reset) {
         if (REFRESH_ALL == null) {

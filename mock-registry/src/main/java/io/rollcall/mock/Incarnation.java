@@ -34,7 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** One start of a registry: its store, timers and listener, which start and stop together. */
+/** One run of a registry, from start to stop. Each incarnation has its own store, timers and HTTP listener. */
 final class Incarnation {
     private static final AtomicInteger STARTS = new AtomicInteger();
 
@@ -72,7 +72,7 @@ final class Incarnation {
                     }
                 });
         store.drains().restore(data.drained());
-        // Nobody has heard of them since: a relay vouches for none of them before that.
+        // Restored instances have not sent a heartbeat yet, so a relay must not register them upstream.
         data.instances().forEach(instance -> store.register(RegistrationRequest.again(instance), Origin.RELAY));
         this.standing = new StaticInstances(store, config.staticInstances);
         standing.register();
@@ -120,7 +120,7 @@ final class Incarnation {
         }
     }
 
-    /** The supported protocols of other registries, one line each. */
+    /** Returns the emulated protocols of other registries. */
     private static List<Dialect> dialects(InstanceStore store, RegistryClock clock, LeaseConfig leases) {
         return List.of(
                 new EurekaDialect(store, clock, leases), new ConsulDialect(store), new NacosDialect(store, clock));
@@ -141,9 +141,10 @@ final class Incarnation {
     }
 
     /**
-     * Updates the callers in this JVM. This stands in for a push, so it is left out where a fault could block the push.
+     * Updates the clients in this JVM directly. Services are skipped if an injected fault could block their push
+     * events.
      *
-     * @param reset whether the callers also discard what they have learned from calls
+     * @param reset whether the clients also reset their call statistics
      */
     void refreshCallers(Predicate<String> changed, boolean reset) {
         if (refreshesCallers) {
@@ -168,7 +169,7 @@ final class Incarnation {
         return store;
     }
 
-    /** Without those that are held or static: the next start has its own. */
+    /** Returns the registrations to restore after a restart. Held and static instances are excluded. */
     RegistryData registrations() {
         return RegistryData.of(
                 store.services().stream()

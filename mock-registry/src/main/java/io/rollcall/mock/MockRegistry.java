@@ -37,7 +37,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A registry server in this process: HTTP over an in-memory map.
+ * An in-memory registry server that runs in the current JVM and serves HTTP.
  *
  * <pre>{@code
  * try (MockRegistry registry = MockRegistry.start()) {
@@ -45,15 +45,16 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>When a method that changes instances returns, each {@code Rollcall} in this JVM that is connected to
- * {@link #uri()} uses the new state, so a test need not wait. Other processes and clients of the emulated protocols may
- * lag. So do all callers while the registry is stopped or a fault affects its pushes.
+ * <p>Methods that change instances synchronously update each {@code Rollcall} client in this JVM that is connected to
+ * {@link #uri()}. A test therefore does not have to wait for the change to propagate. Other processes, and Eureka,
+ * Consul or Nacos clients, receive changes asynchronously. The synchronous update is skipped while the registry is
+ * stopped or an injected fault affects push events.
  *
- * <p>It can be stopped, restarted with its instances and restarted empty, always on the same port, so that a test can
- * show how a client copes. Each start is a new incarnation: revisions begin again.
+ * <p>To test how a client handles outages, stop the registry and restart it with or without its instances. The registry
+ * always restarts on the same port. Each restart creates a new incarnation ID and resets the revision numbers.
  *
- * <p><b>Concurrency.</b> Threadsafe. Starting and stopping happen under one lock; everything else reads the current
- * incarnation through one volatile field.
+ * <p><b>Concurrency.</b> This class is thread-safe. One lock guards starting and stopping. Other methods read the
+ * running server's state through a volatile field.
  */
 public final class MockRegistry implements AutoCloseable {
     private static final Logger LOG = System.getLogger(MockRegistry.class.getName());
@@ -70,9 +71,9 @@ public final class MockRegistry implements AutoCloseable {
     private final List<Upstream> upstreams = new ArrayList<>();
     private final AddedInstances added = new AddedInstances();
     private volatile boolean running = true;
-    /** Held while the registry is stopped, so that no other process gets its port. */
+    /** Reserves the port while the registry is stopped, so that no other process can bind it. */
     private @Nullable HeldPort port;
-    /** What was lost with the last stop. Clients serve that until they hear that it was removed. */
+    /** The registrations at the time of the last stop. Clients cache these instances until they see a removal. */
     private RegistryData retained = RegistryData.of(List.of());
 
     MockRegistry(RegistryConfig config) {
@@ -103,13 +104,13 @@ public final class MockRegistry implements AutoCloseable {
         if (config.token == null && !address.getAddress().isLoopbackAddress()) {
             LOG.log(
                     Level.WARNING,
-                    "The registry at {0} has no token: everyone who can reach it can read and change everything. Next:"
-                            + " start it with --token-file (in Java: token), or on 127.0.0.1.",
+                    "The registry at {0} has no token, so anyone who can reach it can read and change all registrations."
+                            + " Next: start it with --token-file (in Java: token), or on 127.0.0.1.",
                     uri);
         }
     }
 
-    /** Afterwards leases expire, because the registry cannot receive heartbeats. */
+    /** A stopped registry receives no heartbeats, so saving later would drop instances as their leases expire. */
     private void saveWhileRunning() {
         if (running) {
             save();
@@ -134,50 +135,53 @@ public final class MockRegistry implements AutoCloseable {
         }
     }
 
-    /**
-     * Starts an empty registry on a free port of the loopback address, with the defaults of
-     * {@link MockRegistryBuilder}.
-     */
+    /** Starts an empty registry on a free loopback port, with the defaults of {@link MockRegistryBuilder}. */
     public static MockRegistry start() {
         return builder().start();
     }
 
-    /** A builder, to change the defaults. */
+    /** Returns a builder for a registry with custom settings. */
     public static MockRegistryBuilder builder() {
         return new MockRegistryBuilder();
     }
 
-    /** The URL for clients on this machine, such as {@code http://127.0.0.1:40123}. It never changes. */
+    /**
+     * Returns the URL for clients on this machine, such as {@code http://127.0.0.1:40123}. The URL stays the same
+     * across restarts.
+     */
     public URI uri() {
         return uri;
     }
 
-    /** The port of the registry. It never changes. */
+    /** Returns the port of the registry. The port stays the same across restarts. */
     public int port() {
         return address.getPort();
     }
 
-    /** The id of the current start of the registry, which clients receive as {@code X-Rollcall-Incarnation}. */
+    /**
+     * Returns the incarnation ID, which changes on each restart. Clients receive the ID in the {@code
+     * X-Rollcall-Incarnation} header.
+     */
     public String incarnation() {
         return current.id();
     }
 
-    /** How long a lease lasts without a heartbeat. */
+    /** Returns how long a lease lasts without a heartbeat. */
     public Duration ttl() {
         return config.leases().ttl();
     }
 
-    /** The services that have live instances, in the order of their names. */
+    /** Returns the services that have registered instances, sorted by name. */
     public List<RegisteredService> services() {
         return current.store().services();
     }
 
-    /** The live instances of a service in the order of their ids; empty if there are none. */
+    /** Returns the registered instances of a service, sorted by ID. The list is empty if the service is unknown. */
     public List<RegisteredInstance> instances(String service) {
         return current.store().snapshot(service).instances();
     }
 
-    /** All live instances. */
+    /** Returns the registered instances of all services. */
     public List<RegisteredInstance> instances() {
         return services().stream()
                 .flatMap(service -> instances(service.name()).stream())
@@ -185,20 +189,21 @@ public final class MockRegistry implements AutoCloseable {
     }
 
     /**
-     * Adds the server at {@code baseUrl}, such as a WireMock stub, as an instance of {@code service}. The instance has
-     * no lease. It stays until {@link #reset()}, {@link #restartEmpty()} or its removal.
+     * Adds the server at {@code baseUrl}, such as a WireMock stub, as an instance of {@code service}. The instance
+     * needs no heartbeats. It stays registered until you deregister it, or call {@link #reset()} or {@link
+     * #restartEmpty()}.
      *
      * @param baseUrl {@code http://host:port}, or {@code https://host:port} for a secure instance
-     * @return the instance, whose id other methods take
-     * @throws IllegalArgumentException if the URL has another form
-     * @throws RefusedException if a value is invalid, or there is no room
+     * @return the registered instance
+     * @throws IllegalArgumentException if the URL has a different format
+     * @throws RefusedException if a value is invalid or the registry is full
      */
     public RegisteredInstance add(String service, String baseUrl) {
         return add(service, baseUrl, instance -> {});
     }
 
     /**
-     * Adds a server as {@link #add(String, String)} does, with a version or other metadata.
+     * Adds a server like {@link #add(String, String)}, and lets you set a version or other metadata.
      *
      * <pre>{@code
      * registry.add("user-service", users.getHttpBaseUrl(), instance -> instance.version("2.0.0"));
@@ -211,16 +216,17 @@ public final class MockRegistry implements AutoCloseable {
     }
 
     /**
-     * Registers an instance like an HTTP client, with a lease of one {@link #ttl()}.
+     * Registers an instance as an HTTP client would. The instance expires after {@link #ttl()} unless it sends
+     * heartbeats.
      *
      * @return the registered instance
-     * @throws RefusedException if a newer generation is registered, or there is no room
+     * @throws RefusedException if a newer generation is registered or the registry is full
      */
     public RegisteredInstance register(RegistrationRequest registration) {
         return refreshed(registration.instance().serviceName(), renew(registration));
     }
 
-    /** Registers an instance without refreshing callers. */
+    /** Registers an instance without updating the clients in this JVM. */
     RegisteredInstance renew(RegistrationRequest registration) {
         RegisteredInstance instance = current.store().register(registration);
         added.remove(instance.serviceName(), instance.id());
@@ -237,9 +243,9 @@ public final class MockRegistry implements AutoCloseable {
     }
 
     /**
-     * Removes an instance, whatever its generation.
+     * Removes an instance, regardless of its generation.
      *
-     * @return false if it was not registered
+     * @return false if the instance was not registered
      */
     public boolean deregister(String service, String instanceId) {
         return refreshed(service, remove(service, instanceId));
@@ -251,29 +257,30 @@ public final class MockRegistry implements AutoCloseable {
     }
 
     /**
-     * Lists instances without a lease, in place of those that were held before for this service: whoever runs the
-     * registry vouches for them. An instance that has registered itself is listed instead of a held one with its id,
-     * unless that has a higher generation.
+     * Replaces the held instances of a service. A held instance is managed by the application that runs the registry,
+     * and needs no heartbeats. If a client has registered the same ID, the held instance replaces that registration
+     * only if it has a higher generation.
      *
-     * @param service the service's name
-     * @param instances instances of that service; none ends it; null if they are not known yet, as clients then hear
-     * @throws RefusedException if there is no room for all
+     * @param service the service name
+     * @param instances the instances to hold; an empty collection removes all held instances; null tells clients that
+     *     the instances are not known yet
+     * @throws RefusedException if the instances exceed the registry's capacity
      */
     public void hold(String service, @Nullable Collection<RegisteredInstance> instances) {
         current.store().hold(service, instances);
         refreshCallers(service);
     }
 
-    /** The live instances of a service that have registered, without those that are {@linkplain #hold held}. */
+    /** Returns the instances of a service that have a lease. {@linkplain #hold Held} instances are excluded. */
     public List<LeasedInstance> leased(String service) {
         return current.store().leased(service);
     }
 
     /**
-     * Sets the status of an instance to DRAINING, regardless of what it reports, or ends that. {@link #restart()} keeps
-     * this, {@link #reset()} ends it.
+     * Starts or stops draining an instance. If {@code now} is true, the instance is listed as DRAINING regardless of
+     * the status that it reports. Draining continues after {@link #restart()} and stops on {@link #reset()}.
      *
-     * @return false if it is not registered
+     * @return false if the instance is not registered
      */
     public boolean drain(String service, String instanceId, boolean now) {
         DrainOrders drains = current.store().drains();
@@ -284,28 +291,28 @@ public final class MockRegistry implements AutoCloseable {
     }
 
     /**
-     * Lets the lease of an instance expire now.
+     * Expires the lease of an instance immediately.
      *
-     * @return false if it was not registered
+     * @return false if the instance was not registered
      */
     public boolean expire(String service, String instanceId) {
         return refreshed(service, current.store().expire(service, instanceId));
     }
 
-    /** Injects faults, such as {@code faults().on(HEARTBEAT).respond(404).once()}. */
+    /** Returns the fault injection API, as in {@code faults().on(HEARTBEAT).respond(404).once()}. */
     public Faults faults() {
         return faults;
     }
 
     /**
-     * The recorded requests of the contract, the oldest first, with or without a response.
-     * {@link MockRegistryBuilder#journalSize} limits their number.
+     * Returns the recorded API requests, oldest first. Requests that have no response yet are included. {@link
+     * MockRegistryBuilder#journalSize} limits how many requests are kept.
      */
     public List<RecordedRequest> requests() {
         return journal.requests();
     }
 
-    /** The recorded requests that match {@code pattern}. */
+    /** Returns the recorded requests that match {@code pattern}. */
     public List<RecordedRequest> requests(RequestPattern pattern) {
         return requests().stream()
                 .filter(recorded -> pattern.test(recorded.request()))
@@ -313,9 +320,8 @@ public final class MockRegistry implements AutoCloseable {
     }
 
     /**
-     * Instances of a service that are registered and serve HTTP, such as
-     * {@code upstream("users").instances(3).start()}. They end with {@link #reset()} and {@link #close()} at the
-     * latest.
+     * Returns a builder for stub HTTP servers that register as instances of a service, as in {@code
+     * upstream("users").instances(3).start()}. {@link #reset()} and {@link #close()} stop the servers.
      */
     public UpstreamBuilder upstream(String service) {
         return new UpstreamBuilder(this, service);
@@ -334,25 +340,25 @@ public final class MockRegistry implements AutoCloseable {
     }
 
     /**
-     * The registry's clock. {@code clock().advance(Duration.ofSeconds(31))} immediately expires leases without a
-     * heartbeat for 31 s.
+     * Returns the registry's clock. Advance the clock to expire leases without waiting, as in {@code
+     * clock().advance(Duration.ofSeconds(31))}.
      */
     public RegistryClock clock() {
         return config.clock;
     }
 
     /**
-     * Resets the registry for the next test: it runs, without faults, upstreams, instances and recorded requests. Event
-     * streams stay open, and are notified of the removed instances. Callers in this JVM also discard what they have
-     * learned: ejections, slow start, retry budgets and circuit breakers.
+     * Resets the registry for the next test, and restarts it if it is stopped. This method removes all faults,
+     * upstreams, instances and recorded requests. Event streams stay open and receive the removals. Clients in this JVM
+     * also reset their ejections, slow start, retry budgets and circuit breakers.
      */
     public void reset() {
         reset(instance -> false);
     }
 
     /**
-     * Like {@link #reset()}, but keeps the instances for which {@code kept} returns true, such as the instances of an
-     * application that several tests share.
+     * Resets the registry like {@link #reset()}, but keeps the instances that match {@code kept}. Use this method if
+     * several tests share a running application.
      */
     public synchronized void reset(Predicate<RegisteredInstance> kept) {
         faults.clear();
@@ -377,15 +383,17 @@ public final class MockRegistry implements AutoCloseable {
         remove(instance.serviceName(), instance.id());
     }
 
-    /** Whether the registry is running: true from the start until {@link #stop()} or {@link #close()}. */
+    /** Returns whether the registry is serving requests. Returns false after {@link #stop()} or {@link #close()}. */
     public synchronized boolean running() {
         return running;
     }
 
     /**
-     * Responds to pending requests and ends the event streams (see {@link MockRegistryBuilder#stopTimeout}), then
-     * closes every connection and ends every thread. The instances can still be read. The registry keeps its port until
-     * {@link #close()}: connections are refused, and no other server gets the port.
+     * Stops the server gracefully. Pending requests and event streams have up to {@link
+     * MockRegistryBuilder#stopTimeout} to complete. The registry then closes all connections and stops its threads.
+     *
+     * <p>You can still read the instances of a stopped registry. The port refuses connections, but stays reserved until
+     * {@link #close()}.
      */
     public synchronized void stop() {
         if (!running) {
@@ -393,7 +401,7 @@ public final class MockRegistry implements AutoCloseable {
         }
         running = false;
         retained = current.registrations();
-        boolean interrupted = Thread.interrupted(); // Each wait has a limit, so that none of them is skipped.
+        boolean interrupted = Thread.interrupted(); // Clear the interrupt flag so that the bounded waits below still run.
         try {
             current.stop();
             save();
@@ -406,9 +414,9 @@ public final class MockRegistry implements AutoCloseable {
     }
 
     /**
-     * Stops if necessary and starts again on the same port with its instances, each with a new lease.
+     * Restarts the registry on the same port and keeps its instances. Each instance gets a new lease.
      *
-     * @throws PortUnavailableException if another process has taken the port since
+     * @throws PortUnavailableException if another process has bound the port
      */
     public synchronized void restart() {
         stop();
@@ -419,16 +427,16 @@ public final class MockRegistry implements AutoCloseable {
     }
 
     /**
-     * Stops if necessary and starts again on the same port without any instance.
+     * Restarts the registry on the same port with no instances.
      *
-     * @throws PortUnavailableException if another process has taken the port since
+     * @throws PortUnavailableException if another process has bound the port
      */
     public synchronized void restartEmpty() {
         stop();
         startAgain(RegistryData.of(List.of()));
     }
 
-    /** Stops for good and gives its port back; calling it again does nothing. */
+    /** Stops the registry permanently and releases its port. Subsequent calls have no effect. */
     @Override
     public synchronized void close() {
         closeUpstreams();
@@ -448,7 +456,7 @@ public final class MockRegistry implements AutoCloseable {
         try {
             port = HeldPort.at(address);
         } catch (IOException portIsTaken) {
-            // Another process was faster. A restart reports it.
+            // Another process bound the port first. The next restart reports the conflict.
             port = null;
         }
     }
@@ -457,7 +465,7 @@ public final class MockRegistry implements AutoCloseable {
         try (HeldPort kept = port) {
             port = null;
         } catch (IOException e) {
-            throw new UncheckedIOException("port: " + port() + " cannot be released", e);
+            throw new UncheckedIOException("Failed to release port " + port(), e);
         }
     }
 }

@@ -15,7 +15,8 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Configures a {@link MockRegistry}. Each {@link #start()} starts a new registry. Not threadsafe.
+ * A builder for a {@link MockRegistry}. Each call to {@link #start()} starts a new registry. This class is not
+ * thread-safe.
  *
  * @since 0.1
  */
@@ -25,13 +26,13 @@ public final class MockRegistryBuilder {
 
     MockRegistryBuilder() {}
 
-    /** The address to listen on. Default: {@code 127.0.0.1}, which other machines cannot reach. */
+    /** Sets the address to listen on. The default is {@code 127.0.0.1}, which other machines cannot reach. */
     public MockRegistryBuilder host(String address) {
         config.host = Objects.requireNonNull(address);
         return this;
     }
 
-    /** The port to listen on. Default: 0, any free port. */
+    /** Sets the port to listen on, from 0 to 65535. The default is 0, which selects a free port. */
     public MockRegistryBuilder port(int number) {
         Require.that(number >= 0 && number <= 65_535, "port", number, "0 to 65535");
         config.port = number;
@@ -39,10 +40,9 @@ public final class MockRegistryBuilder {
     }
 
     /**
-     * Further host names for the registry, such as a container's name: {@code allowedHosts("registry")}. Requests with
-     * another name in {@code Host} are refused with 421, because a web page could make its own domain resolve to the
-     * registry. IP addresses, {@code localhost} and the {@link #host} are always allowed; {@code "*"} allows every
-     * name. Default: none.
+     * Adds host names that clients may use for the registry, such as a container name. To prevent DNS rebinding
+     * attacks, the registry rejects other names in the {@code Host} header with status 421. IP addresses, {@code
+     * localhost} and the configured {@link #host} are always allowed. Pass {@code "*"} to allow every name.
      */
     public MockRegistryBuilder allowedHosts(String... names) {
         config.allowedHosts.addAll(List.of(names));
@@ -50,10 +50,12 @@ public final class MockRegistryBuilder {
     }
 
     /**
-     * The token that clients must send: {@code Authorization: Bearer …}, as the password of any user, or as
-     * {@code X-Consul-Token}. Requests without it are refused with 401; the probes, the contract and the web page are
-     * open, and the page asks for the token. Default: none; the registry then logs a warning if other machines can
-     * reach it.
+     * Sets the token that clients must send. Clients can send the token as a bearer token, as a basic authentication
+     * password, or in {@code X-Consul-Token}. The registry rejects requests without the token with status 401. The
+     * health probes, the OpenAPI document and the web UI's HTML page need no token. The web UI prompts for the token
+     * before it loads data.
+     *
+     * <p>By default, no token is required, and the registry logs a warning if other machines can reach it.
      */
     public MockRegistryBuilder token(String secret) {
         Require.that(!secret.isBlank(), "token", "blank", "at least one character");
@@ -61,26 +63,26 @@ public final class MockRegistryBuilder {
         return this;
     }
 
-    /** Uses HTTPS, with the certificates and the client authentication of this context. Default: plain HTTP. */
+    /** Enables HTTPS with the given SSL context. The default is plain HTTP. */
     public MockRegistryBuilder tls(SSLContext context) {
         config.tls = Objects.requireNonNull(context);
         return this;
     }
 
     /**
-     * Uses HTTPS.
+     * Enables HTTPS with a certificate and private key from PEM files.
      *
-     * @param certificateChain a PEM file with the registry's certificate first
-     * @param privateKey a PEM file with its key in PKCS #8, without a password
-     * @throws IllegalArgumentException if a file cannot be read or used
+     * @param certificateChain a PEM file that starts with the registry's certificate
+     * @param privateKey a PEM file with the unencrypted PKCS #8 private key
+     * @throws IllegalArgumentException if a file is unreadable or invalid
      */
     public MockRegistryBuilder tls(Path certificateChain, Path privateKey) {
         return tls(ServerIdentity.of(certificateChain, privateKey));
     }
 
     /**
-     * Whether the registry's web page can inject faults, drain and expire instances, and read the recorded requests.
-     * Only a registry on a loopback address allows that. Default: true.
+     * Sets whether the web UI can inject faults, drain or expire instances, and show recorded requests. These controls
+     * are available only if the registry listens on a loopback address. The default is true.
      */
     public MockRegistryBuilder pageControls(boolean allowed) {
         config.pageControls = allowed;
@@ -88,79 +90,85 @@ public final class MockRegistryBuilder {
     }
 
     /**
-     * Sets whether a method of {@link MockRegistry} that changes instances updates each {@code Rollcall} in this JVM
-     * before it returns. If false, callers learn of changes only over HTTP, as in production. Disable it to test
-     * pushes, or to register thousands of instances one by one. Default: true.
+     * Sets whether {@link MockRegistry} methods that change instances synchronously update the {@code Rollcall} clients
+     * in this JVM. If false, clients receive changes only over HTTP, as in production. Disable this option to test push
+     * events or to register thousands of instances quickly. The default is true.
      */
     public MockRegistryBuilder refreshCallers(boolean enabled) {
         config.refreshCallers = enabled;
         return this;
     }
 
-    /** How long a lease lasts without a heartbeat. Default: 30 s. */
+    /** Sets how long a lease lasts without a heartbeat. The default is 30 seconds. */
     public MockRegistryBuilder ttl(Duration duration) {
         config.ttl = duration;
         return this;
     }
 
     /**
-     * The interval at which clients should send heartbeats; shorter than the ttl. Default: 10 s, or a third of the ttl
-     * if that is less.
+     * Sets the heartbeat interval that the registry asks clients to use. The interval must be shorter than the TTL. The
+     * default is 10 seconds or one third of the TTL, whichever is shorter.
      */
     public MockRegistryBuilder heartbeat(Duration duration) {
         config.heartbeat = duration;
         return this;
     }
 
-    /** How often expired leases are removed. Removals are pushed. Default: 1 s. */
+    /** Sets how often the registry removes expired instances and notifies subscribers. The default is 1 second. */
     public MockRegistryBuilder sweep(Duration duration) {
         config.sweep = duration;
         return this;
     }
 
     /**
-     * How long the registry keeps instances at most when many leases expire together, because then the network has
-     * probably failed. This applies if more than 15 % of all leases (and more than one) would expire within a ttl, or
-     * more than half of a service with three or more instances. These instances are listed as suspect until heartbeats
-     * arrive again. Otherwise leases expire as usual. {@link Duration#ZERO} turns this off: every lease expires after
-     * its ttl. Default: off, so that a test decides what expires; {@code ./rollcall registry} and relays have 5 min.
+     * Sets the maximum duration of self-preservation. When many leases expire together, the likely cause is a network
+     * failure. The registry then keeps the instances and marks them as suspect until their heartbeats resume.
+     *
+     * <p>Self-preservation starts if more than 15% of all leases, and at least two, would expire within one TTL. It
+     * also starts for a service of three or more instances if more than 50% of its leases would expire.
+     *
+     * <p>The default is {@link Duration#ZERO}, which disables self-preservation. {@code ./rollcall registry} and relays
+     * use 5 minutes.
      */
     public MockRegistryBuilder preservation(Duration atMost) {
         config.preservation = atMost;
         return this;
     }
 
-    /** How often a comment is sent on an idle event stream. Default: 5 s. */
+    /** Sets the interval between keep-alive comments on an event stream. The default is 5 seconds. */
     public MockRegistryBuilder streamBeat(Duration duration) {
         config.streamBeat = positive("streamBeat", duration);
         return this;
     }
 
     /**
-     * How long a subscriber may read nothing before its connection is closed; checked with each stream beat. Default:
-     * 30 s.
+     * Sets how long a subscriber may stop reading before the registry closes its connection. The registry checks this
+     * timeout each time a keep-alive comment is due. The default is 30 seconds.
      */
     public MockRegistryBuilder streamPatience(Duration duration) {
         config.streamPatience = positive("streamPatience", duration);
         return this;
     }
 
-    /** The maximum number of instances of all services together. Default: 100,000. */
+    /** Sets the maximum total number of instances. The default is 100,000. */
     public MockRegistryBuilder maxInstances(int number) {
         config.maxInstances = atLeastOne("maxInstances", number);
         return this;
     }
 
-    /** The maximum number of event streams at once. Default: 10,000. */
+    /** Sets the maximum number of concurrent event streams. The default is 10,000. */
     public MockRegistryBuilder maxSubscribers(int number) {
         config.maxSubscribers = atLeastOne("maxSubscribers", number);
         return this;
     }
 
     /**
-     * The maximum number of open connections. At most half of them, but at least 64, may be idle, that is, without a
-     * complete request since the last response. If there are more, the connection that has been idle longest is closed.
-     * At the maximum, a new connection is accepted when another one is closed. Default: 20,000.
+     * Sets the maximum number of open connections. At the maximum, new connections wait until another connection
+     * closes. The default is 20,000.
+     *
+     * <p>Idle connections are limited to 50% of the maximum or 64, whichever is greater. A connection is idle if it has
+     * not delivered a complete request since its last response. Above the idle limit, the registry closes the
+     * connection that has been idle longest.
      */
     public MockRegistryBuilder maxConnections(int number) {
         config.maxConnections = atLeastOne("maxConnections", number);
@@ -168,9 +176,9 @@ public final class MockRegistryBuilder {
     }
 
     /**
-     * The maximum number of open connections from one IPv4 address or one /64 network of IPv6. If there are more, the
-     * connection that has been idle longest is closed, or the new one if no connection is idle. Default: half of
-     * {@link #maxConnections}, but at least 64.
+     * Sets the maximum number of open connections per IPv4 address or IPv6 /64 network. Above this limit, the registry
+     * closes the client's longest-idle connection. If the client has no idle connection, the registry closes the new
+     * connection. The default is 50% of {@link #maxConnections}, but at least 64.
      */
     public MockRegistryBuilder maxConnectionsPerAddress(int number) {
         config.maxConnectionsPerAddress = atLeastOne("maxConnectionsPerAddress", number);
@@ -178,11 +186,11 @@ public final class MockRegistryBuilder {
     }
 
     /**
-     * How long the head of a request may take to arrive, and how long its body. Clients that need longer to read a
-     * response must read at least 64 KiB per second. A connection that is too slow is closed. Event streams have
-     * {@link #streamPatience} instead. Default: 30 s.
+     * Sets the timeout for receiving a request's headers, and separately for receiving its body. If sending a response
+     * takes longer than this timeout, the client must read at least 64 KiB per second. The registry closes connections
+     * that are too slow. Event streams use {@link #streamPatience} instead. The default is 30 seconds.
      *
-     * @throws IllegalArgumentException if it is shorter than 1 ms or longer than 1 h
+     * @throws IllegalArgumentException if the timeout is shorter than 1 millisecond or longer than 1 hour
      */
     public MockRegistryBuilder requestTimeout(Duration duration) {
         boolean isInRange =
@@ -193,8 +201,8 @@ public final class MockRegistryBuilder {
     }
 
     /**
-     * How long {@link MockRegistry#stop()} waits for responses and event streams to end normally; new requests are
-     * refused with 503 meanwhile. Afterwards the remaining connections are closed. Default: 500 ms.
+     * Sets how long {@link MockRegistry#stop()} waits for responses and event streams to complete. During this time,
+     * the registry rejects new requests with status 503. The default is 500 milliseconds.
      */
     public MockRegistryBuilder stopTimeout(Duration atMost) {
         config.stopTimeout = positive("stopTimeout", atMost);
@@ -202,8 +210,8 @@ public final class MockRegistryBuilder {
     }
 
     /**
-     * The clock, such as a {@link io.rollcall.mock.clock.VirtualClock}. Default: for each registry a clock that shows
-     * the machine's time and that {@link MockRegistry#clock()} can advance.
+     * Sets the registry's clock, for example a {@link io.rollcall.mock.clock.VirtualClock}. The default clock follows
+     * the system time, and tests can advance it through {@link MockRegistry#clock()}.
      */
     public MockRegistryBuilder clock(RegistryClock newClock) {
         this.clock = Objects.requireNonNull(newClock);
@@ -211,8 +219,8 @@ public final class MockRegistryBuilder {
     }
 
     /**
-     * The seed for the random choices of {@link MockRegistry#faults()}: shares of requests and lengths of delays.
-     * Default: 0.
+     * Sets the random seed for {@link MockRegistry#faults()}. The seed determines which requests fail and how long
+     * random delays are. The default is 0.
      */
     public MockRegistryBuilder faultSeed(long seed) {
         config.faultSeed = seed;
@@ -220,8 +228,8 @@ public final class MockRegistryBuilder {
     }
 
     /**
-     * How many requests {@link MockRegistry#requests()} remembers, in at most 8 MiB and 1/64 of the largest heap; 0
-     * switches it off. Default: 10,000.
+     * Sets how many requests {@link MockRegistry#requests()} keeps. Pass 0 to disable recording. The journal is also
+     * limited to 8 MiB or 1/64 of the maximum heap, whichever is smaller. The default is 10,000.
      */
     public MockRegistryBuilder journalSize(int requests) {
         Require.that(requests >= 0, "journalSize", requests, "at least 0");
@@ -230,9 +238,10 @@ public final class MockRegistryBuilder {
     }
 
     /**
-     * Writes a line of JSON for each request: time, client, method, path, status, milliseconds, bytes and user agent.
-     * Queries and headers are not written, because they may contain secrets. If the output is too slow, lines are
-     * dropped. The registry never closes it. Default: none.
+     * Enables an access log with one line of JSON per request. Each line contains the time, client, method, path,
+     * status, duration, response size and user agent. Query strings and other headers are omitted because they may
+     * contain secrets. If the output stream is too slow, the registry drops lines. The registry never closes the
+     * stream. The access log is disabled by default.
      */
     public MockRegistryBuilder accessLog(OutputStream out) {
         config.accessLog = Objects.requireNonNull(out);
@@ -240,9 +249,9 @@ public final class MockRegistryBuilder {
     }
 
     /**
-     * Stores the registrations in a file in this directory. At the start, the registry restores them, each with a new
-     * lease. The file is replaced as a whole, at most once a second and when the registry stops. A damaged file is
-     * renamed and reported in the log. Default: none.
+     * Persists the registrations in a file in the given directory. On startup, the registry restores each saved
+     * instance with a new lease. The registry replaces the file atomically, at most once per second and on shutdown. If
+     * the file is corrupt, the registry renames it and logs a warning. By default, nothing is persisted.
      */
     public MockRegistryBuilder dataDirectory(Path directory) {
         config.dataDirectory = Objects.requireNonNull(directory);
@@ -250,26 +259,27 @@ public final class MockRegistryBuilder {
     }
 
     /**
-     * Adds an instance that needs no heartbeats: the registry renews its lease. It is registered at each start and each
-     * {@link MockRegistry#reset()}; if it is removed or expired, it stays away until then.
+     * Adds a static instance, which needs no heartbeats because the registry renews its lease. The registry registers
+     * static instances on each start and on each {@link MockRegistry#reset()}. A static instance that a test removes
+     * stays absent until the next start or reset.
      */
     public MockRegistryBuilder staticInstance(RegistrationRequest registration) {
         config.staticInstances.add(registration);
         return this;
     }
 
-    /** Where further instances come from. Default: nowhere, all register here. */
+    /** Sets an external source of additional instances. By default, the registry lists only its own registrations. */
     public MockRegistryBuilder source(InstanceSource newSource) {
         config.source = Objects.requireNonNull(newSource);
         return this;
     }
 
     /**
-     * Starts a registry, which serves requests when this method returns.
+     * Starts a registry. The registry is ready to serve requests when this method returns.
      *
-     * @throws PortUnavailableException if the port is taken, or the host is not an address of this machine
-     * @throws IllegalArgumentException if the heartbeat is not shorter than the ttl, a duration is under 1 ms, or the
-     *     data directory cannot be used
+     * @throws PortUnavailableException if the port is in use, or the host is not a local address
+     * @throws IllegalArgumentException if the heartbeat interval is not shorter than the TTL, a duration is below 1
+     *     millisecond, or the data directory is unusable
      */
     public MockRegistry start() {
         return new MockRegistry(config.copy(clock == null ? RegistryClock.system() : clock));

@@ -1,7 +1,7 @@
 package io.rollcall.mock;
 
 /**
- * The registry could not listen on the requested address.
+ * Thrown when the registry cannot listen on the requested address.
  *
  * @since 0.1
  */
@@ -12,19 +12,19 @@ public final class PortUnavailableException extends RuntimeException {
     PortUnavailableException(String host, int port, Throwable cause) {
         super(
                 "port: " + port + " on " + host + " cannot be used: " + cause
-                        + " (expected: a free port of an address of this machine). Stop the program on this port, or"
-                        + " choose another port; 0 takes any free port.",
+                        + " (expected: a free port on a local address). Stop the program that uses this port, or"
+                        + " choose another port. Port 0 selects a free port.",
                 cause);
         this.host = host;
         this.port = port;
     }
 
-    /** The requested host. */
+    /** Returns the requested host. */
     public String host() {
         return host;
     }
 
-    /** The requested port. */
+    /** Returns the requested port. */
     public int port() {
         return port;
     }

@@ -15,11 +15,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * One running instance: a listener of its own, which responds to every request as configured, and its registration.
+ * A stub HTTP server that registers as an instance and returns a configured response to every request.
  *
- * <p><b>Concurrency.</b> Ending and renewing hold its lock, so that a renewal cannot follow the end. Requests do not
- * take it: the end waits for them. The response is one volatile, immutable value; the random numbers have a lock of
- * their own.
+ * <p><b>Concurrency.</b> Stopping and renewing share one lock, so a stopped instance never renews its lease. Request
+ * handlers do not take that lock, because stopping waits for them. The configured response is an immutable value in a
+ * volatile field. The random generator has a separate lock.
  */
 final class RunningInstance implements UpstreamInstance {
     private static final String HOST = "127.0.0.1";
@@ -40,7 +40,7 @@ final class RunningInstance implements UpstreamInstance {
     private RegisteredStatus status = RegisteredStatus.UP;
     private boolean running = true;
 
-    /** Starts to listen. It is registered with the first renewal. */
+    /** Starts the server. The first call to {@link #renew} registers the instance. */
     RunningInstance(String threads, UpstreamBuilder from, SplittableRandom random) throws IOException {
         this.registry = from.registry;
         this.service = from.service;

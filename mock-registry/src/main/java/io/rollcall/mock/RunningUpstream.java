@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Some running instances, and the task that renews their leases. Threadsafe. */
+/** A group of stub servers, with a periodic task that renews their leases. Thread-safe. */
 final class RunningUpstream implements Upstream {
     private static final AtomicInteger STARTS = new AtomicInteger();
 
@@ -26,7 +26,7 @@ final class RunningUpstream implements Upstream {
     /**
      * Starts and registers the instances.
      *
-     * @param heartbeat how often their leases are renewed
+     * @param heartbeat the interval between lease renewals
      */
     static RunningUpstream start(UpstreamBuilder from, Duration heartbeat) {
         String threads = "rollcall-upstream-" + STARTS.incrementAndGet();
@@ -38,7 +38,7 @@ final class RunningUpstream implements Upstream {
             }
         } catch (IOException cannotListen) {
             started.forEach(RunningInstance::stop);
-            throw new UncheckedIOException("instances: no port for another one", cannotListen);
+            throw new UncheckedIOException("Failed to bind a port for an upstream instance", cannotListen);
         }
         List<RunningInstance> all = List.copyOf(started);
         all.forEach(RunningInstance::renew);

@@ -5,9 +5,9 @@ import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.internal.store.InstanceStore;
 import java.util.List;
 
-/** Instances that need no heartbeats: the registry renews their leases. Immutable. */
+/** The configured instances whose leases the registry renews itself. Immutable. */
 record StaticInstances(InstanceStore store, List<RegistrationRequest> requests) {
-    /** Registers each instance, unless its id is registered already: a process may have taken it. */
+    /** Registers each static instance whose ID is not already in use. */
     void register() {
         requests.stream().filter(request -> !isRegistered(request.instance())).forEach(store::register);
     }
@@ -16,7 +16,7 @@ record StaticInstances(InstanceStore store, List<RegistrationRequest> requests) 
         return store.find(instance.serviceName(), instance.id()).isPresent();
     }
 
-    /** Whether it is one of them, and no process has taken its id. */
+    /** Returns whether the instance has the service, ID and generation of a static instance. */
     boolean contains(RegisteredInstance instance) {
         return requests.stream()
                 .map(RegistrationRequest::instance)

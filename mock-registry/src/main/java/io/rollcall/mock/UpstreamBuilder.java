@@ -7,7 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Configures instances that are registered and serve HTTP. Each {@link #start()} starts new ones. Not threadsafe.
+ * A builder for stub HTTP servers that register as instances of a service. Each call to {@link #start()} starts new
+ * servers. This class is not thread-safe.
  *
  * <pre>{@code
  * try (Upstream users = registry.upstream("user-service").instances(3).latency(Duration.ofMillis(5)).start()) {
@@ -36,26 +37,26 @@ public final class UpstreamBuilder {
         this.service = service;
     }
 
-    /** The number of instances, 1 to 1,000. Default: 1. */
+    /** Sets the number of instances, from 1 to 1,000. The default is 1. */
     public UpstreamBuilder instances(int number) {
         this.instances = number;
         return this;
     }
 
-    /** Adds an entry to the metadata of all instances, such as {@code version}. */
+    /** Adds a metadata entry, such as {@code version}, to all instances. */
     public UpstreamBuilder metadata(String key, String value) {
         metadata.put(key, value);
         return this;
     }
 
-    /** The weight of each instance. The same as {@code metadata("weight", …)}. */
+    /** Sets the weight of each instance. This is a shortcut for {@code metadata("weight", …)}. */
     public UpstreamBuilder weight(int number) {
         return metadata("weight", String.valueOf(number));
     }
 
     /**
-     * The response to every request. In the body, <code>{instance}</code> is replaced by the instance's id. Default:
-     * 200 and <code>{instance}</code>, as plain text.
+     * Sets the status and plain-text body of every response. The placeholder <code>{instance}</code> in the body is
+     * replaced with the instance ID. By default, each instance responds with status 200 and its ID.
      */
     public UpstreamBuilder respond(int newStatus, String newBody) {
         this.status = newStatus;
@@ -63,26 +64,29 @@ public final class UpstreamBuilder {
         return this;
     }
 
-    /** The latency of the responses. Default: only the time that HTTP takes. */
+    /** Sets a fixed delay for each response. The default is no delay. */
     public UpstreamBuilder latency(Duration duration) {
         return latency(duration, duration);
     }
 
-    /** The latency of the responses: random between the two, uniformly distributed. */
+    /** Sets a random delay for each response, uniformly distributed between the given bounds. */
     public UpstreamBuilder latency(Duration shortest, Duration longest) {
         this.minLatency = shortest;
         this.maxLatency = longest;
         return this;
     }
 
-    /** The share of responses with this status instead, 0 to 1, chosen at random from the seed. Default: 0. */
+    /**
+     * Makes a random fraction of the responses use the given error status. The fraction ranges from 0 to 1, and the
+     * default is 0.
+     */
     public UpstreamBuilder errors(double share, int withStatus) {
         this.errorShare = share;
         this.errorStatus = withStatus;
         return this;
     }
 
-    /** The seed for random choices. Default: 0. */
+    /** Sets the random seed for delays and errors. The default is 0. */
     public UpstreamBuilder seed(long number) {
         this.seed = number;
         return this;
@@ -91,14 +95,14 @@ public final class UpstreamBuilder {
     /**
      * Starts and registers the instances.
      *
-     * @throws IllegalArgumentException if a value violates its rule
+     * @throws IllegalArgumentException if a setting is out of range
      */
     public Upstream start() {
         Require.that(instances >= 1 && instances <= 1_000, "instances", instances, "1 to 1000");
         Require.that(isStatus(status), "status", status, "200 to 599");
         Require.that(!minLatency.isNegative(), "latency", minLatency, "at least 0");
         Require.that(
-                maxLatency.compareTo(minLatency) >= 0, "latency", maxLatency, "at least the shortest, " + minLatency);
+                maxLatency.compareTo(minLatency) >= 0, "latency", maxLatency, "at least the minimum latency, " + minLatency);
         Require.that(errorShare >= 0 && errorShare <= 1, "errors", errorShare, "0 to 1");
         Require.that(isStatus(errorStatus), "status", errorStatus, "200 to 599");
         return registry.start(this);

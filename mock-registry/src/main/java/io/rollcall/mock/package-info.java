@@ -1,4 +1,4 @@
-/** A registry server for tests, laptops and CI. */
+/** An in-memory registry server for tests and local development. Start with {@link io.rollcall.mock.MockRegistry}. */
 @NullMarked
 package io.rollcall.mock;
 

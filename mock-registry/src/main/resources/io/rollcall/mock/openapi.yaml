@@ -2,45 +2,48 @@ openapi: 3.1.0
 info:
   title: Rollcall registry
   version: 1.3.0
-  summary: Services register, send heartbeats and are discovered.
+  summary: An API for registering services, renewing their leases and discovering their instances.
   license:
     name: Apache-2.0
     identifier: Apache-2.0
   description: |
-    The native wire contract of Rollcall. This file is its only source.
+    The native wire protocol of Rollcall. This file is the authoritative definition.
 
-    **Revisions.** One counter numbers all changes. A change of a service gives only that service a new, higher revision. A
-    service without instances keeps its last revision; a service that was never registered has 0. (Beyond 10,000 empty services,
-    the longest empty one is forgotten; unknown services then report its last revision.)
+    **Revisions.** One counter numbers all changes. When a service changes, only that service gets a new, higher revision. An
+    empty service keeps its last revision, and a service that was never registered has revision 0. Above 10,000 empty services,
+    the registry evicts the service that has been empty longest. Unknown services then report the highest evicted revision.
 
-    **Incarnations.** Each start of a registry is an incarnation with a random id. Every response has it in the header
-    `X-Rollcall-Incarnation`, and every list and event contains it. Revisions start again with each incarnation, so they are only
-    comparable within the same one.
+    **Incarnations.** An incarnation is one run of a registry, identified by a random ID. Every response carries that ID in the
+    `X-Rollcall-Incarnation` header. Lists and snapshot events also contain the ID. Revisions restart with each incarnation, so
+    revisions from different incarnations are not comparable.
 
-    **Not known yet.** A registry may follow another one, as a relay does. Until that has told of a service, nothing says that it has no
-    instance: its list has the status 202 in place of an empty list, or 424 if the other registry does not respond, and event streams
-    leave it out. Before version 1.3, the list was empty then.
+    **Not known yet.** A registry, such as a relay, may get instances from an upstream registry. Until the upstream registry has
+    reported a service, a query for that service returns status 202 instead of an empty list. If the upstream registry does not
+    respond, the query returns status 424. Event streams omit the service until its instances are known. Registries before version
+    1.3 return an empty list.
 
-    **Compression.** Event streams and lists of five or more instances are compressed with gzip for clients that accept it
-    (`Accept-Encoding`). Registries before version 1.2 never compress.
+    **Compression.** If the client sends `Accept-Encoding: gzip`, the registry compresses event streams and lists of five or more
+    instances. Registries before version 1.2 never compress.
 
-    **Leases.** An instance is removed `ttlMillis` after its last heartbeat. If the registry itself was paused, every
-    instance gets one more ttl.
+    **Leases.** The registry removes an instance `ttlMillis` after its last heartbeat. If the registry's process was paused, every
+    lease is extended to one full TTL.
 
-    **Preservation.** Nothing expires while more than 15 % of all leases (and more than one) would expire within a ttl, or more
-    than half of a service with three or more instances: lost heartbeats are more likely than so many crashes. Such instances are
-    listed with `suspect` until heartbeats arrive again, but not longer than a limit (5 min by default).
+    **Self-preservation.** When many leases would expire together, a network failure is more likely than many crashes. The
+    registry suspends expiry if more than 15% of all leases, and at least two, would expire within one TTL. It also suspends
+    expiry for a service of three or more instances if more than 50% of its leases would expire. The affected instances are marked
+    as `suspect` until their heartbeats resume or a time limit (5 minutes by default) elapses.
 
-    **Generations.** A process starts with a higher generation than its predecessor. An older generation can neither renew,
-    change nor remove a newer one, until the newer one's lease is overdue. If generations are times, a clock that ran ahead causes
-    a generation that is too high. So when a registration is refused, `registered` says which generation has the id, and for how
-    long. If that is longer than the refused process has existed, the process is the successor and may register with a higher one.
+    **Generations.** Each process registers with a higher generation than its predecessor. An older generation cannot renew,
+    change or remove the registration of a newer generation, unless the newer lease is overdue. If generations are timestamps, a
+    clock that ran ahead produces a generation that is too high. When the registry rejects a registration, the `registered` field
+    therefore gives the generation and age of the current owner. If the owner's registration is older than the rejected process,
+    that process is the successor and may retry with a higher generation.
 servers:
   - url: /
   - url: /relayed
     description: >-
-      For relays, on behalf of instances that send their heartbeats to them. An instance that sends its own requests here is not
-      removed by a relay, and is not handed on to another relay if only a relay has registered it.
+      Relays use this prefix to send requests on behalf of their instances. A relay cannot remove an instance that sends its
+      heartbeats directly to this registry. A registration that came only from a relay is not forwarded to another relay.
 security:
   - {}
   - token: []
@@ -48,20 +51,20 @@ paths:
   /services/register:
     post:
       operationId: register
-      summary: Registers an instance, or at once replaces the instance with the same id.
+      summary: Registers an instance, replacing any instance with the same ID.
       description: >-
-        A registration without changes renews the lease, without a new revision. Nothing is registered if a value is
-        invalid. Unknown fields are ignored.
+        An unchanged registration renews the lease without creating a revision. If any value is invalid, nothing is registered.
+        Unknown fields are ignored.
       requestBody:
         required: true
-        description: At most 64 KiB and 16 levels, without duplicate fields.
+        description: The body is limited to 64 KiB and 16 nesting levels, and must not contain duplicate fields.
         content:
           application/json:
             schema: {$ref: '#/components/schemas/Registration'}
             example: {serviceName: orders, ip: 10.0.0.5, port: 8080, metadata: {version: 1.4.0, env: prod, zone: eu-1a, weight: 100}, generation: 3}
       responses:
         '201':
-          description: Registered, with a lease of one ttl.
+          description: The instance is registered with a lease of one TTL.
           headers: {X-Rollcall-Incarnation: {$ref: '#/components/headers/Incarnation'}}
           content:
             application/json:
@@ -78,10 +81,10 @@ paths:
       - {$ref: '#/components/parameters/InstanceId'}
     put:
       operationId: heartbeat
-      summary: Renews the lease of an instance to one ttl from now.
+      summary: Extends the lease of an instance to one TTL from now.
       description: >-
-        A new status is a change: it gets a revision and is pushed. Without a body, or without a status in the body, the status
-        stays the same. A generation that is newer than the registered one gets 404, because its process has to register first.
+        A status change creates a revision and is pushed to subscribers. If the request contains no status, the status stays the
+        same. If the generation is newer than the registered generation, the response is 404 and the process must register first.
       requestBody:
         required: false
         content:
@@ -98,19 +101,19 @@ paths:
   /services/heartbeats:
     put:
       operationId: heartbeats
-      summary: Renews the leases of many instances to one ttl from now.
+      summary: Extends the leases of several instances to one TTL from now.
       description: >-
-        Statuses stay the same. A request without a body renews what the last one with the same group has listed. Registries of
-        version 1.0 do not have this path.
+        This request does not change any status. A request without a body renews the instances that the previous request for the
+        same group listed. Version 1.0 registries do not have this endpoint.
       parameters:
         - name: group
           in: query
           required: true
-          description: Chosen by the client; another one for other instances, such as a hash of them.
+          description: A client-chosen name for this set of instances, such as a hash of their IDs.
           schema: {$ref: '#/components/schemas/InstanceId'}
       requestBody:
         required: false
-        description: At most 64 KiB.
+        description: The body is limited to 64 KiB.
         content:
           application/json:
             schema:
@@ -123,7 +126,8 @@ paths:
       responses:
         '200':
           description: >-
-            The others are renewed. Those listed are not registered, or with another generation; a heartbeat of their own tells which.
+            The listed instances were not renewed, because they are unregistered or have a different generation. Send an
+            individual heartbeat to learn the reason. All other instances were renewed.
           headers: {X-Rollcall-Incarnation: {$ref: '#/components/headers/Incarnation'}}
           content:
             application/json:
@@ -151,7 +155,7 @@ paths:
       parameters:
         - name: generation
           in: query
-          description: The generation of the sender. Without it, any generation is removed.
+          description: The generation of the sender. If omitted, the instance is removed regardless of its generation.
           schema: {type: integer, format: int64, minimum: 0}
       responses:
         '204': {$ref: '#/components/responses/Done'}
@@ -162,10 +166,10 @@ paths:
   /services:
     get:
       operationId: services
-      summary: The services that have instances.
+      summary: Lists the services that have instances.
       responses:
         '200':
-          description: Services in the order of their names.
+          description: The services, sorted by name.
           headers: {X-Rollcall-Incarnation: {$ref: '#/components/headers/Incarnation'}}
           content:
             application/json:
@@ -176,10 +180,10 @@ paths:
       - {$ref: '#/components/parameters/Service'}
     get:
       operationId: instances
-      summary: The live instances of a service, with any status.
+      summary: Lists the registered instances of a service, regardless of their status.
       description: >-
-        An unknown service has an empty list; this is not an error. Every query parameter except `status` is a metadata
-        filter, such as `?version=2.0.0&env=prod`. All filters must match; a repeated name matches any of its values.
+        An unknown service returns an empty list, not an error. Every query parameter except `status` filters by metadata, as in
+        `?version=2.0.0&env=prod`. An instance must match all filters. A repeated parameter matches any of its values.
       parameters:
         - name: status
           in: query
@@ -197,7 +201,7 @@ paths:
           schema: {type: string}
       responses:
         '200':
-          description: The instances in the order of their ids.
+          description: The instances, sorted by ID.
           headers:
             X-Rollcall-Incarnation: {$ref: '#/components/headers/Incarnation'}
             ETag: {$ref: '#/components/headers/ETag'}
@@ -216,13 +220,13 @@ paths:
   /services/leases:
     get:
       operationId: leases
-      summary: The state of the leases of the named services' live instances.
-      description: For operators. Clients know their own lease, and are notified when an instance is removed.
+      summary: Lists the leases of the instances of the named services.
+      description: This endpoint is intended for operators. Clients do not need it, because they are notified when an instance is removed.
       parameters:
         - name: service
           in: query
           required: true
-          description: 1 to 1,024 different services. An unknown service has no leases.
+          description: The names of 1 to 1,024 distinct services. An unknown service has no leases.
           style: form
           explode: true
           schema:
@@ -232,7 +236,7 @@ paths:
             items: {$ref: '#/components/schemas/ServiceName'}
       responses:
         '200':
-          description: Services in the order of the query, leases in the order of their instances' ids.
+          description: The services in query order, each with its leases sorted by instance ID.
           headers: {X-Rollcall-Incarnation: {$ref: '#/components/headers/Incarnation'}}
           content:
             application/json:
@@ -242,27 +246,29 @@ paths:
   /services/events:
     get:
       operationId: events
-      summary: Pushes the newest snapshot of each named service, now and after each change.
+      summary: Streams the latest snapshot of each named service, initially and after each change.
       description: |
-        An event's name is `snapshot`, its id the service's revision, its data one `Instances` object on one line. The ids in
-        a stream never decrease. A slow client receives the newest snapshot of a service, and may miss earlier ones. If a service
-        loses its last instance, an empty list is sent. A service of which nothing is known yet is left out until something is.
+        Each event has the name `snapshot`, the service's revision as its ID, and one `Instances` object as its data. Event IDs
+        never decrease within a stream. A slow client may skip snapshots, but always receives the latest snapshot. When a service
+        loses its last instance, the registry sends an empty list. A service is omitted until its instances are known.
 
-        **Changes.** With `changes=true`, an event may also have the name `changes`, and as its data one `Changes` object on one line:
-        what is different since the last event of that service in this stream, whose revision it names in `since`. The first event of
-        a service is always a snapshot, and so is one after too many changes. Registries of version 1.0 ignore the parameter.
+        **Changes.** With `changes=true`, the registry may also send events named `changes`, whose data is one `Changes` object.
+        That object describes the difference from the service's previous event, whose revision is given in `since`. The first
+        event for a service is always a snapshot. The registry also sends a snapshot if there are too many changes. Version 1.0
+        registries ignore the parameter.
 
-        A comment line `: beat` is sent every few seconds, so that a client can tell a quiet stream from a dead connection. If a
-        client reads nothing for too long, its connection is closed.
+        The registry sends the comment `: beat` every few seconds, so that clients can distinguish an idle stream from a dead
+        connection. If a client stops reading for too long, the registry closes the connection.
 
-        **Resuming.** With `Last-Event-ID`, the stream begins with the services that have a higher revision. Only send it for the
-        same set of services, and together with `X-Rollcall-Incarnation`: an id from another incarnation is ignored, and everything
-        is sent. Without that header, an id is accepted unless it is higher than any revision of this incarnation.
+        **Resuming.** If the client sends `Last-Event-ID`, the stream starts with only the services that have a higher revision.
+        Send this header only for the same set of services, and together with `X-Rollcall-Incarnation`. If the incarnation
+        differs, the registry ignores the ID and sends all services. If the client sends no incarnation, the registry accepts any
+        ID up to its current revision.
       parameters:
         - name: service
           in: query
           required: true
-          description: 1 to 1,024 different services.
+          description: The names of 1 to 1,024 distinct services.
           style: form
           explode: true
           schema:
@@ -272,18 +278,18 @@ paths:
             items: {$ref: '#/components/schemas/ServiceName'}
         - name: changes
           in: query
-          description: Whether the client accepts events with changes.
+          description: Whether the client accepts incremental `changes` events.
           schema: {type: boolean, default: false}
         - name: Last-Event-ID
           in: header
           schema: {type: integer, format: int64, minimum: 0}
         - name: X-Rollcall-Incarnation
           in: header
-          description: The incarnation of Last-Event-ID.
+          description: The incarnation in which the client received Last-Event-ID.
           schema: {type: string}
       responses:
         '200':
-          description: The stream. When the registry stops, the stream ends with a `retry` field.
+          description: The event stream. When the registry stops, the stream ends with a `retry` field.
           headers:
             X-Rollcall-Incarnation: {$ref: '#/components/headers/Incarnation'}
             X-Accel-Buffering: {description: Always `no`. It keeps nginx from buffering events., schema: {type: string}}
@@ -293,42 +299,42 @@ paths:
         '400': {$ref: '#/components/responses/Problem'}
         '503': {$ref: '#/components/responses/Problem'}
   /healthz:
-    get: {operationId: healthz, summary: Whether the process is alive., responses: {'200': {$ref: '#/components/responses/Probe'}, '503': {$ref: '#/components/responses/Problem'}}}
+    get: {operationId: healthz, summary: Checks that the process is alive., responses: {'200': {$ref: '#/components/responses/Probe'}, '503': {$ref: '#/components/responses/Problem'}}}
   /readyz:
-    get: {operationId: readyz, summary: Whether the registry accepts requests; not while it stops., responses: {'200': {$ref: '#/components/responses/Probe'}, '503': {$ref: '#/components/responses/Problem'}}}
+    get: {operationId: readyz, summary: Checks that the registry is accepting requests., responses: {'200': {$ref: '#/components/responses/Probe'}, '503': {$ref: '#/components/responses/Problem'}}}
   /metrics:
     get:
       operationId: metrics
-      summary: Metrics for Prometheus.
+      summary: Returns the metrics for Prometheus.
       responses:
         '200':
-          description: Prometheus' text format, version 0.0.4.
+          description: The metrics in the Prometheus text format, version 0.0.4.
           headers: {X-Rollcall-Incarnation: {$ref: '#/components/headers/Incarnation'}}
           content: {text/plain: {schema: {type: string}}}
         '503': {$ref: '#/components/responses/Problem'}
   /openapi.yaml:
     get:
       operationId: contract
-      summary: This file.
+      summary: Returns this OpenAPI document.
       responses:
         '200':
-          description: OpenAPI 3.1.
+          description: The document in OpenAPI 3.1 format.
           headers: {X-Rollcall-Incarnation: {$ref: '#/components/headers/Incarnation'}}
           content: {application/yaml: {schema: {type: string}}}
         '503': {$ref: '#/components/responses/Problem'}
   /:
     get:
       operationId: page
-      summary: A web page that shows the registered instances.
+      summary: Returns the web UI, which shows the registered instances.
       responses:
         '200':
-          description: HTML.
+          description: The HTML page.
           headers: {X-Rollcall-Incarnation: {$ref: '#/components/headers/Incarnation'}}
           content: {text/html: {schema: {type: string}}}
         '503': {$ref: '#/components/responses/Problem'}
 components:
   securitySchemes:
-    token: {type: http, scheme: bearer, description: Only if the registry was started with a token.}
+    token: {type: http, scheme: bearer, description: Required only if the registry was started with a token.}
   parameters:
     Service:
       name: service
@@ -342,21 +348,21 @@ components:
       schema: {$ref: '#/components/schemas/InstanceId'}
   headers:
     Incarnation:
-      description: The id of this start of the registry.
+      description: The ID of the registry's current run.
       required: true
       schema: {type: string, minLength: 1}
     ETag:
       description: >-
-        Strong; unique to this incarnation and this revision of the service. From version 1.1 on it is `"incarnation-revision"`, so that
-        clients know it of pushed lists, too.
+        A strong ETag that is unique to the incarnation and the service's revision. Since version 1.1, the format is
+        `"incarnation-revision"`, so clients can derive the ETag from a pushed snapshot.
       required: true
       schema: {type: string, pattern: '^"[^"]+"$'}
   responses:
     Done:
-      description: Done.
+      description: The request succeeded.
       headers: {X-Rollcall-Incarnation: {$ref: '#/components/headers/Incarnation'}}
     Probe:
-      description: The answer is yes.
+      description: The probe succeeded.
       headers: {X-Rollcall-Incarnation: {$ref: '#/components/headers/Incarnation'}}
       content:
         application/json:
@@ -366,35 +372,35 @@ components:
             properties: {status: {const: UP}}
     NotKnownYet:
       description: >-
-        Another registry, which this one follows, has not told of the service yet. Ask again: the response waits for up to a second.
+        The upstream registry has not reported the service yet. Retry the request. Each request waits for up to one second.
       headers: {X-Rollcall-Incarnation: {$ref: '#/components/headers/Incarnation'}}
       content:
         application/problem+json:
           schema: {$ref: '#/components/schemas/Problem'}
     Problem:
       description: >-
-        The request was refused, and nothing has changed. 400 a value or the JSON is invalid; 401 the token is missing or wrong; 404 the instance or path is
-        unknown; 405 wrong method; 408 the body did not arrive in time; 409 a newer generation is registered; 413 body too large; 415 not JSON; 421
-        the name in the Host header is not allowed; 424 nothing is known of the service, since the registry behind this one does not
-        respond; 429 no memory for subscriptions or unread responses; 500 the registry
-        failed; 503 stopping, or too many subscribers; 507 the registry is full.
+        The request was rejected. The status gives the reason: invalid value or JSON (400), missing or wrong token (401), unknown
+        instance or path (404), wrong method (405), body timeout (408), newer generation registered (409), body too large (413),
+        body not JSON (415), host name not allowed (421), upstream registry not responding (424), no memory for subscriptions or
+        unread responses (429), internal error (500), stopping or too many subscribers (503), registry full (507).
       headers: {X-Rollcall-Incarnation: {$ref: '#/components/headers/Incarnation'}}
       content:
         application/problem+json:
           schema: {$ref: '#/components/schemas/Problem'}
   schemas:
     ServiceName:
-      description: Not `.` or `..`, which have a special meaning in URLs. Colons and `@` are for names such as those of Dubbo and Nacos.
+      description: The names `.` and `..` are invalid because they are special in URLs. Colons and `@` are allowed for Dubbo and Nacos names.
       type: string
       pattern: '^(?!\.{1,2}$)[A-Za-z0-9._:@-]{1,128}$'
     InstanceId:
-      description: Not `.` or `..`, which have a special meaning in URLs.
+      description: The IDs `.` and `..` are invalid because they are special in URLs.
       type: string
       pattern: '^(?!\.{1,2}$)[A-Za-z0-9._-]{1,128}$'
     Host:
       description: >-
-        A host name, an IPv4 or an IPv6 address, without brackets and without scope. Unspecified, link-local, multicast and
-        broadcast addresses are refused, also in IPv6; loopback addresses are allowed. A name whose last label is a number is refused.
+        A host name, an IPv4 address, or an IPv6 address without brackets or scope. Unspecified, link-local, multicast and
+        broadcast addresses are rejected, but loopback addresses are allowed. A host name that ends in a numeric label is
+        rejected.
       type: string
       maxLength: 253
       anyOf:
@@ -407,12 +413,12 @@ components:
     Port: {type: integer, minimum: 1, maximum: 65535}
     Status: {type: string, enum: [STARTING, UP, DRAINING, DOWN]}
     Generation:
-      description: Increases with each start of the instance's process.
+      description: A number that increases each time the instance's process starts.
       type: integer
       format: int64
       minimum: 0
     Timestamp:
-      description: Milliseconds since the epoch. For display only, never compared.
+      description: The time in milliseconds since the epoch. The registry uses timestamps only for display.
       type: integer
       format: int64
       minimum: 0
@@ -427,8 +433,8 @@ components:
         port: {$ref: '#/components/schemas/Port'}
         instanceId:
           description: >-
-            The instance's identity within its service. By default the registry derives it from service, address and port,
-            such as `orders-10.0.0.5-8080`: then the same address means the same instance.
+            The instance ID, which is unique within the service. The default ID combines the service, address and port, as in
+            `orders-10.0.0.5-8080`.
           oneOf: [{$ref: '#/components/schemas/InstanceId'}, {type: 'null'}]
         secure: {type: [boolean, 'null'], default: false}
         status:
@@ -438,10 +444,10 @@ components:
           oneOf: [{$ref: '#/components/schemas/Generation'}, {type: 'null'}]
           default: 0
         timestamp:
-          description: When the instance registered. By default, the registry's time.
+          description: The registration time. The default is the registry's current time.
           oneOf: [{$ref: '#/components/schemas/Timestamp'}, {type: 'null'}]
         metadata:
-          description: Numbers and booleans become strings; numbers keep their text. `weight` is an integer from 0 to 10,000; 0 means no new traffic.
+          description: Numbers and booleans are stored as strings, exactly as written. `weight` is an integer from 0 to 10,000, where 0 means no new traffic.
           type: [object, 'null']
           maxProperties: 64
           propertyNames: {$ref: '#/components/schemas/MetadataKey'}
@@ -488,7 +494,7 @@ components:
         secure: {type: boolean}
         status: {$ref: '#/components/schemas/Status'}
         suspect:
-          description: Always true. The lease is overdue, but the instance is kept because too many other leases are overdue too.
+          description: If present, this field is true. The instance's lease is overdue, but the registry still lists it, for example during self-preservation.
           type: boolean
         generation: {$ref: '#/components/schemas/Generation'}
         timestamp: {$ref: '#/components/schemas/Timestamp'}
@@ -509,8 +515,8 @@ components:
           items: {$ref: '#/components/schemas/Instance'}
         departures:
           description: >-
-            The most recently removed instances, the newest last; at most 32, kept for at least 2 ttl. An instance that
-            registers again is removed from this list. Absent if the list is empty.
+            Up to 32 recently removed instances, oldest first. Each entry is kept for at least two TTLs, or until the instance
+            registers again. The field is absent if the list is empty.
           type: array
           maxItems: 32
           items:
@@ -521,12 +527,13 @@ components:
               generation: {$ref: '#/components/schemas/Generation'}
               reason:
                 description: >-
-                  `deregistered` the instance was removed; `drained` it was removed after it had the status DRAINING; `expired`
-                  its lease expired; `ended` a test has let it expire, so that callers do not retain the instance, however many expire.
+                  `deregistered` means that the instance was removed. `drained` means that it was removed while DRAINING.
+                  `expired` means that its lease expired. `ended` means that a test forced the expiry, so clients must not retain
+                  the instance.
                 type: string
                 enum: [deregistered, drained, expired, ended]
     Changes:
-      description: To be applied to the instances at revision `since`.
+      description: The changes to apply to the instance list at revision `since`.
       type: object
       required: [serviceName, revision, since, changed, removed]
       properties:
@@ -534,11 +541,11 @@ components:
         revision: {type: integer, format: int64, minimum: 1}
         since: {type: integer, format: int64, minimum: 0}
         changed:
-          description: The new instances, and those that differ, each as a whole.
+          description: The complete data of each added or modified instance.
           type: array
           items: {$ref: '#/components/schemas/Instance'}
         removed:
-          description: The instances that are not registered any more.
+          description: The removed instances.
           type: array
           items:
             type: object
@@ -546,7 +553,7 @@ components:
             properties:
               instanceId: {$ref: '#/components/schemas/InstanceId'}
               reason:
-                description: As in `departures`. Absent if the registry has forgotten it.
+                description: The reason, with the same values as in `departures`. The field is absent if the registry no longer knows the reason.
                 type: string
                 enum: [deregistered, drained, expired, ended]
     Leases:
@@ -600,7 +607,7 @@ components:
               instances: {description: Number of instances., type: integer, minimum: 1}
               revision: {type: integer, format: int64, minimum: 1}
     Problem:
-      description: An error in the format of RFC 9457, with the invalid field, its rule and what the client can do.
+      description: An RFC 9457 error response, extended with the invalid field, its rule and a suggested action.
       type: object
       required: [type, title, status, detail, action]
       properties:
@@ -609,7 +616,7 @@ components:
           enum:
             - urn:rollcall:problem:not-known-yet
             - urn:rollcall:problem:source-silent
-            - urn:rollcall:problem:not-known # only in other registries' protocols, in place of these two
+            - urn:rollcall:problem:not-known # the emulated APIs use this type instead of the two previous types
             - urn:rollcall:problem:invalid-value
             - urn:rollcall:problem:malformed-json
             - urn:rollcall:problem:malformed-body
@@ -629,8 +636,8 @@ components:
             - urn:rollcall:problem:too-many-subscribers
             - urn:rollcall:problem:stopping
             - urn:rollcall:problem:registry-full
-            - urn:rollcall:problem:injected-fault # only in tests that injected the fault
-            - urn:rollcall:problem:left-out # only in other registries' protocols, which are not described here
+            - urn:rollcall:problem:injected-fault # used only for injected faults
+            - urn:rollcall:problem:left-out # used only by the emulated Eureka, Consul and Nacos APIs
         title: {type: string}
         status: {type: integer, minimum: 202, maximum: 599}
         detail: {type: string}
@@ -638,10 +645,10 @@ components:
         rule: {type: string}
         action: {type: string}
         registered:
-          description: The instance that has the id, if a registration is refused because its generation is older.
+          description: The current owner of the instance ID, if the registration was rejected because its generation is older.
           type: object
           required: [generation, ageMillis, leftMillis]
           properties:
             generation: {$ref: '#/components/schemas/Generation'}
-            ageMillis: {description: How long it has been registered without interruption., type: integer, format: int64, minimum: 0}
-            leftMillis: {description: Time until its lease expires unless it is renewed., type: integer, format: int64, minimum: 0}
+            ageMillis: {description: How long the owner has been registered without interruption., type: integer, format: int64, minimum: 0}
+            leftMillis: {description: The remaining time of the owner's lease., type: integer, format: int64, minimum: 0}

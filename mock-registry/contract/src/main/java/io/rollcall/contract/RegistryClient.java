@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Sends requests, and holds each response against the contract. Immutable. */
+/** An HTTP client that validates each response against the OpenAPI contract. Immutable. */
 record RegistryClient(URI registry, Map<String, String> headers) {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final HttpClient HTTP =
@@ -32,7 +32,7 @@ record RegistryClient(URI registry, Map<String, String> headers) {
     private static final RegistryContract CONTRACT = new RegistryContract();
     private static final JsonMapper JSON = new JsonMapper();
 
-    /** A response that has been read. */
+    /** A fully read HTTP response. */
     record Answer(int status, HttpHeaders headers, String body) {
         JsonNode json() {
             return JSON.readTree(body);
@@ -62,7 +62,7 @@ record RegistryClient(URI registry, Map<String, String> headers) {
                 .toList();
     }
 
-    /** Reads JSON in which quotes may be written as apostrophes. */
+    /** Parses JSON, treating single quotes as double quotes. */
     static JsonNode json(String text) {
         return JSON.readTree(quoted(text));
     }
@@ -134,9 +134,9 @@ record RegistryClient(URI registry, Map<String, String> headers) {
         return new Events(response.body());
     }
 
-    /** An event whose data is a list of instances, or what has changed in it. */
+    /** A server-sent event that contains either a full snapshot or the changes since the previous event. */
     record Event(String type, long id, JsonNode json) {
-        /** The ids of the instances after this event. */
+        /** Applies this event to a set of instance IDs and returns the result. */
         Set<String> idsAfter(Set<String> before) {
             if (type.equals("snapshot")) {
                 return new TreeSet<>(ids());
@@ -156,7 +156,7 @@ record RegistryClient(URI registry, Map<String, String> headers) {
         }
     }
 
-    /** An open stream. */
+    /** An open event stream. */
     static final class Events implements AutoCloseable {
         private final BufferedReader lines;
 
@@ -164,7 +164,7 @@ record RegistryClient(URI registry, Map<String, String> headers) {
             this.lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8));
         }
 
-        /** The next event, valid by the contract. Waits for it as long as the test may take. */
+        /** Blocks until the next event arrives, and validates the event against the contract. */
         Event next() {
             Event event = read();
             assertThat(CONTRACT.faultsBySchema(
@@ -188,12 +188,12 @@ record RegistryClient(URI registry, Map<String, String> headers) {
                     }
                 }
             } catch (IOException e) {
-                throw new UncheckedIOException("no event came", e);
+                throw new UncheckedIOException("Failed to read the next event", e);
             }
-            throw new AssertionError("the stream has ended");
+            throw new AssertionError("The event stream ended unexpectedly");
         }
 
-        /** The next event that matches. */
+        /** Skips events until an event matches the predicate, and returns that event. */
         Event until(Predicate<Event> wanted) {
             Event event = next();
             while (!wanted.test(event)) {

@@ -19,21 +19,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Whether a registry keeps to Rollcall's contract, so that every client of Rollcall works with it. Extend it, and run
- * your server before:
+ * A test suite that checks whether a registry server implements Rollcall's wire protocol. Start your server, then
+ * extend this class:
  *
  * <pre>{@code
  * class OurRegistryTest extends RegistryCompatibility {
- *     @Override
  *     protected URI registry() {
  *         return URI.create("http://127.0.0.1:8848");
  *     }
  * }
  * }</pre>
  *
- * <p>Each test uses a service of its own with a random name, so the registry may be in use, and tests may run in
- * parallel. Every response is also held against the schemas of the contract. A test that waits in vain ends after two
- * minutes.
+ * <p>Each test uses a random service name, so the tests can run in parallel and against a shared registry. Every
+ * response is validated against the OpenAPI schemas. Each test times out after two minutes.
  *
  * @since 0.1
  */
@@ -43,20 +41,20 @@ public abstract class RegistryCompatibility {
 
     private final String service = "compatibility-" + UUID.randomUUID();
 
-    /** For subclasses. */
+    /** Creates the test suite. */
     protected RegistryCompatibility() {}
 
-    /** The registry's URL, such as {@code http://127.0.0.1:8848}. */
+    /** Returns the URL of the registry under test, such as {@code http://127.0.0.1:8848}. */
     protected abstract URI registry();
 
-    /** Headers that every request needs, such as {@code Authorization}. Default: none. */
+    /** Returns the headers to add to every request, such as {@code Authorization}. The default is no headers. */
     protected Map<String, String> headers() {
         return Map.of();
     }
 
     /**
-     * Lets the time of a lease pass, where a test can move the registry's clock. Default: it is awaited if it is 10 s
-     * at most; otherwise the test of expiry is skipped.
+     * Advances the registry's clock by one lease TTL. Override this method if your test controls that clock. By
+     * default, the expiry test waits in real time, and is skipped if the TTL exceeds 10 seconds.
      */
     protected void pass(Duration ttl) {
         assumeTrue(ttl.compareTo(LONGEST_WAIT) <= 0, "leases last " + ttl + ", longer than " + LONGEST_WAIT);
@@ -66,7 +64,7 @@ public abstract class RegistryCompatibility {
         return new RegistryClient(registry(), headers());
     }
 
-    /** Registers an instance of this test's service; quotes may be written as apostrophes. */
+    /** Registers an instance of this test's service. The additional JSON fields may use single quotes. */
     private Answer register(String id, String further) {
         Answer answer = client().register("{'serviceName':'" + service + "','instanceId':'" + id
                 + "','ip':'10.0.0.5','port':8080" + (further.isEmpty() ? "" : "," + further) + "}");
@@ -285,7 +283,7 @@ public abstract class RegistryCompatibility {
 
         Answer renewed = client().put(group, "{'heartbeats':[" + renewal("a", 3) + "," + renewal("b", 3) + "]}");
 
-        assumeTrue(renewed.status() != 404, "the registry keeps version 1.0 of the contract");
+        assumeTrue(renewed.status() != 404, "the registry implements only version 1.0 of the contract");
         assertThat(renewed.status()).isEqualTo(204);
         assertThat(client().put(group, "").status()).isEqualTo(204);
         client().delete(instance("a"));
@@ -299,7 +297,7 @@ public abstract class RegistryCompatibility {
         return "{'serviceName':'" + service + "','instanceId':'" + id + "','generation':" + generation + "}";
     }
 
-    /** A registry may send snapshots to clients that accept changes, too. */
+    /** A registry may send a full snapshot even if the client accepts incremental changes. */
     @Test
     void changesLeadFromOneStateToTheNext() {
         List.of("a", "b", "c", "d", "e").forEach(id -> register(id, ""));

@@ -19,8 +19,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
- * Holds requests and responses against the registry's contract, {@code io/rollcall/contract/openapi.yaml} in this jar.
- * Immutable and threadsafe.
+ * A validator that checks requests and responses against the registry's OpenAPI contract. This jar contains the
+ * contract as {@code io/rollcall/contract/openapi.yaml}. This class is immutable and thread-safe.
  *
  * @since 0.1
  */
@@ -34,15 +34,15 @@ public class RegistryContract {
     private final SchemaRegistry schemas = SchemaRegistry.withDialect(
             Dialects.getOpenApi31(), builder -> builder.schemas(Map.of(ID, document.toString())));
 
-    /** Reads the contract. */
+    /** Loads the contract from the class path. */
     public RegistryContract() {}
 
-    /** The contract itself. */
+    /** Returns the parsed OpenAPI document. */
     public JsonNode document() {
         return document;
     }
 
-    /** What is wrong with the request body, by the contract; empty if nothing is. */
+    /** Validates a request body and returns the contract violations, or an empty list if the body is valid. */
     public List<String> requestFaults(String method, String path, String body) {
         String content = operation(method, path) + "/requestBody/content/application~1json/schema";
         if (body.isEmpty() || document.at(content).isMissingNode()) {
@@ -51,28 +51,28 @@ public class RegistryContract {
         return faults(content, body);
     }
 
-    /** What is wrong with the response, by the contract; empty if nothing is. */
+    /** Validates a response and returns the contract violations, or an empty list if the response is valid. */
     public List<String> responseFaults(String method, String path, int status, String type, String body) {
         String response = resolved(operation(method, path) + "/responses/" + status);
         if (document.at(response).isMissingNode()) {
-            // What can happen to every request.
+            // Any operation can return these error statuses.
             response = ANYWHERE.contains(status) ? "/components/responses/Problem" : response;
         }
         if (document.at(response).isMissingNode()) {
-            return List.of(method + " " + path + " answered " + status + ", which the contract does not know");
+            return List.of(method + " " + path + " returned " + status + ", which the contract does not define");
         }
         if (!document.at(response).has("content")) {
-            return body.isEmpty() ? List.of() : List.of("the contract knows no body for " + status);
+            return body.isEmpty() ? List.of() : List.of("the contract defines no body for status " + status);
         }
         String media = type.replaceFirst(";.*", "").replace("/", "~1");
         String schema = response + "/content/" + media + "/schema";
         if (document.at(schema).isMissingNode()) {
-            return List.of("the contract knows no " + type + " for " + method + " " + path + " " + status);
+            return List.of("the contract defines no " + type + " for " + method + " " + path + " " + status);
         }
         return media.endsWith("json") && !method.equals("HEAD") ? faults(schema, body) : List.of();
     }
 
-    /** What is wrong with a JSON text by one of the contract's named schemas. */
+    /** Validates a JSON string against a named schema of the contract and returns the violations. */
     public List<String> faultsBySchema(String name, String json) {
         return faults("/components/schemas/" + name, json);
     }
@@ -90,7 +90,8 @@ public class RegistryContract {
     }
 
     /**
-     * The path as the contract has it, such as {@code /services/{service}/instances}; {@code unknown} if it has none.
+     * Returns the contract's path template for a request path, such as {@code /services/{service}/instances}. Returns
+     * {@code unknown} if no template matches.
      *
      * @param requested the path of a request, with or without a query
      */

@@ -1,4 +1,7 @@
-/** The registry's wire contract, as something that tests can use. */
+/**
+ * Test support for the registry's wire protocol. To test your own server, extend {@link
+ * io.rollcall.contract.RegistryCompatibility}.
+ */
 @NullMarked
 package io.rollcall.contract;
 

@@ -3,50 +3,55 @@ package io.rollcall.mock.clock;
 import java.time.Duration;
 
 /**
- * A registry's source of time: for leases, for the timestamps of registrations and for periodic tasks. Implementations
- * are threadsafe.
+ * The clock that a registry uses for leases, registration timestamps and periodic tasks. Implementations must be
+ * thread-safe.
  *
  * @since 0.1
  */
 public interface RegistryClock {
 
-    /** Monotonic time in nanoseconds from an arbitrary origin. Leases are measured with this clock only. */
+    /**
+     * Returns the monotonic time in nanoseconds since an arbitrary origin. The registry measures leases with this time.
+     */
     long nanos();
 
-    /** Wall time in milliseconds since the epoch. Shown, never compared. */
+    /** Returns the wall-clock time in milliseconds since the epoch. The registry uses this time only for timestamps. */
     long millis();
 
     /**
-     * Runs a task periodically until the returned handle is closed. A task that throws runs again.
+     * Runs a task periodically until the returned handle is closed. The task stays scheduled if it throws an exception.
      *
-     * @param name the name of the task's thread, if the clock creates one
-     * @param period the time between two runs; the first is one period from now
-     * @return ends the task: after {@code close()} no run begins, and the task's thread has ended
+     * @param name the name of the task's thread, if the clock creates a thread
+     * @param period the delay before the first run and between runs
+     * @return a handle that cancels the task and stops its thread when closed
      */
     Repeating every(String name, Duration period, Runnable task);
 
     /**
-     * Advances the time, and runs every periodic task at its due time, on the calling thread. Nothing else notices the
-     * skipped time: threads do not wait for it.
+     * Advances the clock without sleeping. Periodic tasks that become due run on the calling thread, each at its
+     * scheduled time.
      *
-     * @param duration how far to move
+     * @param duration the amount of time to add
      * @throws IllegalArgumentException if the duration is negative
      */
     void advance(Duration duration);
 
-    /** Whether a test has moved it: then instances whose leases expire have ended for callers, too. */
+    /**
+     * Returns whether a test has advanced this clock. If so, the registry reports expired instances as terminated, and
+     * clients stop using them immediately.
+     */
     default boolean isMoved() {
         return true;
     }
 
-    /** A clock that shows the machine's time until a test advances it. */
+    /** Creates a clock that follows the system time and that a test can advance. */
     static RegistryClock system() {
         return new SystemClock();
     }
 
-    /** A periodic task. */
+    /** A handle for a periodic task. */
     interface Repeating extends AutoCloseable {
-        /** Ends the task; a run in progress may finish. Calling it again does nothing. */
+        /** Cancels the task. A run that is in progress may complete. Subsequent calls have no effect. */
         @Override
         void close();
     }

@@ -12,10 +12,10 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The machine's clocks, which tests can move forward. Only this class reads them.
+ * The system time plus an offset that tests can increase. No other class in this module reads the system time.
  *
- * <p><b>Concurrency.</b> The offset is volatile and only rises, under this object's lock. A task runs under its own
- * lock: on its thread, or on the thread that advances the clock.
+ * <p><b>Concurrency.</b> The offset is volatile and is increased under this object's lock. Each task has a lock,
+ * because both its timer thread and {@link #advance} can run it.
  */
 final class SystemClock implements RegistryClock {
     private static final Logger LOG = System.getLogger(SystemClock.class.getName());
@@ -88,7 +88,7 @@ final class SystemClock implements RegistryClock {
         private final String name;
         private final Runnable work;
         private final long periodNanos;
-        /** The moment of the next run, by this clock. */
+        /** The time of the next run, in this clock's nanoseconds. */
         private volatile long due;
 
         private Task(String name, Runnable work, long periodNanos) {
@@ -102,7 +102,7 @@ final class SystemClock implements RegistryClock {
             try {
                 work.run();
             } catch (RuntimeException | Error failure) {
-                LOG.log(Level.ERROR, name + " failed; it runs again after its period", failure);
+                LOG.log(Level.ERROR, name + " failed and will run again at the next interval", failure);
             } finally {
                 due = nanos() + periodNanos;
             }

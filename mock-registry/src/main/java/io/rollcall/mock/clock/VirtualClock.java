@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * A clock that stands still until a test moves it. Periodic tasks run inside {@link #advance} on the calling thread,
- * each at its due time, so that a minute of a registry takes no time and is the same in every run.
+ * A clock that moves only when a test advances it. {@link #advance} runs periodic tasks on the calling thread at their
+ * scheduled times. Tests of lease expiry are therefore fast and deterministic.
  *
- * <p><b>Concurrency.</b> The time is volatile: any thread may read it. One thread at a time moves it, under a lock that
- * adding and ending tasks do not need, so a task may use the clock.
+ * <p><b>Concurrency.</b> Any thread may read the time. A lock ensures that only one thread advances the clock at a
+ * time. Scheduling and canceling tasks do not take that lock.
  *
  * @since 0.1
  */
@@ -25,7 +25,7 @@ public final class VirtualClock implements RegistryClock {
 
     private VirtualClock() {}
 
-    /** A clock whose monotonic time begins at 0 and whose wall time begins at a fixed moment of 2023. */
+    /** Creates a clock whose monotonic time starts at 0 and whose wall-clock time starts at a fixed instant in 2023. */
     public static VirtualClock create() {
         return new VirtualClock();
     }
@@ -56,10 +56,10 @@ public final class VirtualClock implements RegistryClock {
     }
 
     /**
-     * Advances the time while no task runs, as when the process is suspended or in a long garbage collection. Periodic
-     * tasks that became due run once afterwards.
+     * Simulates a process pause, such as a long garbage collection, by advancing the clock without running tasks. Each
+     * overdue task runs once after the pause.
      *
-     * @param duration the length of the pause; not negative
+     * @param duration the length of the pause, which must not be negative
      */
     public void pause(Duration duration) {
         Require.that(!duration.isNegative(), "duration", duration, "not negative");

@@ -1,4 +1,4 @@
-/** The registry's clock, and a clock that tests move. */
+/** The registry's clock. Use {@link io.rollcall.mock.clock.VirtualClock} for deterministic tests. */
 @NullMarked
 package io.rollcall.mock.clock;
 

@@ -1,28 +1,28 @@
 package io.rollcall.mock.fault;
 
 /**
- * An injected fault. Threadsafe.
+ * A handle for an injected fault. Implementations are thread-safe.
  *
  * @since 0.1
  */
 public interface Fault extends AutoCloseable {
 
-    /** The affected requests and the effect, in words. */
+    /** Returns a human-readable description of the affected requests and the effect. */
     String description();
 
-    /** How many requests the fault has affected so far. */
+    /** Returns how many requests the fault has affected so far. */
     int hits();
 
     /**
-     * Whether the fault may affect further requests: false once it was cleared, or has reached its number of requests
-     * or its duration.
+     * Returns whether the fault can still affect requests. A fault becomes inactive when it is cleared or reaches its
+     * request count or duration.
      */
     boolean active();
 
-    /** Ends the fault: no further request is affected, and the connections of hanging requests are closed. */
+    /** Removes the fault and closes the connections of any requests that it left hanging. */
     void clear();
 
-    /** The same as {@link #clear()}. */
+    /** Removes the fault by calling {@link #clear()}. */
     @Override
     default void close() {
         clear();

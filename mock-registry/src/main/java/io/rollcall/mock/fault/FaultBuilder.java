@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Builds a fault: first the requests that it affects, then its effect. {@link FaultOrder} then sets how long it lasts,
- * which injects the fault. Immutable.
+ * A builder that selects the requests for a fault and then the effect. Each effect method returns a {@link FaultOrder},
+ * which sets the duration and injects the fault. This class is immutable.
  *
  * @since 0.1
  */
@@ -25,93 +25,96 @@ public final class FaultBuilder {
         this.share = share;
     }
 
-    /** Only requests about this service. */
+    /** Restricts the fault to requests for the given service. */
     public FaultBuilder service(String name) {
         return new FaultBuilder(faults, pattern.service(name), share);
     }
 
-    /** Only requests about this instance. */
+    /** Restricts the fault to requests for the given instance. */
     public FaultBuilder instance(String id) {
         return new FaultBuilder(faults, pattern.instance(id), share);
     }
 
-    /** Only requests from this IP address. */
+    /** Restricts the fault to requests from the given IP address. */
     public FaultBuilder client(String address) {
         return new FaultBuilder(faults, pattern.client(address), share);
     }
 
-    /** Only this share of the requests, above 0 and at most 1, chosen at random from the seed. Default: 1. */
+    /**
+     * Restricts the fault to a random fraction of the matching requests. The fraction must be greater than 0 and at
+     * most 1. The default is 1.
+     */
     public FaultBuilder share(double ofRequests) {
         return new FaultBuilder(faults, pattern, ofRequests);
     }
 
-    /** Responds with this status and a problem as its body. The request changes nothing. */
+    /** Responds with the given status and an RFC 9457 problem body, without processing the request. */
     public FaultOrder respond(int status) {
         String problem = "{\"type\":\"urn:rollcall:problem:injected-fault\",\"title\":\"Fault injected by a test\","
-                + "\"status\":" + status + ",\"detail\":\"A fault that was ordered is active.\","
+                + "\"status\":" + status + ",\"detail\":\"An injected fault is active.\","
                 + "\"action\":\"Clear the fault.\"}";
         return respond(status, problem);
     }
 
-    /** Responds with this status and body, as JSON. The request changes nothing. */
+    /** Responds with the given status and JSON body, without processing the request. */
     public FaultOrder respond(int status, String body) {
         return order(new FaultEffect(FaultEffect.Kind.RESPOND, status, body));
     }
 
-    /** Handles the request after a delay. */
+    /** Processes the request after a fixed delay. */
     public FaultOrder delay(Duration delay) {
         return delay(delay, delay);
     }
 
-    /** Handles the request after a random delay between the two, uniformly distributed. */
+    /** Processes the request after a random delay, uniformly distributed between the given bounds. */
     public FaultOrder delay(Duration shortest, Duration longest) {
         return order(FaultEffect.of(FaultEffect.Kind.DELAY)).after(shortest, longest);
     }
 
-    /** Closes the connection without a response. The request changes nothing. */
+    /** Closes the connection without processing the request or sending a response. */
     public FaultOrder reset() {
         return order(FaultEffect.of(FaultEffect.Kind.RESET));
     }
 
-    /** Never responds, until the fault is cleared; then the connection is closed. The request changes nothing. */
+    /** Leaves the request unprocessed and sends no response. The connection is closed when the fault is cleared. */
     public FaultOrder hang() {
         return order(FaultEffect.of(FaultEffect.Kind.HANG));
     }
 
-    /** Handles the request, and closes the connection after half of the response's body. */
+    /** Processes the request, but closes the connection after sending half of the response body. */
     public FaultOrder truncate() {
         return order(FaultEffect.of(FaultEffect.Kind.TRUNCATE));
     }
 
-    /** Responds with 200 and a body that is not JSON. The request changes nothing. */
+    /** Responds with status 200 and malformed JSON, without processing the request. */
     public FaultOrder garbage() {
         return order(FaultEffect.of(FaultEffect.Kind.GARBAGE));
     }
 
-    /** Responds with an empty list at the current revision, like a registry that has lost its data. */
+    /** Responds with an empty instance list at the current revision, to simulate data loss. */
     public FaultOrder emptyList() {
         return order(FaultEffect.of(FaultEffect.Kind.EMPTY_LIST));
     }
 
-    /** Responds with revision 0, like a registry that lags behind. */
+    /** Responds with revision 0, to simulate a registry with stale data. */
     public FaultOrder staleRevision() {
         return order(FaultEffect.of(FaultEffect.Kind.STALE_REVISION));
     }
 
-    /** Reports success and changes nothing: a heartbeat does not renew, a registration does not register. */
+    /** Responds with success but ignores the request. For example, a heartbeat does not renew the lease. */
     public FaultOrder ignore() {
         return order(FaultEffect.of(FaultEffect.Kind.IGNORE));
     }
 
-    /** Lets the lease expire just before its heartbeat, so that the response is 404. */
+    /** Expires the lease just before processing the heartbeat, so that the registry responds with status 404. */
     public FaultOrder loseLease() {
         return order(FaultEffect.of(FaultEffect.Kind.LOSE_LEASE));
     }
 
     /**
-     * Sets an effect by its kind, for code that has the kind as a value.
+     * Sets the effect from an enum constant.
      *
-     * @throws IllegalArgumentException for {@link FaultEffect.Kind#RESPOND}, which needs a status
+     * @throws IllegalArgumentException if the kind is {@link FaultEffect.Kind#RESPOND}, which needs a status
      */
     public FaultOrder effect(FaultEffect.Kind kind) {
         return order(FaultEffect.of(kind));

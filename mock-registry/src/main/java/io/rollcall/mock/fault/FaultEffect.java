@@ -7,36 +7,36 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * What a fault does to a request. Immutable.
+ * The effect of a fault on a request. This record is immutable.
  *
  * @param kind the kind of effect
- * @param status the response's status; only for {@link Kind#RESPOND}
- * @param body the response's body; only for {@link Kind#RESPOND}
+ * @param status the response status, used only for {@link Kind#RESPOND}
+ * @param body the response body, used only for {@link Kind#RESPOND}
  * @since 0.1
  */
 public record FaultEffect(Kind kind, int status, String body) {
 
-    /** The kinds of effects, each with the operations it applies to. */
+    /** The kinds of effects that a fault can have. */
     public enum Kind {
-        /** The request is handled as usual, after the fault's delay. */
+        /** The registry processes the request normally after the fault's delay. */
         DELAY(EnumSet.allOf(Operation.class)),
-        /** The response has a status and a body of the test's choice; nothing is changed in the registry. */
+        /** The registry sends the configured status and body without processing the request. */
         RESPOND(EnumSet.allOf(Operation.class)),
-        /** The connection is closed without a response; nothing is changed in the registry. */
+        /** The registry closes the connection without processing the request. */
         RESET(EnumSet.allOf(Operation.class)),
-        /** There is no response, and the connection stays open; nothing is changed in the registry. */
+        /** The registry keeps the connection open, but does not process the request or respond. */
         HANG(EnumSet.allOf(Operation.class)),
-        /** The request is handled, but the connection is closed after half of the response's body. */
+        /** The registry processes the request, but closes the connection after half of the response body. */
         TRUNCATE(EnumSet.of(Operation.REGISTER, Operation.INSTANCES, Operation.SERVICES, Operation.LEASES)),
-        /** The response is 200 with a body that is not JSON; nothing is changed in the registry. */
+        /** The registry responds with status 200 and malformed JSON without processing the request. */
         GARBAGE(EnumSet.allOf(Operation.class)),
-        /** The response lists no instance at the current revision, as from a registry that has lost its data. */
+        /** The registry returns an empty instance list at the current revision, to simulate data loss. */
         EMPTY_LIST(EnumSet.of(Operation.INSTANCES)),
-        /** The response has the revision 0, as from a registry that lags behind. */
+        /** The registry returns revision 0, to simulate stale data. */
         STALE_REVISION(EnumSet.of(Operation.INSTANCES)),
-        /** The response reports success, but nothing is changed in the registry. */
+        /** The registry responds with success but ignores the request. */
         IGNORE(EnumSet.of(Operation.REGISTER, Operation.HEARTBEAT, Operation.DEREGISTER)),
-        /** The lease has expired just before the heartbeat. */
+        /** The registry expires the lease just before it processes the heartbeat. */
         LOSE_LEASE(EnumSet.of(Operation.HEARTBEAT));
 
         private final Set<Operation> operations;
@@ -45,13 +45,17 @@ public record FaultEffect(Kind kind, int status, String body) {
             this.operations = operations;
         }
 
-        /** The operations that this effect applies to. */
+        /** Returns the operations that support this effect. */
         public Set<Operation> operations() {
             return EnumSet.copyOf(operations);
         }
     }
 
-    /** Checks the status. */
+    /**
+     * Creates an effect.
+     *
+     * @throws IllegalArgumentException if the kind is {@link Kind#RESPOND} and the status is not between 200 and 599
+     */
     public FaultEffect {
         Require.that(kind != Kind.RESPOND || status >= 200 && status <= 599, "status", status, "200 to 599");
     }
@@ -60,7 +64,7 @@ public record FaultEffect(Kind kind, int status, String body) {
         return new FaultEffect(kind, 0, "");
     }
 
-    /** A text such as {@code respond 503}. */
+    /** Returns a description such as {@code respond 503}. */
     @Override
     public String toString() {
         String name = kind.name().toLowerCase(Locale.ROOT).replace('_', ' ');

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A fault that only needs a duration: {@link #once()}, {@link #times}, {@link #lasting} and {@link #untilCleared()}
- * inject it. Immutable.
+ * The last step in building a fault. To inject the fault, call {@link #once()}, {@link #times}, {@link #lasting} or
+ * {@link #untilCleared()}. This class is immutable.
  *
  * @since 0.1
  */
@@ -18,32 +18,32 @@ public final class FaultOrder {
         this.spec = spec;
     }
 
-    /** Delays the effect by this time, in real time even if the registry's clock stands still. */
+    /** Delays the effect by a fixed duration. The delay uses real time, even if the registry has a virtual clock. */
     public FaultOrder after(Duration delay) {
         return after(delay, delay);
     }
 
-    /** Delays the effect by a random time between the two, uniformly distributed. */
+    /** Delays the effect by a random duration, uniformly distributed between the given bounds. */
     public FaultOrder after(Duration shortest, Duration longest) {
         return new FaultOrder(faults, with(shortest, longest, spec.times(), spec.lasting()));
     }
 
-    /** Affects the next matching request. */
+    /** Injects the fault into the next matching request. */
     public Fault once() {
         return times(1);
     }
 
-    /** Affects the next {@code requests} matching requests. */
+    /** Injects the fault into the given number of matching requests. */
     public Fault times(int requests) {
         return faults.order(with(spec.minDelay(), spec.maxDelay(), requests, Optional.empty()));
     }
 
-    /** Affects all matching requests for this time, by the registry's clock. */
+    /** Injects the fault into all matching requests for the given duration, measured on the registry's clock. */
     public Fault lasting(Duration duration) {
         return faults.order(with(spec.minDelay(), spec.maxDelay(), Integer.MAX_VALUE, Optional.of(duration)));
     }
 
-    /** Affects all matching requests until {@link Fault#clear()} or {@link Faults#clear()}. */
+    /** Injects the fault into all matching requests until you call {@link Fault#clear()} or {@link Faults#clear()}. */
     public Fault untilCleared() {
         return faults.order(spec);
     }

@@ -9,16 +9,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A fault as values: which requests it affects, how, and for how long. {@link Faults#on} builds one in words.
- * Immutable.
+ * An immutable definition of a fault. {@link Faults#on} offers a fluent way to create a definition.
  *
- * @param pattern the requests it may affect
- * @param share the share of these requests that it affects, above 0 and at most 1
- * @param effect what happens to them
- * @param minDelay the shortest delay before the effect, at least 0
- * @param maxDelay the longest delay; delays are distributed uniformly between the two
+ * @param pattern the requests that the fault may affect
+ * @param share the fraction of matching requests to affect, greater than 0 and at most 1
+ * @param effect the effect on each affected request
+ * @param minDelay the minimum delay before the effect, at least 0
+ * @param maxDelay the upper bound of the uniformly distributed delay
  * @param times the maximum number of affected requests, at least 1
- * @param lasting how long it affects requests, by the registry's clock; empty for no limit
+ * @param lasting how long the fault is active on the registry's clock, or empty for no limit
  * @since 0.1
  */
 public record FaultSpec(
@@ -31,10 +30,10 @@ public record FaultSpec(
         Optional<Duration> lasting) {
 
     /**
-     * Checks all values.
+     * Creates a fault definition.
      *
-     * @throws IllegalArgumentException if a value violates its rule, or the effect does not apply to one of the
-     *     pattern's operations
+     * @throws IllegalArgumentException if a value is out of range, or an operation in the pattern does not support the
+     *     effect
      */
     public FaultSpec {
         Require.that(share > 0 && share <= 1, "share", share, "above 0 and at most 1");
@@ -47,7 +46,7 @@ public record FaultSpec(
         Require.that(others.isEmpty(), "effect", effect, "one that applies to " + others);
     }
 
-    /** A text such as {@code heartbeat of order-service: respond 503}. */
+    /** Returns a description such as {@code heartbeat of order-service: respond 503}. */
     @Override
     public String toString() {
         String delay = maxDelay.isZero() ? "" : " after " + minDelay.toMillis() + " to " + maxDelay.toMillis() + " ms";

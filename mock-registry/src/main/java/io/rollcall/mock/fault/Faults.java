@@ -5,34 +5,36 @@ import io.rollcall.mock.request.RequestPattern;
 import java.util.List;
 
 /**
- * Injects faults into a registry's responses to its clients.
+ * The API for injecting faults into a registry's responses.
  *
  * <pre>{@code
  * registry.faults().on(HEARTBEAT).respond(404).once();
  * registry.faults().on(INSTANCES).service("user-service").share(0.3).delay(Duration.ofMillis(200)).untilCleared();
  *
  * try (Fault frozen = registry.faults().freezePushes()) {
- *     // streams stay open and silent
+ *     // event streams stay open but deliver no changes
  * }
  * }</pre>
  *
- * <p>If several faults match a request, the newest one affects it. Shares and delays depend on a seed
- * ({@link io.rollcall.mock.MockRegistryBuilder#faultSeed}), so that the same requests in the same order have the same
- * faults in each run. Faults survive a restart of the registry. The registry's page, its probes and its metrics are
- * never affected.
+ * <p>If several faults match a request, the newest fault applies. Random choices use {@link
+ * io.rollcall.mock.MockRegistryBuilder#faultSeed}, so the same request sequence gets the same faults in every run.
+ * Faults survive a restart of the registry. Faults never affect the web UI, the health probes or the metrics endpoint.
  *
- * <p><b>Concurrency.</b> Threadsafe. A request reads one volatile field while there is no fault.
+ * <p><b>Concurrency.</b> Implementations are thread-safe. If no fault is active, the overhead per request is one
+ * volatile read.
  *
  * @since 0.1
  */
 public interface Faults {
 
-    /** Starts a fault for requests with one of these operations; without any, for all operations of the contract. */
+    /**
+     * Starts building a fault for the given operations. If you pass no operations, the fault applies to all operations.
+     */
     default FaultBuilder on(Operation... operations) {
         return on(operations.length == 0 ? RequestPattern.any() : RequestPattern.of(operations));
     }
 
-    /** Starts a fault for matching requests. */
+    /** Starts building a fault for requests that match the pattern. */
     default FaultBuilder on(RequestPattern pattern) {
         return new FaultBuilder(this, pattern);
     }
@@ -41,14 +43,14 @@ public interface Faults {
     Fault order(FaultSpec spec);
 
     /**
-     * Stops pushing changes, while event streams stay open and keep sending comments. When this fault is cleared, each
-     * stream receives the missed changes. A stream that is opened meanwhile receives the current snapshots.
+     * Suspends push events. Event streams stay open and still receive keep-alive comments. Newly opened streams still
+     * receive their initial snapshots. When you clear the fault, each stream receives the changes that it missed.
      */
     Fault freezePushes();
 
-    /** The faults that may affect further requests, the newest first. */
+    /** Returns the active faults, newest first. */
     List<Fault> active();
 
-    /** Ends all faults. */
+    /** Removes all faults. */
     void clear();
 }

@@ -1,4 +1,4 @@
-/** Faults that a registry injects into its responses, for tests of its clients. */
+/** Fault injection for testing registry clients. Start with {@link io.rollcall.mock.fault.Faults}. */
 @NullMarked
 package io.rollcall.mock.fault;
 

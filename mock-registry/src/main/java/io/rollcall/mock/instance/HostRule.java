@@ -7,11 +7,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Which hosts an instance may have: a host name, an IPv4 or an IPv6 address. Unspecified, link-local, multicast and
- * broadcast addresses are refused, even if embedded in IPv6 addresses: no instance can be called there, and some of
- * them reach other services of the caller's machine or cloud. Loopback is allowed. A name whose last label is a number
- * is refused, because URL parsers and resolvers interpret it as an IPv4 address, each in its own way. Names are not
- * resolved.
+ * Validates the host name or IP address of an instance, without resolving names.
+ *
+ * <p>Unspecified, link-local, multicast and broadcast addresses are rejected, even when embedded in an IPv6 address.
+ * Such addresses could direct clients to internal services of their machine or cloud. Loopback addresses are allowed.
+ * Names that end in a numeric label are rejected, because URL parsers interpret them inconsistently as IPv4 addresses.
  */
 final class HostRule {
     private static final int MAX_LENGTH = 253;
@@ -20,12 +20,12 @@ final class HostRule {
     private static final Pattern NUMERIC_END = Pattern.compile("(.*\\.)?([0-9]+|0[xX][0-9A-Fa-f]*)\\.?");
     private static final String OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])";
     private static final String IPV4 = "(" + OCTET + "\\.){3}" + OCTET;
-    /** As in RFC 4291, section 2.2. Stricter than the JDK, which takes longer groups and octets. */
+    /** The address syntax of RFC 4291, section 2.2. The JDK is more lenient and accepts longer groups and octets. */
     private static final Pattern ADDRESS =
             Pattern.compile(IPV4 + "|([0-9A-Fa-f]{0,4}:){2,8}([0-9A-Fa-f]{0,4}|" + IPV4 + ")");
-    /** Unspecified and broadcast IPv4 addresses. */
+    /** Matches unspecified and broadcast IPv4 addresses in hexadecimal notation. */
     private static final Pattern UNUSABLE = Pattern.compile("00.{6}|f{8}");
-    /** IPv6 addresses that embed an IPv4 address: 6to4 (RFC 3056), IPv4-compatible and NAT64 ones. */
+    /** Matches IPv6 addresses that embed an IPv4 address: 6to4 (RFC 3056), IPv4-compatible and NAT64. */
     private static final Pattern EMBEDDING = Pattern.compile("(2002|0{24}|0064ff9b0{16})(?<ipv4>.{8}).*");
 
     private HostRule() {}
@@ -40,7 +40,7 @@ final class HostRule {
 
     private static boolean isUsable(String text) {
         try {
-            return ADDRESS.matcher(text).matches() && isUsable(InetAddress.getByName(text)); // Resolves no address.
+            return ADDRESS.matcher(text).matches() && isUsable(InetAddress.getByName(text)); // A literal needs no DNS.
         } catch (UnknownHostException noAddress) {
             return false;
         }

@@ -3,25 +3,27 @@ package io.rollcall.mock.instance;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Where a registry gets instances that do not register with it: a relay's, in another registry. It lists them with
- * {@link io.rollcall.mock.MockRegistry#hold}. Threadsafe; no method may block.
+ * An external source of instances for a registry. For example, a relay uses its upstream registry as a source. The
+ * source publishes instances by calling {@link io.rollcall.mock.MockRegistry#hold}. Implementations must be thread-safe
+ * and must not block.
  *
  * @since 0.1
  */
 public interface InstanceSource {
     /**
-     * A client asks for the instances of a service. The response waits until the stage completes. If there are no
-     * instances by then, and it was never told that there are none, the response says so.
+     * Loads the instances of a service when a client requests them. The registry delays its response until the returned
+     * stage completes. If the source has not published a list by then, the registry responds that the instances are not
+     * known yet.
      *
-     * @param service the service's name
-     * @return fails if the other registry does not respond
+     * @param service the service name
+     * @return a stage that completes exceptionally if the upstream registry does not respond
      */
     CompletionStage<?> load(String service);
 
     /**
-     * An instance of a service has registered, changed or left, or has sent its first heartbeat here.
+     * Notifies the source that an instance has registered, changed, left, or sent its first heartbeat to this registry.
      *
-     * @param service the service's name
+     * @param service the service name
      */
     void changed(String service);
 }

@@ -7,25 +7,26 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limits of everything that is registered. Each check returns the value, or throws {@link RefusedException}. The
- * SDK has its own limits; tests compare both with {@code mock-registry/contract/instance-limits.csv}.
+ * Validates the fields of a registration. Each check returns the valid value or throws {@link RefusedException}. The
+ * SDK enforces the same limits separately, and {@code mock-registry/contract/instance-limits.csv} holds the test cases
+ * for both.
  */
 public final class InstanceValidator {
-    /** The longest service name or instance id, in characters. */
+    /** The maximum length of a service name or instance ID, in characters. */
     public static final int MAX_NAME_LENGTH = 128;
-    /** The most metadata entries of one instance. */
+    /** The maximum number of metadata entries per instance. */
     public static final int MAX_METADATA_ENTRIES = 64;
-    /** The longest metadata key, in characters. */
+    /** The maximum length of a metadata key, in characters. */
     public static final int MAX_KEY_LENGTH = 128;
-    /** The longest metadata value, in characters. */
+    /** The maximum length of a metadata value, in characters. */
     public static final int MAX_VALUE_LENGTH = 1_024;
-    /** The largest weight. The smallest is 0, which is "no new traffic". */
+    /** The maximum weight of an instance. An instance with the minimum weight, 0, receives no new traffic. */
     public static final int MAX_WEIGHT = 10_000;
 
     private static final String NO_CONTROL = " characters, none a control character or half a surrogate pair";
     private static final int MAX_PORT = 65_535;
     private static final String ID_SIGNS = "._-";
-    /** Dubbo's names have colons, and Nacos writes a group before {@code @@}. */
+    /** Dubbo service names contain colons, and Nacos separates the group from the name with {@code @@}. */
     private static final String SERVICE_SIGNS = "._-:@";
 
     private static final String HOST_RULE = "a host name or an IP address, without brackets or scope;"
@@ -35,22 +36,22 @@ public final class InstanceValidator {
     private InstanceValidator() {}
 
     /**
-     * Checks a service's name.
+     * Validates a service name. A valid name has 1 to 128 characters from {@code A-Z a-z 0-9 . _ - : @}. The names
+     * {@code .} and {@code ..} are invalid because they are special in URL paths.
      *
-     * @param field the field's name, for the message
-     * @throws RefusedException unless the name is 1 to 128 characters of {@code A-Z a-z 0-9 . _ - : @}, and neither
-     *     {@code .} nor {@code ..}, which have a meaning in the path of a URL
+     * @param field the field name to use in the error message
+     * @throws RefusedException if the name is invalid
      */
     public static String service(String field, @Nullable String name) {
         return name(field, name, SERVICE_SIGNS);
     }
 
     /**
-     * Checks an instance's id.
+     * Validates an instance ID. A valid ID has 1 to 128 characters from {@code A-Z a-z 0-9 . _ -}. The IDs {@code .}
+     * and {@code ..} are invalid because they are special in URL paths.
      *
-     * @param field the field's name, for the message
-     * @throws RefusedException unless the id is 1 to 128 characters of {@code A-Z a-z 0-9 . _ -}, and neither {@code .}
-     *     nor {@code ..}, which have a meaning in the path of a URL
+     * @param field the field name to use in the error message
+     * @throws RefusedException if the ID is invalid
      */
     public static String id(String field, @Nullable String id) {
         return name(field, id, ID_SIGNS);
@@ -66,8 +67,8 @@ public final class InstanceValidator {
     }
 
     /**
-     * A valid id for any text: the text itself if it is valid; otherwise the text is shortened, has {@code -} for each
-     * other character, and ends with a checksum, so that different texts have different ids.
+     * Converts any string to a valid instance ID. A valid ID is returned unchanged. Otherwise, this method truncates
+     * the string, replaces invalid characters with {@code -}, and appends a checksum to avoid collisions.
      */
     public static String legalId(String text) {
         if (isName(text, ID_SIGNS)) {
@@ -81,10 +82,10 @@ public final class InstanceValidator {
     }
 
     /**
-     * Checks an address. It becomes part of callers' URLs, so a character with a meaning in URLs is refused.
+     * Validates a host name or IP address. Clients insert the host into URLs, so URL delimiters are rejected.
      *
-     * @throws RefusedException unless the host is a host name, an IPv4 or an IPv6 address; also for unspecified,
-     *     link-local, multicast and broadcast addresses
+     * @throws RefusedException if the host is malformed, or is an unspecified, link-local, multicast or broadcast
+     *     address
      */
     public static String host(@Nullable String host) {
         if (host == null || !HostRule.isLegal(host)) {
@@ -94,9 +95,9 @@ public final class InstanceValidator {
     }
 
     /**
-     * Checks a port.
+     * Validates a port.
      *
-     * @throws RefusedException unless the port is 1 to 65535
+     * @throws RefusedException if the port is not between 1 and 65535
      */
     public static int port(long port) {
         if (port < 1 || port > MAX_PORT) {
@@ -106,18 +107,18 @@ public final class InstanceValidator {
     }
 
     /**
-     * Checks a port that was sent as text.
+     * Parses and validates a port.
      *
-     * @throws RefusedException unless the text is a number from 1 to 65535
+     * @throws RefusedException if the string is not a number between 1 and 65535
      */
     public static int port(String digits) {
         return port(digits.matches("[0-9]{1,9}") ? Long.parseLong(digits) : -1);
     }
 
     /**
-     * Checks a generation or a timestamp.
+     * Validates a generation or a timestamp.
      *
-     * @param field the field's name, for the message
+     * @param field the field name to use in the error message
      * @throws RefusedException if the number is negative
      */
     public static long notNegative(String field, long number) {
@@ -128,11 +129,11 @@ public final class InstanceValidator {
     }
 
     /**
-     * Checks all metadata and copies it.
+     * Validates and copies the metadata of an instance.
      *
      * @return an immutable copy
-     * @throws RefusedException if there are too many entries, an entry is too long, has an empty key or contains
-     *     control characters, or {@code weight} is not a whole number from 0 to 10,000
+     * @throws RefusedException if the metadata exceeds a size limit, contains an empty key or a control character, or
+     *     has a {@code weight} that is not an integer between 0 and 10,000
      */
     public static Map<String, String> metadata(Map<String, String> metadata) {
         Map<String, String> copy = Map.copyOf(metadata);
@@ -145,9 +146,10 @@ public final class InstanceValidator {
     }
 
     /**
-     * Checks the key of a metadata entry.
+     * Validates a metadata key.
      *
-     * @throws RefusedException unless the key is 1 to 128 characters of text
+     * @throws RefusedException if the key is empty, is longer than 128 characters, or contains a control character or
+     *     unpaired surrogate
      */
     public static String metadataKey(String key) {
         if (key.isEmpty() || key.length() > MAX_KEY_LENGTH || isNotText(key)) {
@@ -166,12 +168,12 @@ public final class InstanceValidator {
         }
     }
 
-    /** Whether a text is a weight: a whole number from 0 to {@link #MAX_WEIGHT}. */
+    /** Returns whether the string is an integer between 0 and {@link #MAX_WEIGHT}. */
     public static boolean isWeight(String value) {
         return WEIGHT.matcher(value).matches() && Integer.parseInt(value) <= MAX_WEIGHT;
     }
 
-    /** A lone surrogate cannot be encoded as UTF-8: one instance with it would break the list of its whole service. */
+    /** An unpaired surrogate cannot be encoded as UTF-8, and would corrupt the instance list of the whole service. */
     private static boolean isNotText(String text) {
         return text.codePoints()
                 .anyMatch(c -> Character.isISOControl(c) || (c <= 0xFFFF && Character.isSurrogate((char) c)));

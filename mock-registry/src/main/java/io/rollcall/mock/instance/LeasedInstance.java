@@ -1,12 +1,12 @@
 package io.rollcall.mock.instance;
 
 /**
- * An instance with a lease, which some client renews.
+ * A registered instance whose lease must be renewed by heartbeats.
  *
  * @param instance the instance
- * @param heardHere whether the instance itself has sent a request to this registry within a ttl; false if only another
- *     relay vouches for it
- * @param drained whether its status is that of {@link io.rollcall.mock.MockRegistry#drain}, whatever it reports
+ * @param heardHere whether the instance contacted this registry directly within the last TTL; false if only another
+ *     relay renews its lease
+ * @param drained whether {@link io.rollcall.mock.MockRegistry#drain} overrides the status that the instance reports
  * @since 0.1
  */
 public record LeasedInstance(RegisteredInstance instance, boolean heardHere, boolean drained) {}

@@ -5,8 +5,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registry refused a request, and nothing has changed. The message has the form {@code field: value (expected:
- * rule)}.
+ * Thrown when the registry rejects a request. The message has the format {@code field: value (expected: rule)}.
  *
  * @since 0.1
  */
@@ -29,32 +28,32 @@ public final class RefusedException extends RuntimeException {
         this.holder = holder;
     }
 
-    /** Why the registry refused. */
+    /** The reason why the registry rejected a request. */
     public enum Reason {
-        /** A value violates its rule. */
+        /** The request contains an invalid value. */
         INVALID,
         /** A newer generation of the instance is registered. */
         OLDER_GENERATION,
-        /** There is no room for another instance. */
+        /** The registry has reached a capacity limit. */
         FULL
     }
 
     /**
-     * The process that owns an instance id.
+     * The process that currently owns an instance ID.
      *
-     * @param generation its generation
-     * @param age the minimum time for which it has been registered
-     * @param left the time until its lease ends, unless it is renewed
+     * @param generation the generation of the process
+     * @param age a lower bound on how long the process has been registered
+     * @param left the remaining time of the lease
      * @since 0.1
      */
     public record Holder(long generation, Duration age, Duration left) {}
 
     /**
-     * Creates an exception for a value that violates its rule.
+     * Creates an exception for an invalid value.
      *
-     * @param field the field's name, as on the wire
-     * @param value the given value; shown shortened, as printable text
-     * @param rule what is expected
+     * @param field the field name in the wire protocol
+     * @param value the invalid value, which is truncated and sanitized for the message
+     * @param rule a description of the valid values
      */
     public static RefusedException invalid(String field, @Nullable Object value, String rule) {
         return new RefusedException(
@@ -62,10 +61,10 @@ public final class RefusedException extends RuntimeException {
     }
 
     /**
-     * Creates an exception for a registration whose id belongs to a newer generation.
+     * Creates an exception for a registration whose instance ID is owned by a newer generation.
      *
-     * @param generation the given generation
-     * @param holder the registered process
+     * @param generation the generation in the rejected request
+     * @param holder the process that owns the instance ID
      */
     public static RefusedException olderGeneration(long generation, Holder holder) {
         return new RefusedException(
@@ -73,44 +72,44 @@ public final class RefusedException extends RuntimeException {
                 "generation",
                 Long.toString(generation),
                 "at least " + holder.generation(),
-                "A newer process owns this instance id: stop this one, or give it its own id. If that process has"
-                        + " ended, its lease ends in "
-                        + holder.left().plusMillis(999).toSeconds() + " s: register again then.",
+                "A newer process owns this instance id. Stop this process or give it a different id. If the newer"
+                        + " process has exited, register again when its lease expires in "
+                        + holder.left().plusMillis(999).toSeconds() + " s.",
                 holder);
     }
 
     /**
-     * Creates an exception for what has no room.
+     * Creates an exception for a request that exceeds a capacity limit.
      *
-     * @param what is full, and how
-     * @param maximum how much the registry takes
-     * @param action what the client can do about it, as a sentence
+     * @param what a description of the exhausted resource
+     * @param maximum the limit, including its unit
+     * @param action a sentence that tells the client how to resolve the problem
      */
     public static RefusedException full(String field, String what, String maximum, String action) {
         return new RefusedException(Reason.FULL, field, what, "at most " + maximum, action, null);
     }
 
-    /** Why the registry refused. */
+    /** Returns the reason why the registry rejected the request. */
     public Reason reason() {
         return reason;
     }
 
-    /** The invalid field, as on the wire; null if there is not a single one. */
+    /** Returns the wire protocol name of the invalid field, or null if no single field is at fault. */
     public @Nullable String field() {
         return field;
     }
 
-    /** The rule; null if the field has no rule. */
+    /** Returns a description of the valid values, or null if no rule applies. */
     public @Nullable String rule() {
         return rule;
     }
 
-    /** What the client can do about it, as a sentence. */
+    /** Returns a sentence that tells the client how to resolve the problem. */
     public String action() {
         return action;
     }
 
-    /** The process that owns the id; null unless a newer generation is registered. */
+    /** Returns the process that owns the instance ID, or null if the reason is not {@link Reason#OLDER_GENERATION}. */
     public @Nullable Holder holder() {
         return holder;
     }

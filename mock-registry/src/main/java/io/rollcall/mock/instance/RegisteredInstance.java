@@ -3,17 +3,17 @@ package io.rollcall.mock.instance;
 import java.util.Map;
 
 /**
- * A registered instance: an immutable value that has passed all checks.
+ * An immutable, validated instance in the registry.
  *
- * @param serviceName the service it belongs to
- * @param id its identity within the service
- * @param ip its host name, IPv4 or IPv6 address, without brackets
- * @param port its port, 1 to 65535
- * @param secure whether callers are to use TLS
- * @param status the status that it last reported
- * @param generation a number that rises with each start of its process
- * @param timestamp when it registered, in milliseconds since the epoch
- * @param metadata version, env, zone, weight and any other entries; immutable
+ * @param serviceName the name of the service
+ * @param id the instance ID, which is unique within the service
+ * @param ip the host name, IPv4 address, or IPv6 address without brackets
+ * @param port the port, from 1 to 65535
+ * @param secure whether clients must connect with TLS
+ * @param status the last reported status
+ * @param generation a number that increases each time the instance's process starts
+ * @param timestamp the registration time, in milliseconds since the epoch
+ * @param metadata an immutable map with entries such as version, env, zone and weight
  * @since 0.1
  */
 public record RegisteredInstance(
@@ -28,9 +28,9 @@ public record RegisteredInstance(
         Map<String, String> metadata) {
 
     /**
-     * Checks and copies the values.
+     * Creates an instance with a copy of the metadata.
      *
-     * @throws RefusedException if a value violates its rule
+     * @throws RefusedException if a value is invalid
      */
     public RegisteredInstance {
         InstanceValidator.service("serviceName", serviceName);
@@ -42,12 +42,12 @@ public record RegisteredInstance(
         metadata = InstanceValidator.metadata(metadata);
     }
 
-    /** This instance with another status. */
+    /** Returns a copy of this instance with the given status. */
     public RegisteredInstance withStatus(RegisteredStatus newStatus) {
         return new RegisteredInstance(serviceName, id, ip, port, secure, newStatus, generation, timestamp, metadata);
     }
 
-    /** This instance with another registration time, in milliseconds since the epoch. */
+    /** Returns a copy of this instance with the given registration time, in milliseconds since the epoch. */
     public RegisteredInstance withTimestamp(long newTimestamp) {
         return new RegisteredInstance(serviceName, id, ip, port, secure, status, generation, newTimestamp, metadata);
     }

@@ -1,11 +1,11 @@
 package io.rollcall.mock.instance;
 
 /**
- * A service that has instances.
+ * A summary of a service that has registered instances.
  *
- * @param name the service's name
- * @param instances its number of instances, at least 1
- * @param revision a number that rises with each change of this service
+ * @param name the service name
+ * @param instances the number of instances, at least 1
+ * @param revision a number that increases with each change to the service
  * @since 0.1
  */
 public record RegisteredService(String name, int instances, long revision) {}

@@ -1,17 +1,17 @@
 package io.rollcall.mock.instance;
 
 /**
- * The status that an instance reports. The registry only passes it on to callers.
+ * The status that an instance reports. The registry passes the status on to clients.
  *
  * @since 0.1
  */
 public enum RegisteredStatus {
-    /** Registered, not ready for traffic yet. */
+    /** The instance is registered but not yet ready for traffic. */
     STARTING,
-    /** Ready. */
+    /** The instance is ready for traffic. */
     UP,
-    /** Finishes its current calls; accepts no new ones. */
+    /** The instance is completing its current calls and should receive no new calls. */
     DRAINING,
-    /** Unable to serve. */
+    /** The instance cannot serve requests. */
     DOWN
 }

@@ -6,7 +6,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request to register an instance. Immutable; its values were checked when it was built.
+ * An immutable, validated request to register an instance.
  *
  * <pre>{@code
  * registry.register(RegistrationRequest.of("orders", "10.0.0.5", 8080).metadata("version", "1.4.0").build());
@@ -24,36 +24,36 @@ public final class RegistrationRequest {
     }
 
     /**
-     * A builder for a request.
+     * Returns a builder for a registration request.
      *
-     * @param serviceName the service's name
-     * @param ip the instance's host name, IPv4 or IPv6 address
-     * @param port the instance's port
+     * @param serviceName the service name
+     * @param ip the host name or IP address of the instance
+     * @param port the port of the instance
      */
     public static Builder of(String serviceName, String ip, int port) {
         return new Builder(serviceName, ip, port);
     }
 
     /**
-     * A request to register an existing instance again.
+     * Creates a request that registers an existing instance again.
      *
-     * @param instance the instance, with its id, generation and timestamp
+     * @param instance the instance, whose ID, generation and timestamp are preserved
      */
     public static RegistrationRequest again(RegisteredInstance instance) {
         return new RegistrationRequest(instance, true);
     }
 
-    /** The requested instance. Its timestamp is valid only if {@link #timed()}. */
+    /** Returns the instance to register. The instance's timestamp is meaningful only if {@link #timed()} is true. */
     public RegisteredInstance instance() {
         return instance;
     }
 
-    /** Whether the request has a timestamp. Otherwise the registry's own time is used. */
+    /** Returns whether the request has an explicit timestamp. If not, the registry uses its own clock. */
     public boolean timed() {
         return timed;
     }
 
-    /** Builds a {@link RegistrationRequest}. Not threadsafe. */
+    /** A builder for a {@link RegistrationRequest}. This class is not thread-safe. */
     public static final class Builder {
         private final String serviceName;
         private final String ip;
@@ -72,56 +72,60 @@ public final class RegistrationRequest {
         }
 
         /**
-         * The instance's identity. By default, the registry derives it from service, address and port
-         * ({@code orders-10.0.0.5-8080}), so that the same address and port mean the same instance. Callers count an
-         * address once, whatever the ids.
+         * Sets the instance ID. The default ID combines the service, address and port, as in {@code
+         * orders-10.0.0.5-8080}. Clients treat registrations with the same address and port as one instance, even if
+         * the IDs differ.
          */
         public Builder id(@Nullable String newId) {
             this.id = newId;
             return this;
         }
 
-        /** Whether callers are to use TLS. Default: false. */
+        /** Sets whether clients must connect with TLS. The default is false. */
         public Builder secure(boolean tls) {
             this.secure = tls;
             return this;
         }
 
-        /** The instance's status. Default: {@link RegisteredStatus#UP}. */
+        /** Sets the status of the instance. The default is {@link RegisteredStatus#UP}. */
         public Builder status(RegisteredStatus newStatus) {
             this.status = newStatus;
             return this;
         }
 
-        /** The generation, which rises with each start of the process; at least 0. Default: 0. */
+        /** Sets the generation, a non-negative number that increases each time the process starts. The default is 0. */
         public Builder generation(long number) {
             this.generation = number;
             return this;
         }
 
         /**
-         * When the instance registered, in milliseconds since the epoch. Default: null, the registry's current time.
+         * Sets the registration time, in milliseconds since the epoch. The default is null, which uses the registry's
+         * clock.
          */
         public Builder timestamp(@Nullable Long epochMillis) {
             this.timestamp = epochMillis;
             return this;
         }
 
-        /** Sets the version that routes match, such as {@code 2.0.0}. The same as {@code metadata("version", …)}. */
+        /**
+         * Sets the version for routing rules to match, such as {@code 2.0.0}. This is a shortcut for {@code
+         * metadata("version", …)}.
+         */
         public Builder version(String version) {
             return metadata("version", version);
         }
 
-        /** Adds one metadata entry, or replaces the entry with that key. */
+        /** Adds a metadata entry, replacing any entry with the same key. */
         public Builder metadata(String key, String value) {
             metadata.put(key, value);
             return this;
         }
 
         /**
-         * The request.
+         * Builds the request.
          *
-         * @throws RefusedException if a value violates its rule
+         * @throws RefusedException if a value is invalid
          */
         public RegistrationRequest build() {
             Long time = timestamp;

@@ -1,4 +1,7 @@
-/** What services register: immutable values, their limits, and how a violation is reported. */
+/**
+ * The immutable model of registered instances, and its validation. Start with {@link
+ * io.rollcall.mock.instance.RegistrationRequest}.
+ */
 @NullMarked
 package io.rollcall.mock.instance;
 

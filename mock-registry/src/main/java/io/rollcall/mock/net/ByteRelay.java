@@ -6,7 +6,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.function.IntConsumer;
 
-/** Copies bytes from one socket to another, and the end of input too. Confined to the proxy's thread. */
+/** Copies bytes from one socket to another and propagates the end of the stream. Confined to the proxy's thread. */
 final class ByteRelay {
     private static final int BUFFER = 16 * 1024;
 
@@ -17,7 +17,7 @@ final class ByteRelay {
     private boolean inputEnded;
     private boolean finished;
 
-    /** @param whenRead receives the size of each piece that has arrived */
+    /** @param whenRead receives the number of bytes after each read */
     ByteRelay(SocketChannel from, SocketChannel to, IntConsumer whenRead) {
         this.from = from;
         this.to = to;

@@ -5,11 +5,11 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 
 /**
- * Keeps a port without listening on it: connections to it are refused, and it is not assigned as a free port. So a
- * server that is temporarily down gets its port back, and a test that calls a closed port does not reach another
- * server.
+ * A port that is bound but does not accept connections. The operating system refuses connections to the port and does
+ * not assign it as a free port. Use this class to reserve the port of a stopped server, or to test connection failures
+ * reliably.
  *
- * <p><b>Concurrency.</b> Threadsafe.
+ * <p><b>Concurrency.</b> This class is thread-safe.
  *
  * @since 0.1
  */
@@ -21,10 +21,10 @@ public final class HeldPort implements AutoCloseable {
     }
 
     /**
-     * Holds an address without a listener. Connections of a former listener may still be closing.
+     * Reserves an address. This method succeeds even if connections of a previous server are still closing.
      *
-     * @param address the address to hold; port 0 for any free port
-     * @throws IOException if there is a listener, or the address does not belong to this machine
+     * @param address the address to reserve, where port 0 selects a free port
+     * @throws IOException if a server is listening on the address, or the address is not local
      */
     public static HeldPort at(InetSocketAddress address) throws IOException {
         Socket socket = new Socket();
@@ -38,7 +38,7 @@ public final class HeldPort implements AutoCloseable {
         }
     }
 
-    /** The port. */
+    /** Returns the reserved port. */
     public int port() {
         return bound.getLocalPort();
     }

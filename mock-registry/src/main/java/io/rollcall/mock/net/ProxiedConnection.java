@@ -10,7 +10,7 @@ import java.nio.channels.SocketChannel;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
-/** One connection through the proxy: two sockets and a relay in each direction. Confined to the proxy's thread. */
+/** A client socket and a server socket that the proxy connects in both directions. Confined to the proxy's thread. */
 final class ProxiedConnection {
     private static final RegistryClock CLOCK = RegistryClock.system();
 
@@ -53,7 +53,7 @@ final class ProxiedConnection {
         return channel.register(selector, SelectionKey.OP_READ, this);
     }
 
-    /** Transfers what can be read and written now, unless it is stalled. */
+    /** Copies the available bytes in each direction that is not stalled. */
     void transfer() {
         if (stall.equals(Stall.BOTH)) {
             return;
@@ -86,7 +86,7 @@ final class ProxiedConnection {
     }
 
     /**
-     * What does not pass.
+     * The directions in which the proxy blocks data.
      *
      * @param requests whether the client's data is blocked
      * @param responses whether the server's data is blocked
@@ -106,7 +106,7 @@ final class ProxiedConnection {
         }
     }
 
-    /** Closes both sockets in good order if nothing was transferred for {@code idleNanos}. */
+    /** Closes both sockets gracefully if the connection has been idle for {@code idleNanos}. */
     void closeIfIdle(long idleNanos) {
         if (!stall.equals(Stall.NONE) || CLOCK.nanos() - lastTransferNanos < idleNanos) {
             return;
@@ -120,7 +120,7 @@ final class ProxiedConnection {
         }
     }
 
-    /** Closes both sockets with a reset. */
+    /** Closes both sockets with a TCP reset. */
     void reset() {
         closeHard(client);
         closeHard(server);
@@ -132,7 +132,7 @@ final class ProxiedConnection {
             channel.setOption(StandardSocketOptions.SO_LINGER, 0);
             channel.close();
         } catch (IOException e) {
-            // It is closed already.
+            // The socket is already closed.
         }
     }
 }

@@ -23,19 +23,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A proxy on loopback between a client and a server, with the faults of a network on demand: connections break, hang
- * half-open, are refused, or are accepted and never served. Bytes pass unchanged.
+ * A loopback TCP proxy that simulates network faults between a client and a server. The proxy can reset, stall or
+ * refuse connections. It never modifies the data.
  *
  * <pre>{@code
  * try (TcpProxy network = TcpProxy.to(registry.uri())) {
  *     Rollcall rollcall = Rollcall.connect(network.uri());
- *     network.stall();     // nothing gets through, and no connection is closed
+ *     network.stall();     // blocks all data but keeps connections open
  *     network.heal();
  * }
  * }</pre>
  *
- * <p><b>Concurrency.</b> Threadsafe. All sockets are confined to one thread, which executes commands; each method
- * returns when its command has been executed.
+ * <p><b>Concurrency.</b> This class is thread-safe. One thread owns all sockets and executes all commands. Each method
+ * blocks until its command has been executed.
  *
  * @since 0.1
  */
@@ -49,7 +49,7 @@ public final class TcpProxy implements AutoCloseable {
     private final LongAdder requests = new LongAdder();
     private final LongAdder bytes = new LongAdder();
     private @Nullable ServerSocketChannel listening;
-    /** Held while it refuses connections, so that no other process gets its port. */
+    /** Reserves the port while the proxy refuses connections, so that no other process can bind it. */
     private @Nullable HeldPort held;
 
     private Stall stalled = Stall.NONE;
@@ -68,27 +68,28 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     /**
-     * A proxy for {@code target} on a free port, without faults.
+     * Starts a proxy for {@code target} on a free port.
      *
-     * @throws UncheckedIOException if no socket can be opened
+     * @throws UncheckedIOException if the proxy cannot open a socket
      */
     public static TcpProxy to(InetSocketAddress target) {
         return of(target, "", 0);
     }
 
     /**
-     * The same on {@code port} of the loopback address: some clients derive a second port of a server from its first.
+     * Starts a proxy for {@code target} on the given loopback port. A fixed port helps with clients that derive a
+     * second port from the first.
      *
-     * @throws UncheckedIOException if the port is taken
+     * @throws UncheckedIOException if the port is in use
      */
     public static TcpProxy to(InetSocketAddress target, int port) {
         return of(target, "", port);
     }
 
     /**
-     * A proxy for the server of a URL, which must have a port.
+     * Starts a proxy for the server at the given URL. The URL must include a port.
      *
-     * @throws UncheckedIOException if no socket can be opened
+     * @throws UncheckedIOException if the proxy cannot open a socket
      */
     public static TcpProxy to(URI url) {
         return of(new InetSocketAddress(url.getHost(), url.getPort()), url.getRawPath(), 0);
@@ -102,45 +103,45 @@ public final class TcpProxy implements AutoCloseable {
         }
     }
 
-    /** The proxy's address. */
+    /** Returns the address that the proxy listens on. */
     public InetSocketAddress address() {
         return address;
     }
 
-    /** The address as an http URL, with the path of the target's URL. */
+    /** Returns the proxy's address as an HTTP URL, with the same path as the target URL. */
     public URI uri() {
         return URI.create("http://" + address.getAddress().getHostAddress() + ":" + address.getPort() + path);
     }
 
-    /** The number of open connections. */
+    /** Returns the number of open connections. */
     public int connections() {
         return ask(connections::size);
     }
 
-    /** How many pieces of data clients have sent; a small request usually arrives in one piece. */
+    /** Returns how many times the proxy has read data from clients. A small request usually takes one read. */
     public long requests() {
         return requests.sum();
     }
 
-    /** How many bytes have arrived from clients and servers. */
+    /** Returns the total number of bytes received from clients and servers. */
     public long bytes() {
         return bytes.sum();
     }
 
-    /** Breaks all connections with a reset. New ones are accepted. */
+    /** Resets all open connections. The proxy still accepts new connections. */
     public void cut() {
         execute(this::breakAll);
     }
 
     /**
-     * Closes the connections that were idle for {@code idle}, normally, like servers that keep idle connections only
-     * for a while. New connections are accepted.
+     * Gracefully closes the connections that have been idle for at least {@code idle}, to simulate a server's idle
+     * timeout. The proxy still accepts new connections.
      *
      * @return the number of closed connections
      */
     public int closeIdle(Duration idle) {
         return ask(() -> {
-            serveReady(); // what has arrived meanwhile is not idle, however late this thread is
+            serveReady(); // A connection with pending data is not idle, so transfer that data first.
             int before = connections.size();
             List.copyOf(connections).forEach(connection -> connection.closeIfIdle(idle.toNanos()));
             return before - connections.size();
@@ -148,32 +149,32 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     /**
-     * Blocks all data in both directions, without closing connections: open connections hang, new ones are accepted but
-     * never served. Data sent meanwhile arrives after {@link #heal()}.
+     * Blocks all data in both directions without closing connections. New connections are accepted but also stall. The
+     * blocked data is delivered after {@link #heal()}.
      */
     public void stall() {
         execute(() -> setStalled(Stall.BOTH));
     }
 
-    /** Blocks what clients send, as {@link #stall} does; what servers send passes. */
+    /** Blocks data from clients to the server without closing connections. Data from the server still passes. */
     public void stallRequests() {
         execute(() -> setStalled(new Stall(true, false)));
     }
 
-    /** Blocks what servers send, as {@link #stall} does; what clients send passes. */
+    /** Blocks data from the server to clients without closing connections. Data from clients still passes. */
     public void stallResponses() {
         execute(() -> setStalled(new Stall(false, true)));
     }
 
     /**
-     * Blocks all data on the open connections, without closing them, like a firewall that has lost their state. New
-     * connections work.
+     * Blocks all data on the open connections without closing them, to simulate a firewall that lost its connection
+     * state. New connections work normally.
      */
     public void strand() {
         execute(() -> List.copyOf(connections).forEach(connection -> connection.setStalled(Stall.BOTH)));
     }
 
-    /** Breaks all connections and refuses new ones, like a process that has ended. */
+    /** Resets all connections and refuses new connections, to simulate a crashed process. */
     public void refuse() {
         execute(() -> {
             breakAll();
@@ -183,9 +184,9 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     /**
-     * Ends the current fault.
+     * Removes the current fault and resumes forwarding data.
      *
-     * @throws UncheckedIOException if another process has taken its port since
+     * @throws UncheckedIOException if another process has bound the proxy's port
      */
     public void heal() {
         execute(() -> {
@@ -196,7 +197,7 @@ public final class TcpProxy implements AutoCloseable {
         });
     }
 
-    /** Breaks all connections and stops. Further commands do nothing. */
+    /** Resets all connections and stops the proxy. Subsequent commands have no effect. */
     @Override
     public void close() {
         execute(() -> {
@@ -241,9 +242,9 @@ public final class TcpProxy implements AutoCloseable {
                 executeCommands();
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("The proxy at " + address + " ended.", e);
+            throw new UncheckedIOException("The proxy at " + address + " failed", e);
         } finally {
-            // Later commands are executed by their callers and find nothing left to do.
+            // From now on, each calling thread runs its own command, which has no effect.
             ended = true;
             executeCommands();
         }
@@ -281,7 +282,7 @@ public final class TcpProxy implements AutoCloseable {
                 connection.setStalled(stalled);
             }
         } catch (IOException e) {
-            // The client or the server is gone already: there is nothing to connect.
+            // The client or the server has already disconnected.
         }
     }
 
@@ -309,7 +310,7 @@ public final class TcpProxy implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         listening = null;
-        serveReady(); // a closed channel releases its port when its key is dropped, with the next selection
+        serveReady(); // A closed channel releases its port only on the next select call.
     }
 
     private void holdPort() {
@@ -340,7 +341,7 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     private UncheckedIOException taken(IOException e) {
-        return new UncheckedIOException(address + ": taken by another process meanwhile", e);
+        return new UncheckedIOException(address + ": another process has bound this port", e);
     }
 
     private ServerSocketChannel listen(InetSocketAddress where) throws IOException {

@@ -1,4 +1,4 @@
-/** A network between a client and the registry, with faults on demand. */
+/** Simulates network faults between a client and a server. Start with {@link io.rollcall.mock.net.TcpProxy}. */
 @NullMarked
 package io.rollcall.mock.net;
 

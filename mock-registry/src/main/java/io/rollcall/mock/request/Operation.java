@@ -1,24 +1,24 @@
 package io.rollcall.mock.request;
 
 /**
- * The purpose of a request. The paths are from this registry's own contract; requests of Eureka's, Consul's or Nacos'
- * clients have the equivalent operation.
+ * The type of a registry request. Each constant corresponds to an endpoint of Rollcall's protocol. Requests from
+ * Eureka, Consul and Nacos clients map to the equivalent operation.
  *
  * @since 0.1
  */
 public enum Operation {
-    /** {@code POST /services/register}. */
+    /** Registers an instance with {@code POST /services/register}. */
     REGISTER,
-    /** {@code PUT /services/{service}/instances/{id}/heartbeat}. */
+    /** Renews a lease with {@code PUT /services/{service}/instances/{id}/heartbeat}. */
     HEARTBEAT,
-    /** {@code DELETE /services/{service}/instances/{id}}. */
+    /** Removes an instance with {@code DELETE /services/{service}/instances/{id}}. */
     DEREGISTER,
-    /** {@code GET /services/{service}/instances}. */
+    /** Lists the instances of a service with {@code GET /services/{service}/instances}. */
     INSTANCES,
-    /** {@code GET /services}. */
+    /** Lists the services with {@code GET /services}. */
     SERVICES,
-    /** {@code GET /services/leases}. */
+    /** Lists the leases with {@code GET /services/leases}. */
     LEASES,
-    /** {@code GET /services/events}: opens an event stream. */
+    /** Opens an event stream with {@code GET /services/events}. */
     EVENTS
 }

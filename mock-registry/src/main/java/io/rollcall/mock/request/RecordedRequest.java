@@ -4,14 +4,13 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A request that a registry has received, with its response. Immutable.
+ * An immutable record of a request that the registry received, and of its outcome.
  *
  * @param request the request
- * @param status the response's status; 0 without a response, because the connection was closed or the response is still
- *     pending
- * @param receivedAt when the request was received, by the registry's clock
- * @param took the time until its response was sent, or the connection was closed
- * @param fault the description of the fault that was injected; empty if there was none
+ * @param status the response status, or 0 if the response is pending or the connection closed without a response
+ * @param receivedAt the arrival time on the registry's clock
+ * @param took the time until the response was sent or the connection was closed
+ * @param fault the description of the injected fault, or an empty string if no fault applied
  * @since 0.1
  */
 public record RecordedRequest(RegistryRequest request, int status, Instant receivedAt, Duration took, String fault) {}

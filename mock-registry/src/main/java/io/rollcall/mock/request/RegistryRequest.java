@@ -4,18 +4,19 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The part of a client's request that {@link RequestPattern}s match. Immutable.
+ * The request attributes that a {@link RequestPattern} can match. This record is immutable.
  *
  * @param operation the operation
- * @param services the services in the request: one for most operations, any number for {@link Operation#EVENTS} and
- *     {@link Operation#LEASES}, none for {@link Operation#SERVICES} and for unreadable requests
- * @param instanceIds the instances in the request: one for most operations, several for a {@link Operation#HEARTBEAT}
- *     of a process that has several; none if the request concerns none, or the registry chooses the id
+ * @param services the services named in the request. Most operations name one service. {@link Operation#EVENTS} and
+ *     {@link Operation#LEASES} can name several. The list is empty for {@link Operation#SERVICES} and for malformed
+ *     requests.
+ * @param instanceIds the instance IDs named in the request. A batched {@link Operation#HEARTBEAT} names several IDs.
+ *     The list is empty if the request names no instance or the registry chooses the ID.
  * @param client the client's IP address
  * @since 0.1
  */
 public record RegistryRequest(Operation operation, List<String> services, List<String> instanceIds, String client) {
-    /** Copies the lists. */
+    /** Creates a request with immutable copies of the lists. */
     public RegistryRequest {
         Objects.requireNonNull(operation);
         services = List.copyOf(services);

@@ -11,19 +11,20 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Matches requests by operation, service, instance and client: for faults, and for assertions.
+ * A filter that matches requests by operation, service, instance and client. Use patterns to inject faults and to
+ * verify requests.
  *
  * <pre>{@code
  * registry.requests(RequestPattern.heartbeat("order-service"));
  * registry.requests(RequestPattern.of(Operation.INSTANCES, Operation.EVENTS).client("127.0.0.1"));
  * }</pre>
  *
- * <p>Immutable: each method returns a new pattern.
+ * <p>Patterns are immutable, so each method returns a new pattern.
  *
- * @param operations the matching operations, at least one
- * @param service null for any
- * @param instanceId null for any
- * @param client an IP address; null for any
+ * @param operations the operations to match, which must not be empty
+ * @param service the service name, or null to match any service
+ * @param instanceId the instance ID, or null to match any instance
+ * @param client the client's IP address, or null to match any client
  * @since 0.1
  */
 public record RequestPattern(
@@ -32,21 +33,21 @@ public record RequestPattern(
         @Nullable String instanceId,
         @Nullable String client) implements Predicate<RegistryRequest> {
 
-    /** Copies the operations. */
+    /** Creates a pattern with an immutable copy of the operations. */
     public RequestPattern {
         Require.that(!operations.isEmpty(), "operations", "none", "at least one");
         operations = Collections.unmodifiableSet(EnumSet.copyOf(operations));
     }
 
-    /** Matches every request of the contract. */
+    /** Matches every registry API request. */
     public static RequestPattern any() {
         return new RequestPattern(EnumSet.allOf(Operation.class), null, null, null);
     }
 
     /**
-     * Matches requests with one of these operations.
+     * Matches requests that have any of the given operations.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if no operation is given
      */
     public static RequestPattern of(Operation... operations) {
         return new RequestPattern(Set.copyOf(Arrays.asList(operations)), null, null, null);
@@ -57,7 +58,7 @@ public record RequestPattern(
         return of(Operation.REGISTER);
     }
 
-    /** Matches registrations of this service. */
+    /** Matches registrations of the given service. */
     public static RequestPattern register(String service) {
         return register().service(service);
     }
@@ -67,17 +68,17 @@ public record RequestPattern(
         return of(Operation.HEARTBEAT);
     }
 
-    /** Matches heartbeats of this service's instances. */
+    /** Matches heartbeats of the given service. */
     public static RequestPattern heartbeat(String service) {
         return heartbeat().service(service);
     }
 
-    /** Matches the removal of any instance. */
+    /** Matches deregistrations of any service. */
     public static RequestPattern deregister() {
         return of(Operation.DEREGISTER);
     }
 
-    /** Matches the removal of this service's instances. */
+    /** Matches deregistrations of the given service. */
     public static RequestPattern deregister(String service) {
         return deregister().service(service);
     }
@@ -87,32 +88,32 @@ public record RequestPattern(
         return of(Operation.INSTANCES);
     }
 
-    /** Matches queries for the instances of this service. */
+    /** Matches queries for the instances of the given service. */
     public static RequestPattern query(String service) {
         return query().service(service);
     }
 
-    /** Matches the opening of any event stream. */
+    /** Matches requests that open an event stream. */
     public static RequestPattern watch() {
         return of(Operation.EVENTS);
     }
 
-    /** Matches the opening of event streams that include this service. */
+    /** Matches requests that open an event stream for the given service. */
     public static RequestPattern watch(String service) {
         return watch().service(service);
     }
 
-    /** Only matches requests about this service. */
+    /** Returns a copy of this pattern that matches only requests for the given service. */
     public RequestPattern service(String name) {
         return new RequestPattern(operations, name, instanceId, client);
     }
 
-    /** Only matches requests about this instance. */
+    /** Returns a copy of this pattern that matches only requests for the given instance. */
     public RequestPattern instance(String id) {
         return new RequestPattern(operations, service, id, client);
     }
 
-    /** Only matches requests from this IP address. */
+    /** Returns a copy of this pattern that matches only requests from the given IP address. */
     public RequestPattern client(String address) {
         return new RequestPattern(operations, service, instanceId, address);
     }
@@ -125,7 +126,7 @@ public record RequestPattern(
                 && (client == null || client.equals(request.client()));
     }
 
-    /** A text such as {@code heartbeat of order-service}. */
+    /** Returns a description such as {@code heartbeat of order-service}. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();

@@ -1,4 +1,7 @@
-/** The requests of a registry's clients: operations, patterns, and recorded requests. */
+/**
+ * Recorded registry requests and the patterns that match them. Start with {@link
+ * io.rollcall.mock.request.RequestPattern}.
+ */
 @NullMarked
 package io.rollcall.mock.request;
 

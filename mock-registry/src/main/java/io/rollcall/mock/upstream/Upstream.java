@@ -3,27 +3,27 @@ package io.rollcall.mock.upstream;
 import java.util.List;
 
 /**
- * Running instances of a service. Their leases are renewed in this process, not by HTTP requests, so faults of the
- * registry do not affect them. Threadsafe.
+ * A group of stub HTTP servers that are registered as instances of a service. Their leases are renewed in-process, so
+ * injected registry faults do not affect them. Implementations are thread-safe.
  *
  * @since 0.1
  */
 public interface Upstream extends AutoCloseable {
 
-    /** The instances, including killed ones. */
+    /** Returns all instances, including killed instances. */
     List<UpstreamInstance> instances();
 
-    /** The instance at this index, from 0. */
+    /** Returns the instance at the given zero-based index. */
     default UpstreamInstance instance(int index) {
         return instances().get(index);
     }
 
-    /** How many requests all instances have received. */
+    /** Returns the total number of requests that the instances have received. */
     default long requests() {
         return instances().stream().mapToLong(UpstreamInstance::requests).sum();
     }
 
-    /** Stops and deregisters all instances; calling it again does nothing. */
+    /** Stops and deregisters all instances. Subsequent calls have no effect. */
     @Override
     void close();
 }

@@ -5,36 +5,36 @@ import java.net.URI;
 import java.time.Duration;
 
 /**
- * A running instance. Threadsafe.
+ * A stub HTTP server that is registered as an instance. Implementations are thread-safe.
  *
  * @since 0.1
  */
 public interface UpstreamInstance {
 
-    /** The instance's id in the registry. */
+    /** Returns the ID of this instance in the registry. */
     String id();
 
-    /** The instance's URL. */
+    /** Returns the base URL of this instance. */
     URI uri();
 
-    /** How many requests the instance has received. */
+    /** Returns how many requests this instance has received. */
     long requests();
 
-    /** Changes the response, see {@link io.rollcall.mock.UpstreamBuilder#respond}. */
+    /** Sets the status and body of subsequent responses. See {@link io.rollcall.mock.UpstreamBuilder#respond}. */
     void respond(int status, String body);
 
-    /** Changes the latency. */
+    /** Sets the delay of subsequent responses. */
     void latency(Duration duration);
 
-    /** Changes the status in the registry. The instance still serves requests. */
+    /** Sets the status of this instance in the registry. The instance continues to serve requests. */
     void status(RegisteredStatus status);
 
     /**
-     * Ends the instance, like {@code kill -9}: it closes its port and all connections, and its lease is no longer
-     * renewed. Calling this again does nothing.
+     * Simulates a crash, like {@code kill -9}. The instance closes its port and connections, and stops renewing its
+     * lease. Subsequent calls have no effect.
      */
     void kill();
 
-    /** Deregisters the instance and then ends it, if that has not happened yet. */
+    /** Deregisters this instance and then stops its server. */
     void stop();
 }

@@ -1,4 +1,4 @@
-/** Instances that are registered and serve HTTP, for tests of load balancing. */
+/** Stub HTTP servers for load balancing tests. Start with {@link io.rollcall.mock.upstream.Upstream}. */
 @NullMarked
 package io.rollcall.mock.upstream;
 

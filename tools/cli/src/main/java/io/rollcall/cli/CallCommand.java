@@ -25,14 +25,14 @@ import picocli.CommandLine.Parameters;
         description = "Calls http://SERVICE/path and shows the instance that responded. Exits with 1 if a call failed.",
         sortOptions = false)
 final class CallCommand extends ReadingCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "URL", description = "Such as http://user-service/users/42.")
+    @Parameters(paramLabel = "URL", description = "The URL to call, such as http://user-service/users/42.")
     private String url = "";
 
     @Option(
             names = {"-n", "--count"},
             paramLabel = "N",
             defaultValue = "1",
-            description = "The number of calls, one after the other. Default: 1.")
+            description = "The number of sequential calls. Default: 1.")
     private int count;
 
     @Mixin

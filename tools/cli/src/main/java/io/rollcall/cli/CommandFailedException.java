@@ -2,9 +2,9 @@ package io.rollcall.cli;
 
 import org.jspecify.annotations.Nullable;
 
-/** A command has failed. Its message is the one line that the user reads. */
+/** Thrown when a command fails. The command line prints the message as a single line. */
 public final class CommandFailedException extends RuntimeException {
-    /** A failure that {@code message} explains: what was tried, the rule, and the next step. */
+    /** Creates an exception. The message should say what failed, why, and what the user can do next. */
     public CommandFailedException(String message) {
         this(message, null);
     }

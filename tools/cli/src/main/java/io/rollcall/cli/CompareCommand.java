@@ -13,16 +13,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Parameters;
 
-/** Shows whether two registries have the same instances, while a fleet moves from one to the other. */
+/** Compares the instances in two registries, to verify a migration. */
 @Command(
         name = "compare",
         description = "Lists the instances that are up in only one of two registries. Exits with 0 if there are none.",
         sortOptions = false)
 final class CompareCommand extends ReadingCommand implements Callable<Integer> {
-    /** Consul lists its servers, which move nowhere. */
+    /** Consul lists its own servers under this service name. They are not part of a migration. */
     private static final String CONSULS_OWN = "consul";
 
-    @Parameters(paramLabel = "URL", description = "The other registry, with its credentials if it needs any.")
+    @Parameters(paramLabel = "URL", description = "The URL of the second registry, including any credentials.")
     private String other = "";
 
     @Override
@@ -48,7 +48,7 @@ final class CompareCommand extends ReadingCommand implements Callable<Integer> {
         return table.toString();
     }
 
-    /** An instance that is up in one registry only, as in the list that is the output of {@code --json}. */
+    /** An instance that is up in only one registry. {@code --json} prints a list of these rows. */
     record Row(String service, String id, String address, String registry) {}
 
     /** All instances that are up in a registry. */
@@ -72,7 +72,7 @@ final class CompareCommand extends ReadingCommand implements Callable<Integer> {
                     .map(instance -> new Row(instance.service(), instance.id(), instance.authority(), registry));
         }
 
-        /** It is the same instance if it has the same id or address, as for callers that read both registries. */
+        /** Instances match by ID or by address, as they do for clients that read both registries. */
         private static Stream<String> names(ServiceInstance instance) {
             return Stream.of(instance.id(), instance.authority()).map(name -> instance.service() + " " + name);
         }

@@ -12,11 +12,11 @@ import tools.jackson.databind.util.RawValue;
 @Command(
         name = "explain",
         description =
-                "Explains which instance a new caller without policies would call, and why the others are ruled out."
-                        + " A caller that runs knows more: /actuator/rollcall/explain/SERVICE in Spring, or explain() in Java.",
+                "Explains which instance a new client with default policies would call, and why other instances are excluded."
+                        + " For a running application, use /actuator/rollcall/explain/SERVICE in Spring, or explain() in Java.",
         sortOptions = false)
 final class ExplainCommand extends ReadingCommand implements Runnable {
-    @Parameters(paramLabel = "SERVICE", description = "The service's name.")
+    @Parameters(paramLabel = "SERVICE", description = "The service name.")
     private String service = "";
 
     @Mixin

@@ -11,11 +11,11 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Reports in one line on standard error why a command failed. */
+/** Prints the reason why a command failed as one line on standard error. */
 final class FailureLine {
     private FailureLine() {}
 
-    /** For invalid arguments. */
+    /** Reports invalid arguments and returns the exit code. */
     static int usage(ParameterException e, boolean debug) {
         CommandLine command = e.getCommandLine();
         print(command, withNextStep(e, command), e, debug);
@@ -23,7 +23,7 @@ final class FailureLine {
         return ExitCode.USAGE;
     }
 
-    /** For a failure while the command ran. */
+    /** Reports an exception from a running command and returns the exit code. */
     static int execution(Exception e, CommandLine command, boolean debug) {
         if (e instanceof IllegalArgumentException) {
             print(command, withNextStep(e, command), e, debug);
@@ -42,7 +42,7 @@ final class FailureLine {
     }
 
     private static String unexpected(Exception e) {
-        return "unexpected " + e.getClass().getSimpleName() + ": " + e.getMessage() + ". Next: repeat it with --debug";
+        return "unexpected " + e.getClass().getSimpleName() + ": " + e.getMessage() + ". Next: run the command again with --debug";
     }
 
     private static void print(CommandLine command, String message, Exception e, boolean debug) {
@@ -54,7 +54,7 @@ final class FailureLine {
         err.flush();
     }
 
-    /** The command's help, unless the message itself knows better. */
+    /** Appends a pointer to the command's help, unless the message already suggests a next step. */
     private static String withNextStep(Exception e, CommandLine command) {
         String message = String.valueOf(e.getMessage());
         return message.contains("Next: ")

@@ -15,17 +15,17 @@ import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Shows a fleet that has no registry, until Ctrl-C. */
+/** Shows the members of a gossip cluster until the user presses Ctrl-C. */
 @Command(
         name = "gossip",
         description = {
-            "Joins a fleet without a registry, and shows its members and services.",
-            "In a terminal the table is live. Elsewhere it is printed again when it has changed."
+            "Joins a gossip cluster and shows its members and services.",
+            "In a terminal, the table updates in place. Otherwise, the table is printed after each change."
         },
         sortOptions = false)
 final class GossipCommand implements Callable<Integer> {
     private static final long PERIOD_MILLIS = 500;
-    /** A terminal cannot go back further. */
+    /** A table that is taller than the terminal cannot be redrawn in place. */
     private static final int MOST_ROWS = 30;
 
     @Option(
@@ -33,8 +33,8 @@ final class GossipCommand implements Callable<Integer> {
             paramLabel = "HOSTS",
             defaultValue = "",
             description = {
-                "Some members, as in the registry's URL:",
-                "10.0.0.1,seeds.example?keyFile=FILE. Default: those on this machine."
+                "The seed members, as in a gossip:// URL:",
+                "10.0.0.1,seeds.example?keyFile=FILE. Default: the members on this machine."
             })
     private String join = "";
 

@@ -8,21 +8,21 @@ import java.util.Map;
 import okhttp3.Request;
 import picocli.CommandLine.Option;
 
-/** Request headers, in the form of curl's option. */
+/** The {@code --header} option, which uses the same syntax as curl. */
 final class HeaderOption {
     @Option(
             names = {"-H", "--header"},
             paramLabel = "NAME:VALUE",
-            description = "A request header, which routes can match; may be repeated.")
+            description = "A request header for routing rules to match. May be repeated.")
     private List<String> headers = new ArrayList<>();
 
-    /** Adds them to {@code request}. */
+    /** Adds the headers to {@code request}. */
     Request.Builder on(Request.Builder request) {
         headers.forEach(header -> request.header(name(header), value(header)));
         return request;
     }
 
-    /** A request context that has these headers only. */
+    /** Returns a request context that contains only these headers. */
     RequestContext asContext() {
         Map<String, String> attributes = new HashMap<>();
         headers.forEach(header -> attributes.put(RequestContext.canonical(name(header)), value(header)));

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** An instance in the output of commands. Its components are the keys of {@code --json}. */
+/** An instance as commands print it. The record components are the keys in {@code --json} output. */
 record InstanceView(
         String id,
         String service,
@@ -67,7 +67,7 @@ record InstanceView(
         return unconfirmed.retained().contains(id) ? " (retained)" : "";
     }
 
-    /** On one line: {@code u-1 10.0.0.5:8080 UP 1.4.0 prod}. */
+    /** Formats an instance as one line with its ID, address, status and metadata. */
     static String line(ServiceInstance i) {
         return i.id() + " " + i.authority() + " " + i.status() + " " + new TreeMap<>(i.metadata());
     }

@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 /** Lists the instances of a service. */
 @Command(name = "instances", description = "Lists the instances of a service.", sortOptions = false)
 final class InstancesCommand extends ReadingCommand implements Runnable {
-    @Parameters(paramLabel = "SERVICE", description = "The service's name.")
+    @Parameters(paramLabel = "SERVICE", description = "The service name.")
     private String service = "";
 
     @Override

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
-/** Lists the lanes, which are preview environments within the fleet. */
-@Command(name = "lanes", description = "Lists the lanes and the instances that are in them.", sortOptions = false)
+/** Lists the lanes. A lane is a preview environment that shares the other services of a deployment. */
+@Command(name = "lanes", description = "Lists the lanes (preview environments) and their instances.", sortOptions = false)
 final class LanesCommand extends ReadingCommand implements Runnable {
     @Override
     public void run() {

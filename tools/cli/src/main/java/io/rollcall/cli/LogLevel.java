@@ -4,26 +4,26 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
- * Sets how much the libraries log to standard error; the default is warnings. Call it before the first library is used:
- * they read it once.
+ * The log level for library output on standard error. By default, warnings and errors are logged. Apply a level before
+ * any library logs, because the libraries read the level only once.
  */
 public enum LogLevel {
-    /** For commands that report failures themselves. */
+    /** Logs only errors. Commands that report failures themselves use this level. */
     ERROR,
-    /** For {@code --debug}. */
+    /** Logs debug messages. The {@code --debug} option selects this level. */
     DEBUG;
 
     private static final String FORMAT = "java.util.logging.SimpleFormatter.format";
     private static final String PROPERTY = "org.slf4j.simpleLogger.defaultLogLevel";
 
-    /** The JDK's logging then writes one line for each message, unless the user chose a format. */
+    /** Configures java.util.logging to print one line per message, unless the user has set a format. */
     static void oneLineEach() {
         if (System.getProperty(FORMAT) == null) {
             System.setProperty(FORMAT, "rollcall: %5$s%6$s%n");
         }
     }
 
-    /** Takes effect, unless the user chose a level with the system property. */
+    /** Applies this level. A level that the user set with the system property takes precedence. */
     public void apply() {
         if (System.getProperty(PROPERTY) == null) {
             System.setProperty(PROPERTY, name());

@@ -16,7 +16,7 @@ import picocli.CommandLine.ScopeType;
 /** The entry point of the command line. */
 @Command(
         name = "rollcall",
-        description = "Registers services, finds them, and balances calls to them.",
+        description = "Registers and discovers services, and load balances calls to them.",
         subcommands = {
             DemoCommand.class,
             DemoInstanceCommand.class,
@@ -38,8 +38,8 @@ import picocli.CommandLine.ScopeType;
         usageHelpAutoWidth = true,
         footer = {
             "",
-            "  bench, measure   Measure the load balancer, and whole calls and registries.",
-            "  simulate, soak   Simulate fleets, and run one under random faults.",
+            "  bench, measure   Benchmark the load balancer, end-to-end calls and registries.",
+            "  simulate, soak   Simulate deployments, or run a soak test with random faults.",
             "",
             "Start with: rollcall demo"
         })
@@ -48,15 +48,15 @@ public final class Main {
             names = {"-h", "--help"},
             usageHelp = true,
             scope = ScopeType.INHERIT,
-            description = "Show this.")
-    @SuppressWarnings("unused") // picocli acts on it
+            description = "Show this help.")
+    @SuppressWarnings("unused") // Read by picocli.
     private boolean help;
 
     @Option(
             names = {"-V", "--version"},
             versionHelp = true,
             description = "Show the version.")
-    @SuppressWarnings("unused") // picocli acts on it
+    @SuppressWarnings("unused") // Read by picocli.
     private boolean version;
 
     @Option(names = "--debug", scope = ScopeType.INHERIT, description = "Show stack traces and debug logs.")
@@ -64,7 +64,7 @@ public final class Main {
 
     private Main() {}
 
-    /** Runs the command that {@code args} name and exits with its code. */
+    /** Runs the command given in {@code args} and exits with its exit code. */
     public static void main(String[] args) {
         PrintWriter out = new PrintWriter(System.out, true, UTF_8);
         PrintWriter err = new PrintWriter(System.err, true, UTF_8);
@@ -72,9 +72,9 @@ public final class Main {
     }
 
     /**
-     * Runs the command that {@code args} name.
+     * Runs the command given in {@code args}.
      *
-     * @return 0 if it succeeded, 1 if it failed, 2 if the arguments are invalid
+     * @return 0 on success, 1 on failure, or 2 if the arguments are invalid
      */
     static int run(PrintWriter out, PrintWriter err, String... args) {
         Main main = new Main();
@@ -88,7 +88,7 @@ public final class Main {
                 .setExecutionExceptionHandler((e, command, parsed) -> FailureLine.execution(e, command, main.debug))
                 .execute(args);
         if (code == ExitCode.OK && out.checkError()) {
-            err.println("rollcall: standard output: not everything was written (expected: a reader, and free space)");
+            err.println("rollcall: failed to write to standard output (the pipe is closed or the disk is full)");
             return ExitCode.SOFTWARE;
         }
         return code;

@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A command's output: text, or a line of JSON for scripts. */
+/** Writes a command's output as either text or line-delimited JSON. */
 public final class Output {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
@@ -18,12 +18,12 @@ public final class Output {
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
 
-    /** Whether the output is JSON. */
+    /** Returns whether the user requested JSON output. */
     public boolean json() {
         return json;
     }
 
-    /** Writes {@code object} as one line of JSON, or else the text. */
+    /** Prints {@code object} as one line of JSON if {@code --json} is set, and prints {@code text} otherwise. */
     public void print(Object object, Supplier<String> text) {
         if (json) {
             line(JSON.writeValueAsString(object));
@@ -32,14 +32,14 @@ public final class Output {
         }
     }
 
-    /** Writes a line of text; to standard error if the output is JSON. */
+    /** Prints a status message. With {@code --json}, the message goes to standard error. */
     public void message(String text) {
         PrintWriter to = json ? err() : out();
         to.println(text);
         to.flush();
     }
 
-    /** Whether standard output cannot be written: its reader has ended, as {@code head} does, or the disk is full. */
+    /** Returns whether writing to standard output has failed, for example because the pipe was closed. */
     public boolean isBroken() {
         return out().checkError();
     }

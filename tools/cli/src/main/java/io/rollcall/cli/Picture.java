@@ -4,8 +4,8 @@ import java.io.PrintWriter;
 import java.util.List;
 
 /**
- * Lines in a terminal that are drawn again in the same place. What does not fit into a line is cut off, because the
- * next picture begins so many lines above. Not threadsafe.
+ * A block of terminal lines that is redrawn in place. Long lines are truncated, because wrapping would break the cursor
+ * positioning. Not thread-safe.
  */
 public final class Picture {
     private static final String NO_WRAPPING = "\033[?7l";
@@ -14,12 +14,12 @@ public final class Picture {
     private final PrintWriter out;
     private int drawn;
 
-    /** Draws nothing yet. */
+    /** Creates an empty block that draws to {@code out}. */
     public Picture(PrintWriter out) {
         this.out = out;
     }
 
-    /** Replaces the lines before. */
+    /** Replaces the previously drawn lines. */
     public void draw(List<String> lines) {
         out.print(NO_WRAPPING + (drawn == 0 ? "" : "\033[" + drawn + "A"));
         lines.forEach(line -> out.print(line + "\033[K\n"));

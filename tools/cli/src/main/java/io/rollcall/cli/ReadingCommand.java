@@ -2,7 +2,7 @@ package io.rollcall.cli;
 
 import picocli.CommandLine.Mixin;
 
-/** A command that shows what a registry has. */
+/** The base class for commands that read from a registry. */
 abstract class ReadingCommand {
     @Mixin
     RegistryOption registry = new RegistryOption();

@@ -17,39 +17,39 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "register",
         description =
-                "Registers an instance and sends its heartbeats until Ctrl-C or SIGTERM, then drains and removes it.",
+                "Registers an instance and sends heartbeats. On Ctrl-C or SIGTERM, drains and deregisters the instance.",
         sortOptions = false)
 final class RegisterCommand implements Runnable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    @Parameters(paramLabel = "SERVICE", description = "The service's name.")
+    @Parameters(paramLabel = "SERVICE", description = "The service name.")
     private String service = "";
 
-    @Option(names = "--port", required = true, description = "The port that calls go to.")
+    @Option(names = "--port", required = true, description = "The port of the instance.")
     private int port;
 
-    @Option(names = "--host", description = "Default: this machine's address.")
+    @Option(names = "--host", description = "The host of the instance. Default: this machine's address.")
     private @Nullable String host;
 
-    @Option(names = "--id", description = "Default: derived from service, host and port.")
+    @Option(names = "--id", description = "The instance ID. Default: derived from service, host and port.")
     private @Nullable String id;
 
-    @Option(names = "--version", description = "Preferably SemVer, such as 1.4.0.")
+    @Option(names = "--version", description = "The version, preferably in SemVer format, such as 1.4.0.")
     private @Nullable String version;
 
-    @Option(names = "--env", description = "Such as prod.")
+    @Option(names = "--env", description = "The environment, such as prod.")
     private @Nullable String env;
 
-    @Option(names = "--zone", description = "Such as eu-1a.")
+    @Option(names = "--zone", description = "The availability zone, such as eu-1a.")
     private @Nullable String zone;
 
-    @Option(names = "--weight", description = "Its share of traffic, 0 to 10000. Default: 100.")
+    @Option(names = "--weight", description = "The load balancing weight, 0 to 10000. Default: 100.")
     private @Nullable Integer weight;
 
-    @Option(names = "--secure", description = "The port uses TLS.")
+    @Option(names = "--secure", description = "Tell clients to connect with TLS.")
     private boolean secure;
 
-    @Option(names = "--metadata", paramLabel = "KEY=VALUE", description = "A further metadata entry; may be repeated.")
+    @Option(names = "--metadata", paramLabel = "KEY=VALUE", description = "An additional metadata entry. May be repeated.")
     private Map<String, String> metadata = new LinkedHashMap<>();
 
     @Mixin
@@ -63,7 +63,7 @@ final class RegisterCommand implements Runnable {
         ServiceInstance instance = instance();
         try (Termination termination = Termination.expected();
                 Rollcall rollcall = registry.builder().failFast(true).build()) {
-            rollcall.services(); // fails here if the registry is down, before anything is registered
+            rollcall.services(); // Fail early if the registry is down.
             Registration registration = rollcall.register(instance);
             registration.awaitUp(TIMEOUT);
             output.print(

@@ -14,10 +14,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Runs the mock registry as a process. */
+/** Runs the mock registry as a standalone server. */
 @Command(
         name = "registry",
-        description = "Runs a registry for tests and laptops, in memory, until Ctrl-C or SIGTERM.",
+        description = "Runs an in-memory registry for tests and local development, until Ctrl-C or SIGTERM.",
         sortOptions = false)
 final class RegistryCommand implements Runnable {
     private static final String STANDARD_ERROR = "-";
@@ -29,37 +29,37 @@ final class RegistryCommand implements Runnable {
             names = "--preservation",
             paramLabel = "TIME",
             defaultValue = "5m",
-            description = "How long leases are kept at most while too many would expire at once; 0s turns this off."
+            description = "The maximum time to suspend expiry when many leases would expire together. 0s disables this."
                     + " Default: 5m.")
     private Duration preservation = Duration.ZERO;
 
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "A file with the token that clients must send; they have the same option.")
+            description = "A file with the token that clients must send. Client commands accept the same option.")
     private @Nullable Path tokenFile;
 
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "A file with initial services, in YAML: \"services: {NAME: [{ip: …, port: …}]}\".")
+            description = "A YAML file with the initial services: \"services: {NAME: [{ip: …, port: …}]}\".")
     private @Nullable Path config;
 
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
-            description = "A directory that keeps the registrations over a restart. Default: in memory only.")
+            description = "A directory for persisting registrations across restarts. Default: in memory only.")
     private @Nullable Path dataDirectory;
 
     @Option(
             names = "--access-log",
             paramLabel = "FILE",
-            description = "Append a line of JSON for each request; - is standard error. Default: none.")
+            description = "Append one line of JSON per request to FILE. Use - for standard error. Default: none.")
     private @Nullable String accessLog;
 
     @Option(
             names = "--read-only-page",
-            description = "Make the web page read-only. It always is if other machines can reach the registry.")
+            description = "Make the web UI read-only. The web UI is always read-only if other machines can reach the registry.")
     private boolean readOnlyPage;
 
     @Mixin
@@ -73,14 +73,14 @@ final class RegistryCommand implements Runnable {
                 MockRegistry registry = start(log)) {
             output.print(
                     new Started(registry.uri().toString(), registry.port()),
-                    () -> "registry " + registry.uri() + "\npage     " + registry.uri() + "/\n(Ctrl-C ends it)");
+                    () -> "registry " + registry.uri() + "\npage     " + registry.uri() + "/\n(press Ctrl-C to stop)");
             termination.await();
         } catch (IOException e) {
             throw new CommandFailedException("--access-log: " + accessLog + " cannot be written: " + e);
         }
     }
 
-    /** The file of the access log, which is closed after the registry. */
+    /** Opens the access log file. The caller closes the file after the registry has stopped. */
     private OutputStream accessLogFile() throws IOException {
         if (accessLog == null || accessLog.equals(STANDARD_ERROR)) {
             return OutputStream.nullOutputStream();
@@ -107,7 +107,7 @@ final class RegistryCommand implements Runnable {
         return builder.start();
     }
 
-    /** @param option the name of the option with the file */
+    /** @param option the option name to use in the error message */
     static String token(String option, Path file) {
         try {
             return Files.readString(file).strip();
@@ -116,6 +116,6 @@ final class RegistryCommand implements Runnable {
         }
     }
 
-    /** The output of {@code --json} when it listens. */
+    /** The output of {@code --json} after the server has started. */
     record Started(String registry, int port) {}
 }

@@ -9,13 +9,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The registry that a command uses. */
+/** The options that select a registry and configure the connection to it. */
 final class RegistryOption {
     @Option(
             names = "--registry",
             paramLabel = "URL",
             defaultValue = "${env:ROLLCALL_REGISTRY:-http://127.0.0.1:8848}",
-            description = {"The registry. Default: $ROLLCALL_REGISTRY, or", "http://127.0.0.1:8848."})
+            description = {"The registry URL. Default: $ROLLCALL_REGISTRY, or", "http://127.0.0.1:8848."})
     private String url = "";
 
     @Option(
@@ -28,10 +28,10 @@ final class RegistryOption {
     @Option(
             names = "--trust",
             paramLabel = "FILE",
-            description = "A PEM file with the authority of the registry's certificate. Default: those of the JVM.")
+            description = "A PEM file with the CA certificate for the registry. Default: the JVM's trust store.")
     private @Nullable Path trust;
 
-    /** Ctrl-C ends calls at once. */
+    /** Returns a client builder. The client does not wait for outgoing calls on close, so Ctrl-C exits immediately. */
     RollcallBuilder builder() {
         RollcallBuilder builder = Rollcall.builder().registry(url).outgoingCallsTimeout(Duration.ZERO);
         if (tokenFile != null) {
@@ -40,33 +40,33 @@ final class RegistryOption {
         return trusted(builder);
     }
 
-    /** The same connection, which trusts the same authority. */
+    /** Adds the CA certificate from {@code --trust} to the builder. */
     RollcallBuilder trusted(RollcallBuilder connection) {
         Path authority = trust;
         return authority == null ? connection : connection.tls(tls -> tls.trust(authority));
     }
 
-    /** Whoever types a command waits longer than a service may: a first request over TLS can take seconds. */
+    /** Connects with long timeouts, because the first TLS request in a new JVM can take several seconds. */
     Rollcall connect() {
         Duration patience = Duration.ofSeconds(20);
         return builder().requestTimeout(patience).lookupTimeout(patience).build();
     }
 
     /**
-     * The instances of a service, for a command that needs at least one.
+     * Returns the snapshot of a service that must have at least one instance.
      *
-     * @throws CommandFailedException if there is none
+     * @throws CommandFailedException if the service has no instances
      */
     ServiceSnapshot requireInstances(DiscoveredService service) {
         ServiceSnapshot snapshot = service.snapshot();
         if (snapshot.instances().isEmpty()) {
             throw new CommandFailedException("service: \"" + service.name() + "\" has no instance at " + this
-                    + ". Next: rollcall services lists the known ones");
+                    + ". Next: run rollcall services to list the known services");
         }
         return snapshot;
     }
 
-    /** The URL without possible secrets: query and user info. */
+    /** Returns the URL without its query and user info, which may contain secrets. */
     @Override
     public String toString() {
         return url.replaceAll("\\?[^,]*", "").replaceAll("//[^/@,]*@", "//");

@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
-/** The services in a file, which a registry has from its start. The file is one that {@code file:} registries read. */
+/** Reads a registry's initial services from a file. The file has the same format as a {@code file:} registry. */
 final class RegistrySeed {
     private RegistrySeed() {}
 
-    /** @throws IllegalArgumentException if the file cannot be read, or a service or an instance in it is not valid */
+    /** @throws IllegalArgumentException if the file is unreadable, or contains an invalid service or instance */
     static List<RegistrationRequest> read(Path file) {
         List<EntriesRefusedEvent> refused = new CopyOnWriteArrayList<>();
         RollcallListener listener = new RollcallListener() {

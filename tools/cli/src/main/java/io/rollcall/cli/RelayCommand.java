@@ -12,10 +12,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Runs a relay as a process. */
+/** Runs a relay as a standalone server. */
 @Command(
         name = "relay",
-        description = "Runs the registry of a site at the edge, over another registry, until Ctrl-C or SIGTERM.",
+        description = "Runs a relay, which is an edge site's local registry backed by an upstream registry, until Ctrl-C or SIGTERM.",
         sortOptions = false)
 final class RelayCommand implements Runnable {
     @Mixin
@@ -24,20 +24,20 @@ final class RelayCommand implements Runnable {
     @Option(
             names = "--register",
             paramLabel = "NAME",
-            description = "A service whose instances are also registered in that registry, with the relay's token; *"
-                    + " at the end stands for any ending. May be repeated. Default: none.")
+            description = "A service whose instances the relay also registers upstream, using the relay's token."
+                    + " A trailing * is a wildcard. May be repeated. Default: none.")
     private List<String> registered = new ArrayList<>();
 
     @Option(
             names = "--other-relay",
             paramLabel = "URL",
-            description = {"The site's other relay, such as", "http://relay-2:8848. Default: none."})
+            description = {"The site's second relay, such as", "http://relay-2:8848. Default: none."})
     private @Nullable String otherRelay;
 
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
-            description = "What is known is stored there, so that the relay can restart while the line is cut."
+            description = "A directory for persisting state, so that the relay can restart while the site is offline."
                     + " Default: in memory only.")
     private @Nullable Path dataDirectory;
 
@@ -47,7 +47,7 @@ final class RelayCommand implements Runnable {
     @Option(
             names = "--site-token-file",
             paramLabel = "FILE",
-            description = "A file with the token of the site, for its clients and its other relay. Default: none.")
+            description = "A file with the token that the site's clients and second relay must send. Default: none.")
     private @Nullable Path siteTokenFile;
 
     @Mixin
@@ -61,7 +61,7 @@ final class RelayCommand implements Runnable {
             output.print(
                     new RegistryCommand.Started(
                             relay.uri().toString(), relay.uri().getPort()),
-                    () -> "relay    " + relay.uri() + "\nregistry " + upstream + "\n(Ctrl-C ends it)");
+                    () -> "relay    " + relay.uri() + "\nregistry " + upstream + "\n(press Ctrl-C to stop)");
             termination.await();
         }
     }

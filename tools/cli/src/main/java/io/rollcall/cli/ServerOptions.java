@@ -9,30 +9,30 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** What a registry and a relay have in common: where they listen, and how long leases last. */
+/** The network and lease options that the {@code registry} and {@code relay} commands share. */
 final class ServerOptions {
     private static final Duration LAST_RESPONSES = Duration.ofSeconds(10);
 
-    @Option(names = "--port", defaultValue = "8848", description = "0 takes any free port. Default: 8848.")
+    @Option(names = "--port", defaultValue = "8848", description = "The port to listen on, or 0 for a free port. Default: 8848.")
     private int port;
 
     @Option(
             names = "--host",
             defaultValue = "127.0.0.1",
-            description = "The address to listen on; 0.0.0.0 is reachable from other machines. Default: 127.0.0.1.")
+            description = "The address to listen on. Use 0.0.0.0 to accept remote connections. Default: 127.0.0.1.")
     private String host = "";
 
     @Option(
             names = "--allowed-host",
             paramLabel = "NAME",
-            description = "A further host name for this server, or * for any; may be repeated.")
+            description = "An additional host name for this server, or * to allow any name. May be repeated.")
     private List<String> allowedHosts = new ArrayList<>();
 
     @Option(
             names = "--tls",
             arity = "2",
             paramLabel = "FILE",
-            description = "Speak HTTPS: a PEM file with the certificate, and one with its key (PKCS #8).")
+            description = "Enable HTTPS, with a PEM certificate file and a PEM private key file (PKCS #8).")
     private List<Path> tls = new ArrayList<>();
 
     @Option(
@@ -46,7 +46,7 @@ final class ServerOptions {
             names = "--heartbeat",
             paramLabel = "TIME",
             defaultValue = "10s",
-            description = "The heartbeat period of instances; shorter than the ttl. Default: 10s.")
+            description = "The heartbeat interval for instances. Must be shorter than the TTL. Default: 10s.")
     Duration heartbeat = Duration.ZERO;
 
     void applyTo(RelayServerOptions relay) {

@@ -7,7 +7,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 
 /** Lists the services of a registry. */
-@Command(name = "services", description = "Lists the services with their numbers of instances.", sortOptions = false)
+@Command(name = "services", description = "Lists the services and their instance counts.", sortOptions = false)
 final class ServicesCommand extends ReadingCommand implements Runnable {
     @Override
     public void run() {

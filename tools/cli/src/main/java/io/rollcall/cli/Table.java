@@ -5,17 +5,17 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A text table with a heading; numbers are aligned to the right. Not threadsafe. */
+/** A plain-text table with a header row and right-aligned numbers. Not thread-safe. */
 public final class Table {
     private final List<List<String>> rows = new ArrayList<>();
     private final BitSet numbers = new BitSet();
 
-    /** A table whose columns are headed by {@code heading}. */
+    /** Creates a table with the given column headings. */
     public Table(String... heading) {
         rows.add(List.of(heading));
     }
 
-    /** Adds a row; shown as its {@code toString()}. */
+    /** Adds a row, converting each cell with {@code String.valueOf}. */
     public Table row(Object... cells) {
         List<String> row = new ArrayList<>();
         for (int i = 0; i < cells.length; i++) {
@@ -26,7 +26,7 @@ public final class Table {
         return this;
     }
 
-    /** Its lines, without trailing blanks. */
+    /** Returns the formatted lines without trailing spaces. */
     public List<String> lines() {
         int[] widths = new int[rows.get(0).size()];
         for (List<String> row : rows) {

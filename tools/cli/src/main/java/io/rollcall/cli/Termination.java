@@ -4,7 +4,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Waits for Ctrl-C or SIGTERM, and delays the end of the JVM until the command has ended in good order.
+ * Waits for Ctrl-C or SIGTERM, and delays the JVM's exit until the command has shut down gracefully.
  *
  * <pre>{@code
  * try (Termination termination = Termination.expected(); Something open = …) {
@@ -12,10 +12,10 @@ import java.util.concurrent.TimeUnit;
  * }
  * }</pre>
  *
- * <p>It must be the first resource, so that it is closed last.
+ * <p>Declare the {@code Termination} as the first resource, so that it is closed last.
  *
- * <p><em>Concurrency:</em> two latches. The JVM's shutdown thread opens the first and waits for the second; the
- * command's thread does the opposite. An interrupt of the command's thread has the effect of a signal.
+ * <p><em>Concurrency:</em> the shutdown hook signals the command's thread through one latch and waits for it on a
+ * second latch. Interrupting the command's thread has the same effect as a signal.
  */
 public final class Termination implements AutoCloseable {
     private static final long TIMEOUT_SECONDS = 20;
@@ -26,14 +26,17 @@ public final class Termination implements AutoCloseable {
 
     private Termination() {}
 
-    /** From now on a signal ends the JVM only when this is closed, or after {@value #TIMEOUT_SECONDS} s. */
+    /**
+     * Installs a shutdown hook that delays exit until {@link #close()} is called, for at most {@value #TIMEOUT_SECONDS}
+     * seconds.
+     */
     public static Termination expected() {
         Termination termination = new Termination();
         Runtime.getRuntime().addShutdownHook(termination.hook);
         return termination;
     }
 
-    /** Waits until the command has to end. */
+    /** Blocks until termination is requested. */
     public void await() {
         try {
             requested.await();
@@ -42,7 +45,7 @@ public final class Termination implements AutoCloseable {
         }
     }
 
-    /** Waits so long at most, and returns whether the command has to end. */
+    /** Waits up to {@code millis}, and returns whether termination was requested. */
     boolean await(long millis) {
         try {
             return requested.await(millis, TimeUnit.MILLISECONDS);
@@ -56,14 +59,14 @@ public final class Termination implements AutoCloseable {
         return requested.getCount() == 0;
     }
 
-    /** Lets the JVM end. */
+    /** Allows the JVM to exit. */
     @Override
     public void close() {
         ended.countDown();
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            // The JVM is shutting down already: the hook runs and does not have to wait.
+            // The JVM is already shutting down, so the hook cannot be removed.
         }
     }
 

@@ -3,7 +3,7 @@ package io.rollcall.cli;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IVersionProvider;
 
-/** The output of {@code --version}: the version in the jar's manifest, and the Java that runs it. */
+/** Provides the output of {@code --version}, which shows the Rollcall version and the Java version. */
 final class Version implements IVersionProvider {
     @Override
     public String[] getVersion() {

@@ -9,18 +9,18 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Strategies that are WebAssembly modules. */
+/** The parent command for WebAssembly load balancing strategies. */
 @Command(
         name = "wasm",
-        description = "Checks a strategy that is a WebAssembly module.",
+        description = "Checks a WebAssembly load balancing strategy.",
         subcommands = WasmCommand.Check.class,
         sortOptions = false)
 final class WasmCommand {
 
-    /** Tries a module as a service would use it. */
+    /** Loads and runs a module as an application would. */
     @Command(
             name = "check",
-            description = "Tries a module as a service would use it; exits with 1 if it would be refused or set aside.",
+            description = "Runs a module as an application would. Exits with 1 if Rollcall would reject or disable the module.",
             sortOptions = false)
     static final class Check implements Callable<Integer> {
         @Parameters(paramLabel = "FILE", description = "The module, such as p2c.wasm.")

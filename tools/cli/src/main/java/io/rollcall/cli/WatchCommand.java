@@ -11,19 +11,19 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /**
- * Shows what changes in a service.
+ * Prints the changes to a service as they happen.
  *
- * <p><em>Concurrency:</em> changes are delivered on a thread of the SDK, the first snapshot on the command's own. The
- * last shown snapshot is guarded by this object's monitor, so that each change is shown once and in order.
+ * <p><em>Concurrency:</em> the command's thread prints the first snapshot, and an SDK thread prints later changes. This
+ * object's monitor guards the last printed snapshot, so each change is printed once and in order.
  */
 @Command(
         name = "watch",
-        description = "Shows the instances of a service, and then each that is added, changed or removed.",
+        description = "Shows the instances of a service, then prints each addition, change and removal.",
         sortOptions = false)
 final class WatchCommand extends ReadingCommand implements Runnable {
     private static final long PERIOD_MILLIS = 500;
 
-    @Parameters(paramLabel = "SERVICE", description = "The service's name; it need not be registered yet.")
+    @Parameters(paramLabel = "SERVICE", description = "The service name. The service does not have to be registered yet.")
     private String service = "";
 
     private ServiceSnapshot shown = ServiceSnapshot.of("none", List.of());
@@ -33,9 +33,9 @@ final class WatchCommand extends ReadingCommand implements Runnable {
         try (Termination termination = Termination.expected();
                 Rollcall rollcall = registry.connect()) {
             DiscoveredService discovered = rollcall.service(service);
-            discovered.snapshot(); // fails here if the registry is down, before anything is shown
+            discovered.snapshot(); // Fail early if the registry is down.
             shown = ServiceSnapshot.of(service, List.of());
-            output.message("watching " + service + " at " + registry + " (Ctrl-C ends it)");
+            output.message("watching " + service + " at " + registry + " (press Ctrl-C to stop)");
             discovered.onChange(change -> show(discovered));
             show(discovered);
             while (!output.isBroken() && !termination.isRequested()) {

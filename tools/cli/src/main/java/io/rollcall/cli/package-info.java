@@ -1,4 +1,4 @@
-/** The command line: inspects and uses a registry, runs one, and has a demo. */
+/** The commands of the {@code rollcall} tool, with one class per command. Start with {@code Main}. */
 @NullMarked
 package io.rollcall.cli;
 

@@ -11,7 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
-/** The members of a fleet, as one sees them that has no instance. Threadsafe. */
+/** Joins a gossip cluster without announcing an instance, in order to list the members. Thread-safe. */
 public final class FleetMembers implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -22,26 +22,26 @@ public final class FleetMembers implements AutoCloseable {
     }
 
     /**
-     * A member.
+     * A member of the cluster.
      *
      * @param status {@code alive}, {@code suspect}, {@code dead} or {@code left}
-     * @param seconds since the status began, or since this member was first heard of
-     * @param services that it announces
+     * @param seconds the time since the member's status changed, or since the member was first seen
+     * @param services the services that the member announces
      */
     public record Row(String name, String address, String status, long seconds, List<String> services) {}
 
     /**
-     * Joins a fleet in the background.
+     * Joins a gossip cluster in the background.
      *
-     * @throws IllegalArgumentException if the URL is not one of a fleet that gossips
-     * @throws IOException if this process has no address or port for it
+     * @throws IllegalArgumentException if the URL is not a valid gossip URL
+     * @throws IOException if this process cannot bind an address for gossip
      */
     public static FleetMembers join(URI registry) throws IOException {
         return new FleetMembers(
                 LocalMember.start(GossipUrl.of(registry), BackendContext.of(TimeSource.system(), TIMEOUT)));
     }
 
-    /** All that are known now, by name; this process is one of them. */
+    /** Returns the known members, including this process, sorted by name. */
     public List<Row> rows() {
         return own.call(() -> own.members().stream()
                         .map(this::row)
@@ -53,7 +53,7 @@ public final class FleetMembers implements AutoCloseable {
     private Row row(Member member) {
         return new Row(
                 member.name(),
-                member.address().toString().replaceFirst(".*/", ""), // With brackets if it is of IPv6.
+                member.address().toString().replaceFirst(".*/", ""), // IPv6 addresses keep their brackets.
                 member.status().name().toLowerCase(Locale.ROOT),
                 own.age(member).toSeconds(),
                 own.directory().services(member.name()));

@@ -1,4 +1,7 @@
-/** What {@code ./rollcall gossip} sees of a fleet. In the backend's package, since no API shows its members. */
+/**
+ * Supports {@code ./rollcall gossip}. This code shares the gossip backend's package because no public API lists the
+ * members.
+ */
 @NullMarked
 package io.rollcall.gossip;
 

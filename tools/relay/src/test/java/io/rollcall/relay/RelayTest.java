@@ -104,7 +104,7 @@ class RelayTest {
 
         assertThatThrownBy(() -> client.service("users").choose())
                 .isInstanceOf(RegistryException.class)
-                .hasMessageContaining("the registry that this one follows does not respond");
+                .hasMessageContaining("the upstream registry does not respond");
 
         client.register(instance("till", 1)).awaitUp(LIMIT);
         assertThat(client.service("till").choose().port()).as("the relay works").isEqualTo(1);

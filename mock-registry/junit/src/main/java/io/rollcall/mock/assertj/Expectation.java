@@ -8,7 +8,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * An expectation that must be met now or within some time. Nothing is checked before {@link #now()} or {@link #within}.
+ * A condition that a test expects to be true now or within a timeout. The condition is checked only when you call
+ * {@link #now()} or {@link #within}.
  *
  * @since 0.1
  */
@@ -27,19 +28,19 @@ public final class Expectation {
     }
 
     /**
-     * Verifies that it is true now.
+     * Verifies that the condition is true now.
      *
-     * @throws AssertionError if it is not
+     * @throws AssertionError if the condition is false
      */
     public void now() {
         within(Duration.ZERO);
     }
 
     /**
-     * Waits until it is true.
+     * Waits until the condition is true.
      *
-     * @param duration the longest wait, in real time
-     * @throws AssertionError if it is not true after that, or the thread is interrupted
+     * @param duration the timeout, in real time
+     * @throws AssertionError if the timeout elapses or the thread is interrupted
      */
     public void within(Duration duration) {
         long start = System.nanoTime();

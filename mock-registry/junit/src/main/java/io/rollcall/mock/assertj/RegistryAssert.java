@@ -13,7 +13,7 @@ import org.assertj.core.api.AbstractAssert;
 import org.assertj.core.util.CheckReturnValue;
 
 /**
- * Assertions on a registry. {@link RegistryAssertions} has examples.
+ * AssertJ assertions for a mock registry. See {@link RegistryAssertions} for examples.
  *
  * @since 0.1
  */
@@ -23,7 +23,7 @@ public final class RegistryAssert extends AbstractAssert<RegistryAssert, MockReg
         super(registry, RegistryAssert.class);
     }
 
-    /** Begins an assertion on the instances of a service. */
+    /** Starts an assertion on the instances of a service. */
     @CheckReturnValue
     public ServiceAssert service(String name) {
         isNotNull();
@@ -36,7 +36,7 @@ public final class RegistryAssert extends AbstractAssert<RegistryAssert, MockReg
         return received(pattern, Times.atLeast(1));
     }
 
-    /** Expects this number of matching requests: {@code received(register("order-service"), atLeast(2))}. */
+    /** Expects the given number of matching requests, as in {@code received(register("order-service"), atLeast(2))}. */
     @CheckReturnValue
     public Expectation received(RequestPattern pattern, Times times) {
         isNotNull();
@@ -50,16 +50,16 @@ public final class RegistryAssert extends AbstractAssert<RegistryAssert, MockReg
     }
 
     /**
-     * Verifies that there was no such request so far.
+     * Verifies that the registry has not received a matching request.
      *
-     * @throws AssertionError if there was one
+     * @throws AssertionError if the registry has received a matching request
      */
     public RegistryAssert neverReceived(RequestPattern pattern) {
         received(pattern, Times.exactly(0)).now();
         return this;
     }
 
-    /** Escapes the registry's text, which is not a format. */
+    /** Passes the message as an argument, so that AssertJ does not treat it as a format string. */
     private AssertionError error(String message) {
         return failure("%n%s", message);
     }
@@ -68,7 +68,7 @@ public final class RegistryAssert extends AbstractAssert<RegistryAssert, MockReg
         return actual.requests(pattern);
     }
 
-    /** The most similar requests first. */
+    /** Formats the recorded requests as a table, with the closest matches first. */
     private String table(RequestPattern pattern) {
         List<RecordedRequest> all = actual.requests();
         if (all.isEmpty()) {
@@ -89,7 +89,7 @@ public final class RegistryAssert extends AbstractAssert<RegistryAssert, MockReg
         return table.toString();
     }
 
-    /** 0 for a match, 1 for the same operation, 2 for another one. */
+    /** Returns 0 if the request matches, 1 if only its operation matches, and 2 otherwise. */
     private static int distance(RegistryRequest request, RequestPattern pattern) {
         if (pattern.test(request)) {
             return 0;

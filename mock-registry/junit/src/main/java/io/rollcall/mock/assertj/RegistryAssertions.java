@@ -4,7 +4,7 @@ import io.rollcall.mock.MockRegistry;
 import org.assertj.core.util.CheckReturnValue;
 
 /**
- * The entry to assertions on a registry, to be imported statically beside AssertJ's own.
+ * The entry point for AssertJ assertions on a mock registry. Import {@code assertThat} statically.
  *
  * <pre>{@code
  * assertThat(registry).service("order-service").hasInstances(1).withMetadata("version", "1.4.0").within(seconds(5));
@@ -12,8 +12,8 @@ import org.assertj.core.util.CheckReturnValue;
  * assertThat(registry).neverReceived(deregister());
  * }</pre>
  *
- * <p>Only {@code within(duration)} or {@code now()} checks an expectation. Error Prone and SpotBugs report an assertion
- * without them.
+ * <p>An expectation is checked only when you call {@code within(duration)} or {@code now()}. Error Prone and SpotBugs
+ * report an expectation that lacks this call.
  *
  * @since 0.1
  */
@@ -21,7 +21,7 @@ import org.assertj.core.util.CheckReturnValue;
 public final class RegistryAssertions {
     private RegistryAssertions() {}
 
-    /** Begins an assertion on a registry. */
+    /** Starts an assertion on a mock registry. */
     public static RegistryAssert assertThat(MockRegistry registry) {
         return new RegistryAssert(registry);
     }

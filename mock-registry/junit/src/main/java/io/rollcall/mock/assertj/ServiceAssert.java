@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import org.assertj.core.util.CheckReturnValue;
 
 /**
- * An assertion on the number of a service's instances with certain properties. Immutable; nothing is checked before
- * {@link #now()} or {@link #within}.
+ * An assertion on how many instances of a service match a filter. The assertion is checked only when you call {@link
+ * #now()} or {@link #within}. This class is immutable.
  *
  * @since 0.1
  */
@@ -46,32 +46,32 @@ public final class ServiceAssert {
         this.properties = properties;
     }
 
-    /** Expects this many instances with the properties. Default: at least one. */
+    /** Expects exactly the given number of matching instances. By default, at least one instance must match. */
     public ServiceAssert hasInstances(int number) {
         return hasInstances(Times.exactly(number));
     }
 
-    /** Expects this number of instances with the properties. */
+    /** Expects the number of matching instances to be in the given range. */
     public ServiceAssert hasInstances(Times number) {
         return new ServiceAssert(registry, errors, service, number, filter, properties);
     }
 
-    /** Expects that there is no instance with the properties. */
+    /** Expects no matching instances. */
     public ServiceAssert hasNoInstances() {
         return hasInstances(0);
     }
 
-    /** Counts only instances with this entry in their metadata. */
+    /** Counts only instances that have the given metadata entry. */
     public ServiceAssert withMetadata(String key, String value) {
         return with(instance -> value.equals(instance.metadata().get(key)), key + "=" + value);
     }
 
-    /** Counts only instances with this status. */
+    /** Counts only instances that have the given status. */
     public ServiceAssert withStatus(RegisteredStatus status) {
         return with(instance -> instance.status() == status, "status " + status);
     }
 
-    /** Counts only the instance with this id. */
+    /** Counts only the instance that has the given ID. */
     public ServiceAssert withId(String instanceId) {
         return with(instance -> instance.id().equals(instanceId), "id " + instanceId);
     }
@@ -82,19 +82,19 @@ public final class ServiceAssert {
     }
 
     /**
-     * Verifies that it is true now.
+     * Verifies that the expected number of instances is registered now.
      *
-     * @throws AssertionError if it is not
+     * @throws AssertionError if the number of matching instances differs
      */
     public void now() {
         expectation().now();
     }
 
     /**
-     * Waits until it is true.
+     * Waits until the expected number of instances is registered.
      *
-     * @param duration the longest wait, in real time
-     * @throws AssertionError if it is not true after that, or the thread is interrupted
+     * @param duration the timeout, in real time
+     * @throws AssertionError if the timeout elapses or the thread is interrupted
      */
     public void within(Duration duration) {
         expectation().within(duration);

@@ -3,7 +3,7 @@ package io.rollcall.mock.assertj;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Columns of text, for messages. Not threadsafe. */
+/** A plain-text table for assertion messages. Not thread-safe. */
 final class TextTable {
     private static final int MAX_ROWS = 30;
     private static final int MAX_CELL = 80;
@@ -18,7 +18,7 @@ final class TextTable {
         rows.add(List.of(cells));
     }
 
-    /** The first rows, and the number of further ones. */
+    /** Formats the first 30 rows, followed by the number of omitted rows. */
     @Override
     public String toString() {
         List<List<String>> shown = rows.subList(0, Math.min(rows.size(), MAX_ROWS + 1));

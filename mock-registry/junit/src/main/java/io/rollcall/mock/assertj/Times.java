@@ -1,7 +1,7 @@
 package io.rollcall.mock.assertj;
 
 /**
- * How many requests are expected. Immutable.
+ * An expected number of requests or instances. This class is immutable.
  *
  * @since 0.1
  */
@@ -17,17 +17,17 @@ public final class Times {
         this.most = most;
     }
 
-    /** At least this number. */
+    /** Expects at least the given number of matches. */
     public static Times atLeast(int requests) {
         return new Times(requests, Integer.MAX_VALUE);
     }
 
-    /** At most this number. */
+    /** Expects at most the given number of matches. */
     public static Times atMost(int requests) {
         return new Times(0, requests);
     }
 
-    /** Exactly this number. */
+    /** Expects exactly the given number of matches. */
     public static Times exactly(int requests) {
         return new Times(requests, requests);
     }
@@ -36,7 +36,7 @@ public final class Times {
         return requests >= least && requests <= most;
     }
 
-    /** A text such as {@code at least 2}. */
+    /** Returns a description such as {@code at least 2}. */
     @Override
     public String toString() {
         if (least == most) {

@@ -1,4 +1,7 @@
-/** AssertJ assertions on a registry: what is registered, and which requests it has received. */
+/**
+ * AssertJ assertions on the instances and recorded requests of a mock registry. Start with {@link
+ * io.rollcall.mock.assertj.RegistryAssertions}.
+ */
 @NullMarked
 package io.rollcall.mock.assertj;
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * Starts a {@link MockRegistry} for tests, on a free port of the loopback address, and closes it after them.
+ * A JUnit extension that starts a {@link MockRegistry} on a free loopback port and closes it after the tests.
  *
  * <pre>{@code
  * @RegisterExtension
@@ -29,12 +29,14 @@ import org.junit.platform.commons.support.AnnotationSupport;
  * }
  * }</pre>
  *
- * <p>In a static field it starts one registry for the class and its nested classes, and resets it before each test: no
- * instances, no faults, no recorded requests. It is not reset if the tests of the class run in parallel; then use
- * different services in each test. In an instance field it starts a registry for each test. {@link WithMockRegistry} is
- * the same as an annotation.
+ * <p>In a static field, the extension starts one registry for the test class and its nested classes. Before each test,
+ * the extension clears the registry's instances, faults and recorded requests. If the tests run in parallel, the
+ * registry is not cleared, so each test must use different service names.
  *
- * <p><b>Concurrency.</b> Threadsafe; what belongs to a test or a class is in JUnit's store for it.
+ * <p>In an instance field, the extension starts a new registry for each test. You can also enable the extension with
+ * the {@link WithMockRegistry} annotation.
+ *
+ * <p><b>Concurrency.</b> This class is thread-safe. Each registry is kept in the JUnit store of its test or class.
  *
  * @since 0.1
  */
@@ -42,12 +44,12 @@ public final class MockRegistryExtension implements BeforeAllCallback, BeforeEac
     private static final Namespace NAMESPACE = Namespace.create(MockRegistryExtension.class);
 
     private final UnaryOperator<MockRegistryBuilder> configuration;
-    /** The registry of the test that a thread runs: classes that inherit this extension may run in parallel. */
+    /** The registry of the current thread's test. Test classes that inherit this extension may run in parallel. */
     private final ThreadLocal<@Nullable MockRegistry> own = new ThreadLocal<>();
-    /** For the threads that a test starts. */
+    /** The most recently used registry, as a fallback for threads that a test starts. */
     private volatile @Nullable MockRegistry latest;
 
-    /** For {@link WithMockRegistry}; in a field, use {@link #create()}. */
+    /** Creates the extension for {@link WithMockRegistry}. To initialize a field, use {@link #create()} instead. */
     public MockRegistryExtension() {
         this(UnaryOperator.identity());
     }
@@ -56,24 +58,24 @@ public final class MockRegistryExtension implements BeforeAllCallback, BeforeEac
         this.configuration = configuration;
     }
 
-    /** A registry with the defaults of {@link MockRegistryBuilder}. */
+    /** Creates an extension whose registry uses the defaults of {@link MockRegistryBuilder}. */
     public static MockRegistryExtension create() {
         return new MockRegistryExtension();
     }
 
     /**
-     * A registry with other settings: {@code create(registry -> registry.ttl(Duration.ofSeconds(6)))}.
+     * Creates an extension with custom settings, as in {@code create(registry -> registry.ttl(Duration.ofSeconds(6)))}.
      *
-     * @param configuration changes the builder, and returns it
+     * @param configuration a function that configures and returns the builder
      */
     public static MockRegistryExtension create(UnaryOperator<MockRegistryBuilder> configuration) {
         return new MockRegistryExtension(configuration);
     }
 
     /**
-     * The running registry.
+     * Returns the running registry.
      *
-     * @throws IllegalStateException before the first test
+     * @throws IllegalStateException if JUnit has not started the registry yet
      */
     public MockRegistry registry() {
         MockRegistry ofTest = own.get();
@@ -86,9 +88,9 @@ public final class MockRegistryExtension implements BeforeAllCallback, BeforeEac
     }
 
     /**
-     * The URL of the running registry.
+     * Returns the URL of the running registry.
      *
-     * @throws IllegalStateException before the first test
+     * @throws IllegalStateException if JUnit has not started the registry yet
      */
     public URI uri() {
         return registry().uri();
@@ -117,7 +119,7 @@ public final class MockRegistryExtension implements BeforeAllCallback, BeforeEac
                 && (find(context) != null || isCreatedForClass(context) && !isPerMethod(context));
     }
 
-    /** Then its constructor runs before {@link #beforeAll}. */
+    /** With the per-class lifecycle, JUnit calls the test's constructor before {@link #beforeAll}. */
     private static boolean isCreatedForClass(ExtensionContext context) {
         return context.getTestInstanceLifecycle()
                 .filter(Lifecycle.PER_CLASS::equals)
@@ -137,7 +139,7 @@ public final class MockRegistryExtension implements BeforeAllCallback, BeforeEac
                 .orElse(false);
     }
 
-    /** The registry of this context or an outer one; a new one that ends with this context if there is none. */
+    /** Returns the registry of this context or a parent context, and starts a new registry if none exists. */
     private synchronized MockRegistry running(ExtensionContext context) {
         MockRegistry registry = find(context);
         if (registry == null) {
@@ -162,7 +164,10 @@ public final class MockRegistryExtension implements BeforeAllCallback, BeforeEac
         return context.getStore(NAMESPACE);
     }
 
-    /** Before 5.13, JUnit closes only a {@code CloseableResource}. Later versions expect an {@code AutoCloseable}. */
+    /**
+     * JUnit versions before 5.13 close only a {@code CloseableResource}. Later versions expect an {@code
+     * AutoCloseable}.
+     */
     @SuppressWarnings("deprecation")
     private record Stored(MockRegistry registry) implements Store.CloseableResource, AutoCloseable {
         @Override

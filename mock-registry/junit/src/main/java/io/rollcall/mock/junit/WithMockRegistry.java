@@ -9,8 +9,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Starts a registry for the tests of this class, on a free port. Parameters of type
- * {@link io.rollcall.mock.MockRegistry} and {@link java.net.URI} receive it.
+ * Starts a mock registry on a free port for the annotated test class. Tests can declare parameters of type {@link
+ * io.rollcall.mock.MockRegistry} or {@link java.net.URI} to receive the registry or its URL.
  *
  * <pre>{@code
  * @WithMockRegistry
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }
  * }</pre>
  *
- * <p>If its defaults do not fit, use {@link MockRegistryExtension#create(java.util.function.UnaryOperator)}.
+ * <p>To change the registry's settings, use {@link MockRegistryExtension#create(java.util.function.UnaryOperator)}.
  *
  * @since 0.1
  */
@@ -32,8 +32,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 public @interface WithMockRegistry {
 
     /**
-     * Whether each test method gets its own registry, which parallel tests need. Otherwise the class has one registry,
-     * which is reset before each test. Default: false.
+     * Returns whether each test method gets a new registry. Enable this option for parallel tests. By default, the test
+     * class shares one registry, which is reset before each test.
      */
     boolean perMethod() default false;
 }

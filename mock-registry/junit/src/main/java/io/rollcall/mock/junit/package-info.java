@@ -1,4 +1,4 @@
-/** Starts a registry for JUnit tests. */
+/** Runs a mock registry in JUnit tests. Start with {@link io.rollcall.mock.junit.WithMockRegistry}. */
 @NullMarked
 package io.rollcall.mock.junit;
 

@@ -4,20 +4,21 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/** Text that clients send. */
+/** Decodes and sanitizes untrusted strings from clients. */
 public final class ClientText {
     private ClientText() {}
 
-    /** A client's text in a form that is safe to show: printable, and at most {@code length} characters of it. */
+    /** Makes a client's string safe to display by truncating it to {@code length} and replacing control characters. */
     public static String shown(String text, int length) {
         String start = text.length() <= length ? text : text.substring(0, length) + "…";
         return start.replaceAll("[\\p{Cntrl}\\p{Cs}]", "?");
     }
 
     /**
-     * A client's bytes as text. Parsers of JSON and XML have decoders of their own, which accept overlong forms.
+     * Decodes bytes as strict UTF-8. The decoders in JSON and XML parsers are unsuitable because they accept overlong
+     * encodings.
      *
-     * @throws CharacterCodingException if they are not UTF-8
+     * @throws CharacterCodingException if the bytes are not valid UTF-8
      */
     public static String decoded(byte[] bytes) throws CharacterCodingException {
         return StandardCharsets.UTF_8

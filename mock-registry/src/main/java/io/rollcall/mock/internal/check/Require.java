@@ -1,10 +1,12 @@
 package io.rollcall.mock.internal.check;
 
-/** Checks of arguments. */
+/** Precondition checks for method arguments. */
 public final class Require {
     private Require() {}
 
-    /** @throws IllegalArgumentException {@code name: value (expected: rule)}, unless the rule holds */
+    /**
+     * Throws {@link IllegalArgumentException} with the message {@code name: value (expected: rule)} if the check fails.
+     */
     public static void that(boolean holds, String name, Object value, String rule) {
         if (!holds) {
             throw new IllegalArgumentException(name + ": " + value + " (expected: " + rule + ")");

@@ -1,4 +1,4 @@
-/** Checks of what users and clients give. */
+/** Validates method arguments ({@code Require}) and sanitizes client input ({@code ClientText}). */
 @NullMarked
 package io.rollcall.mock.internal.check;
 

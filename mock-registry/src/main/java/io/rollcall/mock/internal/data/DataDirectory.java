@@ -17,8 +17,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A directory with one file for all registrations. The file is replaced as a whole, so it always has either the old
- * state or the new one. Threadsafe: reading and saving are under one lock.
+ * Persists all registrations in one file. The file is replaced atomically, so a crash never leaves it half written.
+ * Thread-safe: one lock guards reading and saving.
  */
 public final class DataDirectory implements AutoCloseable {
     private static final Logger LOG = System.getLogger(DataDirectory.class.getName());
@@ -35,9 +35,9 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Opens a directory, and creates it if necessary.
+     * Opens a data directory, creating it if necessary.
      *
-     * @throws IllegalArgumentException if it cannot be written, or another registry has it open
+     * @throws IllegalArgumentException if the directory is not writable or another registry is using it
      */
     public static DataDirectory open(Path directory) {
         try {
@@ -56,7 +56,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** The lock ends with the process, however that ends. */
+    /** The operating system releases the file lock when the process exits or crashes. */
     private static boolean locked(FileChannel file) throws IOException {
         try {
             return file.tryLock() != null;
@@ -66,7 +66,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * What the last {@link #save} has written; nothing if there was none, or the file is damaged: it is then renamed.
+     * Reads the saved registrations. Returns empty data if the file is missing or corrupt, and renames a corrupt file.
      */
     public synchronized RegistryData read() {
         try {
@@ -89,8 +89,8 @@ public final class DataDirectory implements AutoCloseable {
         Path kept = setAside();
         LOG.log(
                 Level.WARNING,
-                "{0} is damaged and was not read ({1}). It is kept as {2}. The registry starts without its instances;"
-                        + " those that live register again.",
+                "{0} is damaged and was not read ({1}). The file was renamed to {2}. The registry starts empty, and"
+                        + " running instances will register again.",
                 file,
                 reason,
                 kept.getFileName());
@@ -107,9 +107,10 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Saves the registrations, unless the state has not changed. A failure is logged, and the previous file stays.
+     * Saves the registrations if they have changed. If saving fails, this method logs a warning and keeps the previous
+     * file.
      *
-     * @param state differs after each change
+     * @param state a value that differs whenever the registrations have changed
      */
     public synchronized void save(Object state, Supplier<RegistryData> registrations) {
         if (state.equals(saved)) {
@@ -126,7 +127,7 @@ public final class DataDirectory implements AutoCloseable {
             if (!failed) {
                 LOG.log(
                         Level.WARNING,
-                        "{0} cannot be written ({1}): until it is up to date again, a restart loses later registrations.",
+                        "{0} cannot be written ({1}). Until saving succeeds, a restart will lose recent registrations.",
                         file,
                         e);
             }
@@ -136,16 +137,16 @@ public final class DataDirectory implements AutoCloseable {
 
     private void write(RegistryData registrations) throws IOException {
         Path next = file.resolveSibling("registrations.json.next");
-        // Not a channel: that is closed if its thread is interrupted, as when the registry stops.
+        // Use a stream, because a FileChannel closes when its thread is interrupted during shutdown.
         try (FileOutputStream out = new FileOutputStream(next.toFile())) {
             out.write(JSON.writeValueAsBytes(registrations));
-            // Else the new name may reach the disk before the content.
+            // Without the sync, the rename could reach the disk before the file content.
             out.getFD().sync();
         }
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    /** Lets other registries use the directory. */
+    /** Releases the lock, so that another registry can use the directory. */
     @Override
     public void close() {
         try {

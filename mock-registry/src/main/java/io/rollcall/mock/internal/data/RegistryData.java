@@ -7,11 +7,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a registry keeps over a restart, as the data directory's file has it. Immutable.
+ * The state that survives a restart, in the format of the data file. Immutable.
  *
- * @param format of the file
- * @param instances those with a lease
- * @param drained what an operator drains; missing in older files
+ * @param format the version of the file format
+ * @param instances the instances that have a lease
+ * @param drained the instances that an operator is draining; older files omit this field
  */
 public record RegistryData(int format, List<RegisteredInstance> instances, Set<DrainOrders.Instance> drained) {
     private static final int FORMAT = 1;
@@ -25,12 +25,12 @@ public record RegistryData(int format, List<RegisteredInstance> instances, Set<D
         this.drained = drained == null ? Set.of() : Set.copyOf(drained);
     }
 
-    /** Those of a running registry. */
+    /** Creates the data in the current file format. */
     public static RegistryData of(List<RegisteredInstance> instances, Set<DrainOrders.Instance> drained) {
         return new RegistryData(FORMAT, instances, drained);
     }
 
-    /** Instances that nobody drains. */
+    /** Creates the data with no drained instances. */
     public static RegistryData of(List<RegisteredInstance> instances) {
         return of(instances, Set.of());
     }

@@ -1,4 +1,4 @@
-/** Keeps registrations on disk. */
+/** Persists registrations on disk. Start with {@code DataDirectory}. */
 @NullMarked
 package io.rollcall.mock.internal.data;
 

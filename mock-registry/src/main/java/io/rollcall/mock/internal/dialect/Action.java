@@ -5,12 +5,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The action that a request asks for.
+ * The work that a parsed Eureka, Consul or Nacos request asks the registry to do.
  *
- * @param services the affected services, for faults and for the journal; empty for all
- * @param id the affected instance; empty if there is none
- * @param until the change that it waits for; null to perform it at once
- * @param step performs it, unless a fault prevents that
+ * @param services the affected services, used for fault matching and the request journal; empty for all services
+ * @param id the affected instance ID, or an empty string
+ * @param until the change that a blocking query waits for, or null to run immediately
+ * @param step the code to run, unless an injected fault replaces the response
  */
 public record Action(
         List<String> services, String id, @Nullable Change until, Step step) {
@@ -20,11 +20,11 @@ public record Action(
     }
 
     /**
-     * A change that a request waits for.
+     * The change that a blocking query waits for.
      *
-     * @param service the service; null for any
-     * @param after the revision that has to be exceeded
-     * @param atMost for how long the request waits
+     * @param service the service to watch, or null to watch all services
+     * @param after the query completes when the revision exceeds this value
+     * @param atMost the maximum wait time
      */
     public record Change(@Nullable String service, long after, Duration atMost) {}
 
@@ -40,7 +40,9 @@ public record Action(
         return new Action(List.of(), "", null, step);
     }
 
-    /** This action once something has changed; at once if {@code change} is null. */
+    /**
+     * Returns a copy of this action that waits for {@code change}, or that runs immediately if {@code change} is null.
+     */
     public Action after(@Nullable Change change) {
         return new Action(services, id, change, step);
     }

@@ -5,7 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 
-/** The body of a response, limited by the maximum that clients read and by the heap. */
+/** A response buffer that is limited to 32 MiB or 1/16 of the maximum heap, whichever is smaller. */
 public final class BoundedOutput extends ByteArrayOutputStream {
     private static final long MAX_BYTES = 32L << 20;
     private static final int HEAP_SHARE = 16;
@@ -14,7 +14,7 @@ public final class BoundedOutput extends ByteArrayOutputStream {
     private final long maximum = Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / HEAP_SHARE);
     private final LongConsumer room;
 
-    /** @param room takes memory of that size in place of what it took before, and throws if there is none */
+    /** @param room reserves memory for the new total size, and throws if no memory is available */
     public BoundedOutput(LongConsumer room) {
         super(SMALL);
         this.room = room;
@@ -36,14 +36,14 @@ public final class BoundedOutput extends ByteArrayOutputStream {
         long size = (long) count + more;
         if (size > maximum) {
             throw RefusedException.full(
-                    "response", "longer than clients read", maximum + " bytes", "Ask for one service at a time.");
+                    "response", "larger than clients accept", maximum + " bytes", "Ask for one service at a time.");
         }
         if (size > buf.length) {
             room.accept(Math.max(size, 2L * buf.length));
         }
     }
 
-    /** What was written, without a copy. */
+    /** Returns the written bytes without copying them. */
     public synchronized ByteBuffer written() {
         return ByteBuffer.wrap(buf, 0, count);
     }

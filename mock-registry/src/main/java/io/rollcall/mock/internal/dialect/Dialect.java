@@ -2,13 +2,16 @@ package io.rollcall.mock.internal.dialect;
 
 import java.util.List;
 
-/** The protocol of another registry, spoken over this registry's store. Threadsafe. */
+/** An emulation of another registry's HTTP API on top of the mock registry's store. Thread-safe. */
 public interface Dialect {
 
-    /** The registry's name, for messages. */
+    /** Returns the name of the emulated registry, for use in messages. */
     String name();
 
-    /** The path prefixes of this dialect, such as {@code /eureka}. Paths without a route get a 501. */
+    /**
+     * Returns the path prefixes of the emulated API, such as {@code /eureka}. Unsupported paths under these prefixes
+     * return status 501.
+     */
     List<String> roots();
 
     List<DialectRoute> routes();

@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The JSON of dialects, whose clients are not as strict as this registry's own contract. */
+/** Lenient JSON helpers for the emulated Eureka, Consul and Nacos APIs. */
 public final class DialectJson {
     private static final int MAX_DEPTH = 16;
     private static final JsonMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
@@ -33,19 +33,19 @@ public final class DialectJson {
     }
 
     /**
-     * The object in a request's body.
+     * Parses a request body as a JSON object.
      *
-     * @throws RefusedException if it is anything else
+     * @throws RefusedException if the body is not a JSON object
      */
     public static ObjectNode object(byte[] body) {
         if (parse(body).orElse(null) instanceof ObjectNode object) {
             return object;
         }
         throw RefusedException.invalid(
-                "body", "another text", "one JSON object in UTF-8, at most " + MAX_DEPTH + " levels deep");
+                "body", "malformed", "one JSON object in UTF-8, at most " + MAX_DEPTH + " levels deep");
     }
 
-    /** The content of a JSON text; empty if the text is not JSON. */
+    /** Parses JSON, and returns an empty result if the input is malformed. */
     public static Optional<JsonNode> parse(byte[] text) {
         try {
             return Optional.of(MAPPER.readTree(ClientText.decoded(text)));
@@ -54,21 +54,21 @@ public final class DialectJson {
         }
     }
 
-    /** A text that may also be a number or a boolean; {@code otherwise} if it is missing, null or anything else. */
+    /** Returns a scalar field as a string, or {@code otherwise} if the field is missing, null or not a scalar. */
     public static String text(JsonNode object, String field, String otherwise) {
         JsonNode value = object.path(field);
         return value.isValueNode() && !value.isNull() ? value.asString(otherwise) : otherwise;
     }
 
     /**
-     * A number, of which a fraction is cut off; {@code otherwise} if it is no number.
+     * Returns a numeric field truncated to an integer, or {@code otherwise} if the field is not a number.
      *
-     * @throws RefusedException if it is longer than 32 bits, or a list or an object
+     * @throws RefusedException if the value exceeds 32 bits or is an array or object
      */
     public static int integer(JsonNode object, String field, int otherwise) {
         JsonNode value = object.path(field);
         if (value.isContainer() || Math.abs(value.asDouble(0)) > Integer.MAX_VALUE) {
-            throw RefusedException.invalid(field, value, "a number of 32 bits");
+            throw RefusedException.invalid(field, value, "a 32-bit number");
         }
         return (int) value.asDouble(otherwise);
     }
@@ -77,7 +77,7 @@ public final class DialectJson {
         return MAPPER.writeValueAsBytes(node);
     }
 
-    /** JSON that is written piece by piece, so that long lists need no tree. */
+    /** Creates a reply that streams its JSON, so that long lists do not need a tree in memory. */
     public static Reply list(Consumer<JsonGenerator> content) {
         return Reply.list("application/json", to -> {
             try (JsonGenerator json = MAPPER.createGenerator(to)) {
@@ -86,7 +86,7 @@ public final class DialectJson {
         });
     }
 
-    /** An array of whatever length. */
+    /** Creates a reply that streams a JSON array. */
     public static Reply array(Iterable<? extends JsonNode> nodes) {
         return list(json -> {
             json.writeStartArray();

@@ -8,12 +8,12 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request of a dialect, with its whole body.
+ * A fully received request to an emulated API.
  *
- * @param path the parameters in its path
- * @param query the parameters of its query; one without a value has an empty one
- * @param headers returns the first header of a name; null if there is none
- * @param body at most 64 KiB
+ * @param path the path parameters
+ * @param query the query parameters, where a parameter without a value maps to an empty string
+ * @param headers returns the first value of a header, or null if the header is absent
+ * @param body the request body, at most 64 KiB
  */
 public record DialectRequest(
         Map<String, String> path,
@@ -22,38 +22,38 @@ public record DialectRequest(
         byte[] body) {
     private static final int SHOWN = 100;
 
-    /** A parameter in the path. The server leaves encoded slashes as they are. */
+    /** Returns a path parameter. This method decodes slashes, which Undertow leaves encoded. */
     public String path(String name) {
         return path.getOrDefault(name, "").replace("%2F", "/").replace("%2f", "/");
     }
 
-    /** The same as it may be shown: printable, and not too long. */
+    /** Returns a path parameter, truncated and sanitized for use in a message. */
     public String shown(String name) {
         return ClientText.shown(path(name), SHOWN);
     }
 
-    /** The first value of a parameter of the query; null if there is none. */
+    /** Returns the first value of a query parameter, or null if the parameter is absent. */
     public @Nullable String query(String name) {
         Deque<String> values = query.get(name);
         return values == null ? null : values.peekFirst();
     }
 
-    /** The same; {@code otherwise} if there is none or it is empty. */
+    /** Returns the first value of a query parameter, or {@code otherwise} if the parameter is absent or empty. */
     public String query(String name, String otherwise) {
         String value = query(name);
         return value == null || value.isEmpty() ? otherwise : value;
     }
 
-    /** Whether a flag is set: {@code ?passing}, {@code ?passing=true} or {@code ?passing=1}. */
+    /** Returns whether a flag is set, as in {@code ?passing}, {@code ?passing=true} or {@code ?passing=1}. */
     public boolean flag(String name) {
         String value = query(name);
         return value != null && (value.isEmpty() || value.equalsIgnoreCase("true") || value.equals("1"));
     }
 
     /**
-     * A required parameter.
+     * Returns a required query parameter.
      *
-     * @throws RefusedException if it is missing or empty
+     * @throws RefusedException if the parameter is absent or empty
      */
     public String required(String name) {
         String value = query(name);
@@ -63,7 +63,7 @@ public record DialectRequest(
         return value;
     }
 
-    /** The first header of that name, or an empty text. */
+    /** Returns the first value of a header, or an empty string if the header is absent. */
     public String header(String name) {
         String value = headers.apply(name);
         return value == null ? "" : value;

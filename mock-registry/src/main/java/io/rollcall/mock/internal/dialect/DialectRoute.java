@@ -3,21 +3,22 @@ package io.rollcall.mock.internal.dialect;
 import io.rollcall.mock.request.Operation;
 
 /**
- * One request of a dialect.
+ * An endpoint of an emulated API.
  *
- * @param method the HTTP method; GET is also HEAD
- * @param path with parameters in braces, such as {@code /eureka/apps/{app}}; {@code *} at its end is the rest
- * @param operation the operation for faults and for the journal
- * @param reader understands the request
+ * @param method the HTTP method
+ * @param path a path template such as {@code /eureka/apps/{app}}, where a trailing {@code *} matches the rest of the
+ *     path
+ * @param operation the operation used for fault matching and the request journal
+ * @param reader the request parser
  */
 public record DialectRoute(String method, String path, Operation operation, Reader reader) {
 
-    /** Understands a request, and changes nothing. */
+    /** Parses a request without modifying the store. */
     public interface Reader {
         /**
-         * The action that the request asks for.
+         * Returns the action that the request asks for.
          *
-         * @throws io.rollcall.mock.instance.RefusedException if a value violates its rule
+         * @throws io.rollcall.mock.instance.RefusedException if the request contains an invalid value
          */
         Action read(DialectRequest request);
     }

@@ -12,10 +12,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of a dialect's instance that this registry does not have. They are stored in the instance's metadata, with
- * the dialect's prefix, so that they last as long as the instance and are visible to all clients. Immutable.
+ * Stores Eureka, Consul or Nacos fields that Rollcall's instance model lacks. Each field becomes a metadata entry with
+ * a prefixed key, which all clients can see. Immutable.
  *
- * @param prefix begins the keys, such as {@code eureka.}
+ * @param prefix the key prefix, such as {@code eureka.}
  */
 public record KeptFields(String prefix) {
     private static final String WEIGHT = "weight";
@@ -24,7 +24,7 @@ public record KeptFields(String prefix) {
         return prefix + field;
     }
 
-    /** Stores a field, unless it is null, empty or the default. */
+    /** Stores a field, unless its value is null, empty or the default. */
     public void keep(
             RegistrationRequest.Builder builder, String field, @Nullable String value, @Nullable String otherwise) {
         if (value != null && !value.isEmpty() && !value.equals(otherwise)) {
@@ -32,21 +32,21 @@ public record KeptFields(String prefix) {
         }
     }
 
-    /** A stored field, or else {@code otherwise}. */
+    /** Returns a stored field, or {@code otherwise} if the field is absent. */
     public String get(RegisteredInstance instance, String field, String otherwise) {
         return instance.metadata().getOrDefault(key(field), otherwise);
     }
 
     /**
-     * Adds an entry of the client's own metadata. A weight has a meaning in this registry: another text is kept for the
-     * dialect only.
+     * Adds a client's metadata entry. If a {@code weight} entry is not a valid Rollcall weight, it is stored under a
+     * prefixed key.
      */
     public void addMetadata(RegistrationRequest.Builder builder, String key, String value) {
         boolean isText = key.equals(WEIGHT) && !InstanceValidator.isWeight(value);
         builder.metadata(isText ? key(WEIGHT) : key, value);
     }
 
-    /** An instance with another status and changed metadata. */
+    /** Returns a copy of the instance with the given status and modified metadata. */
     public static RegisteredInstance changed(
             RegisteredInstance instance, RegisteredStatus status, Consumer<Map<String, String>> change) {
         Map<String, String> metadata = new HashMap<>(instance.metadata());
@@ -64,16 +64,16 @@ public record KeptFields(String prefix) {
     }
 
     /**
-     * Adds a weight, at most 10,000, that clients of the dialect do not have in their metadata.
+     * Sets the Rollcall weight, capped at 10,000, and hides that entry from clients of the emulated API.
      *
-     * @param other what they have there under that name; empty for nothing
+     * @param other the {@code weight} metadata value that those clients see, or an empty string for none
      */
     public void addWeight(RegistrationRequest.Builder builder, long weight, String other) {
         builder.metadata(WEIGHT, Long.toString(Math.min(InstanceValidator.MAX_WEIGHT, weight)));
         builder.metadata(key(WEIGHT), other);
     }
 
-    /** The metadata as clients of the dialect know it, in the order of the keys. */
+    /** Returns the metadata that clients of the emulated API see, sorted by key. */
     public Map<String, String> metadata(RegisteredInstance instance) {
         Map<String, String> own = new TreeMap<>();
         instance.metadata().forEach((key, value) -> {

@@ -7,12 +7,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A response of a dialect.
+ * A response from an emulated API.
  *
  * @param type the media type of the body
- * @param headers further headers
- * @param body shared bytes, not to be changed
- * @param list writes a long body instead, once there is room for it
+ * @param headers additional response headers
+ * @param body the body, which may be shared and must not be modified
+ * @param list if not null, streams a large body instead of {@code body}
  */
 public record Reply(
         int status,
@@ -30,7 +30,7 @@ public record Reply(
         return new Reply(status, "application/json", Map.of(), body, null);
     }
 
-    /** A list of whatever length. */
+    /** Creates a reply that streams its body. */
     public static Reply list(String type, Consumer<OutputStream> body) {
         return new Reply(200, type, Map.of(), NOTHING, body);
     }
@@ -44,7 +44,7 @@ public record Reply(
         return new Reply(status, type, newHeaders, body, list);
     }
 
-    /** With its body as bytes that several clients can share. */
+    /** Returns a reply with a fully rendered body that several clients can share. */
     public Reply written() {
         if (list == null) {
             return this;

@@ -15,19 +15,19 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store for one request, with the effect of an injected fault. Threadsafe.
+ * A view of the store for one request, which applies the request's injected fault. Thread-safe.
  *
- * @param store what is registered
- * @param origin who sends the request
- * @param fault what a fault changes of the result; null for nothing
+ * @param store the underlying store
+ * @param origin the kind of sender
+ * @param fault the injected effect, or null if no fault applies
  */
 public record StoreAccess(InstanceStore store, Origin origin, FaultEffect.@Nullable Kind fault) {
-    /** Whether lists are to be empty. */
+    /** Returns whether an injected fault requires empty instance lists. */
     public boolean isEmptied() {
         return fault == FaultEffect.Kind.EMPTY_LIST;
     }
 
-    /** Whether lists differ from what is registered. */
+    /** Returns whether an injected fault makes instance lists differ from the store. */
     public boolean altersLists() {
         return isEmptied() || fault == FaultEffect.Kind.STALE_REVISION;
     }
@@ -36,7 +36,7 @@ public record StoreAccess(InstanceStore store, Origin origin, FaultEffect.@Nulla
         return isIgnored() ? request.instance() : store.register(request, origin);
     }
 
-    /** Renews a lease, or begins a new one if the instance is kept although its lease is over. */
+    /** Renews the lease of an instance, even if the instance is in its grace period. */
     public UpdateResult renew(String service, String id) {
         return heartbeat(service, id, null, InstanceStore.ANY_GENERATION);
     }
@@ -51,7 +51,7 @@ public record StoreAccess(InstanceStore store, Origin origin, FaultEffect.@Nulla
         return isIgnored() ? UpdateResult.DONE : store.update(service, id, change);
     }
 
-    /** Removes an instance, whatever its generation. */
+    /** Removes an instance, regardless of its generation. */
     public UpdateResult deregister(String service, String id) {
         return deregister(service, id, InstanceStore.ANY_GENERATION);
     }
@@ -60,7 +60,7 @@ public record StoreAccess(InstanceStore store, Origin origin, FaultEffect.@Nulla
         return isIgnored() ? UpdateResult.DONE : store.deregister(service, id, generation, origin);
     }
 
-    /** The live instances of a service; empty if there are none or the service is unknown. */
+    /** Returns the current instances of a service. The snapshot of an unknown service is empty. */
     public Snapshot snapshot(String service) {
         Snapshot snapshot = store.snapshot(service);
         if (isEmptied()) {
@@ -73,7 +73,7 @@ public record StoreAccess(InstanceStore store, Origin origin, FaultEffect.@Nulla
         return store.leases(service);
     }
 
-    /** The services that have live instances, in the order of their names. */
+    /** Returns the services that have instances, sorted by name. */
     public List<RegisteredService> services() {
         return isEmptied() ? List.of() : store.services();
     }

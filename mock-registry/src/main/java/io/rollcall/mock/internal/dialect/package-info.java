@@ -1,6 +1,6 @@
 /**
- * The common part of the protocols of other registries: routes over the store, independent of the HTTP server. Each
- * protocol is a package below this one.
+ * Shared code for dialects, which emulate the HTTP APIs of Eureka, Consul and Nacos. Each dialect has a subpackage, and
+ * no dialect depends on the HTTP server. Start with {@code Dialect}.
  */
 @NullMarked
 package io.rollcall.mock.internal.dialect;

@@ -13,10 +13,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An injected fault, with its remaining requests and time.
+ * An injected fault that tracks how many requests it has affected and when it expires.
  *
- * <p><b>Concurrency.</b> Random numbers and counts are guarded by this object's lock; hanging requests are in a
- * concurrent set.
+ * <p><b>Concurrency.</b> This object's monitor guards the random generator and the hit count. Hanging requests are kept
+ * in a concurrent set.
  */
 public final class ActiveFault implements Fault {
     private final FaultSpec spec;
@@ -34,7 +34,7 @@ public final class ActiveFault implements Fault {
         this.random = random;
     }
 
-    /** The fault of this request, if it is affected. */
+    /** Applies this fault to a request. Returns null if the request is not affected. */
     synchronized @Nullable InjectedFault affect(RegistryRequest request) {
         if (!mayAffect(request) || random.nextDouble() >= spec.share()) {
             return null;
@@ -52,7 +52,7 @@ public final class ActiveFault implements Fault {
         return spec.minDelay().plusNanos(random.nextLong(range + 1));
     }
 
-    /** Keeps a request that hangs until the fault is cleared. */
+    /** Registers a hanging request, whose connection is closed when the fault is cleared. */
     public void hang(Runnable close) {
         hanging.add(close);
         if (cleared.get()) {
@@ -60,7 +60,7 @@ public final class ActiveFault implements Fault {
         }
     }
 
-    /** The client has closed its connection. */
+    /** Removes a hanging request after the client has closed its connection. */
     public void hangsNoMore(Runnable close) {
         hanging.remove(close);
     }

@@ -15,32 +15,32 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The injected faults.
+ * Holds the injected faults and selects the fault for each request.
  *
- * <p><b>Concurrency.</b> All changes are under one lock. The faults of requests are read without it.
+ * <p><b>Concurrency.</b> One lock guards all modifications. Requests read the list of faults without locking.
  */
 public final class FaultPlan implements Faults {
     private final RegistryClock clock;
     private final SplittableRandom seeds;
-    /** Pushes are frozen while there is at least one. */
+    /** Push events are suspended while this set is not empty. */
     private final Set<Frozen> frozen = new LinkedHashSet<>();
 
     private Consumer<Boolean> hub = now -> {};
-    /** The newest fault first. */
+    /** The faults, newest first. */
     private volatile List<ActiveFault> faults = List.of();
 
     /**
-     * A plan without faults.
+     * Creates a plan with no faults.
      *
-     * @param clock measures how long a fault lasts
-     * @param seed determines which requests are affected by a share of a fault, and how long delays are
+     * @param clock the clock that measures fault durations
+     * @param seed the random seed for selecting requests and delays
      */
     public FaultPlan(RegistryClock clock, long seed) {
         this.clock = clock;
         this.seeds = new SplittableRandom(seed);
     }
 
-    /** The fault of this request, if it is affected by one. */
+    /** Returns the fault to inject into the request, or null if no fault applies. */
     public @Nullable InjectedFault next(RegistryRequest request) {
         for (ActiveFault fault : faults) {
             InjectedFault injected = fault.affect(request);
@@ -51,7 +51,7 @@ public final class FaultPlan implements Faults {
         return null;
     }
 
-    /** Whether no request can be affected: nearly always, outside tests of faults. */
+    /** Returns true if the plan has no request faults. */
     public boolean isEmpty() {
         return faults.isEmpty();
     }
@@ -60,13 +60,13 @@ public final class FaultPlan implements Faults {
         return faults.stream().anyMatch(fault -> fault.mayAffect(request));
     }
 
-    /** Returns whether a fault may keep the pushes of {@code service} from a client at {@code address}. */
+    /** Returns whether a fault could block push events for {@code service} to a client at {@code address}. */
     public synchronized boolean mayBlockPushes(String service, String address) {
         return !frozen.isEmpty()
                 || mayAffect(new RegistryRequest(Operation.EVENTS, List.of(service), List.of(), address));
     }
 
-    /** From now on, faults freeze only this hub. */
+    /** Sets the callback that suspends and resumes push events, replacing the previous callback. */
     public synchronized void drivePushes(Consumer<Boolean> next) {
         hub = next;
         hub.accept(!frozen.isEmpty());
@@ -111,7 +111,7 @@ public final class FaultPlan implements Faults {
             return "pushes are frozen";
         }
 
-        /** Affects streams as a whole, not requests. */
+        /** Returns 0, because this fault affects streams rather than individual requests. */
         @Override
         public int hits() {
             return 0;

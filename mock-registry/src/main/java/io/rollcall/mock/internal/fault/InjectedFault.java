@@ -4,10 +4,10 @@ import io.rollcall.mock.fault.FaultEffect;
 import java.time.Duration;
 
 /**
- * A fault of one request.
+ * A fault that was selected for one request.
  *
- * @param effect what happens to the request
- * @param delay how long it waits before that
- * @param fault the fault it belongs to
+ * @param effect the effect on the request
+ * @param delay the delay before the effect
+ * @param fault the active fault that matched the request
  */
 public record InjectedFault(FaultEffect effect, Duration delay, ActiveFault fault) {}

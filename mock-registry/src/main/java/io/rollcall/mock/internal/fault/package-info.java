@@ -1,4 +1,4 @@
-/** Decides which requests are affected by a fault. */
+/** Selects the injected fault for each request. Start with {@code FaultPlan}. */
 @NullMarked
 package io.rollcall.mock.internal.fault;
 

@@ -19,11 +19,11 @@ import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Writes a line of JSON for each request, when its response has ended. Queries and headers are not logged, because they
- * may contain secrets.
+ * Logs each completed request as one line of JSON. Query strings and headers other than User-Agent are omitted because
+ * they may contain secrets.
  *
- * <p><b>Concurrency.</b> I/O threads only add to a bounded queue, which a separate thread writes. If the output is too
- * slow, or cannot be written for a while, lines are dropped, and a line reports their number.
+ * <p><b>Concurrency.</b> I/O threads add lines to a bounded queue, and a separate thread writes them. If the output is
+ * slow or fails, the log drops lines and later reports how many were dropped.
  */
 public final class AccessLog implements HttpHandler, AutoCloseable {
     private static final Logger LOG = System.getLogger(AccessLog.class.getName());
@@ -38,14 +38,14 @@ public final class AccessLog implements HttpHandler, AutoCloseable {
     private final HttpHandler next;
     private final AtomicLong omitted = new AtomicLong();
     private final ThreadPoolExecutor writer;
-    /** Belongs to the writer. */
+    /** Accessed only by the writer thread. */
     private boolean failed;
 
     /**
-     * A log.
+     * Creates an access log.
      *
-     * @param thread the name of its thread
-     * @param next handles the requests
+     * @param thread the name of the writer thread
+     * @param next the handler that processes the requests
      */
     public AccessLog(OutputStream out, RegistryClock clock, String thread, HttpHandler next) {
         this.out = out;
@@ -65,7 +65,7 @@ public final class AccessLog implements HttpHandler, AutoCloseable {
                 (line, full) -> omitted.incrementAndGet());
     }
 
-    /** A line, in the order of its fields. The status is 0 if there was no response. */
+    /** One log line. The status is 0 if the registry sent no response. */
     record Line(
             String time,
             String client,
@@ -76,7 +76,7 @@ public final class AccessLog implements HttpHandler, AutoCloseable {
             long bytes,
             @Nullable String agent) {}
 
-    /** A line that replaces the dropped ones. */
+    /** A log line that reports how many lines were dropped. */
     record Omitted(long omitted) {}
 
     @Override
@@ -100,7 +100,7 @@ public final class AccessLog implements HttpHandler, AutoCloseable {
         next.handleRequest(exchange);
     }
 
-    /** A full disk may have room again. */
+    /** Tries to write even after a failure, because disk space may have been freed. */
     private void write(Line line) {
         long left = omitted.getAndSet(0);
         try {
@@ -116,7 +116,7 @@ public final class AccessLog implements HttpHandler, AutoCloseable {
         } catch (IOException e) {
             omitted.addAndGet(left + 1);
             if (!failed) {
-                LOG.log(Level.WARNING, "the access log cannot be written; its lines are left out until it can", e);
+                LOG.log(Level.WARNING, "Failed to write the access log; dropping lines until writing succeeds", e);
             }
             failed = true;
         }
@@ -126,7 +126,7 @@ public final class AccessLog implements HttpHandler, AutoCloseable {
         return (JSON.writeValueAsString(line) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Writes the last lines, for a second at most, and ends its thread. The output stays open. */
+    /** Waits up to one second for queued lines, then stops the writer thread. The output stream stays open. */
     @Override
     public void close() {
         writer.shutdown();

@@ -13,11 +13,11 @@ import org.xnio.conduits.AbstractStreamSourceConduit;
 import org.xnio.conduits.StreamSourceConduit;
 
 /**
- * An open connection, with its state for the {@link ConnectionGate}. What its client sends is read through this class,
- * which counts it, and drops what follows the last request.
+ * An open connection that the {@link ConnectionGate} tracks. This conduit counts the bytes that the client sends, and
+ * discards any input after the final request.
  *
- * <p><b>Concurrency.</b> The fields that are not private are guarded by the gate's monitor. The others belong to the
- * I/O thread of the connection.
+ * <p><b>Concurrency.</b> The gate's monitor guards the package-private fields. The private fields are confined to the
+ * connection's I/O thread.
  */
 final class AdmittedConnection extends AbstractStreamSourceConduit<StreamSourceConduit> {
     static final long NEVER = Long.MAX_VALUE;
@@ -27,13 +27,13 @@ final class AdmittedConnection extends AbstractStreamSourceConduit<StreamSourceC
 
     final InetSocketAddress peer;
     final Object key;
-    /** Bytes of the request that is being received. */
+    /** The bytes received so far for the incomplete request. */
     long unfinished;
-    /** Bytes of the request that is being served. */
+    /** The size of the request that is being served, in bytes. */
     long request;
-    /** After which tick of the gate the connection is closed. */
+    /** The gate closes the connection after this tick. */
     long closeAt = NEVER;
-    /** Whether its last response is being sent. */
+    /** Whether the connection is sending its final response. */
     boolean ending;
 
     boolean removed;
@@ -43,7 +43,7 @@ final class AdmittedConnection extends AbstractStreamSourceConduit<StreamSourceC
     private boolean dropping;
     private long dropped;
 
-    /** @param key of its client */
+    /** @param key the key that identifies the client */
     AdmittedConnection(StreamConnection connection, InetSocketAddress peer, Object key) {
         super(connection.getSourceChannel().getConduit());
         this.connection = connection;
@@ -51,13 +51,13 @@ final class AdmittedConnection extends AbstractStreamSourceConduit<StreamSourceC
         this.key = key;
     }
 
-    /** Begins to read. {@code received} gets the number of bytes with each read that had any. */
+    /** Installs this conduit, which then reports the size of each non-empty read to {@code received}. */
     void open(LongConsumer received) {
         count = received;
         connection.getSourceChannel().setConduit(this);
     }
 
-    /** From now on, reading only returns the end of input, possibly early if too much data precedes it. */
+    /** Discards all further input. Reads report the end of the stream after at most 4 MiB of discarded data. */
     void dropRest() {
         dropping = true;
     }
@@ -79,7 +79,7 @@ final class AdmittedConnection extends AbstractStreamSourceConduit<StreamSourceC
         return read;
     }
 
-    /** 0 if nothing more has arrived yet, -1 at the end. */
+    /** Discards the available input. Returns -1 at the end of the stream, and 0 otherwise. */
     private int drop() throws IOException {
         ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
         int read = next.read(buffer);
@@ -95,7 +95,7 @@ final class AdmittedConnection extends AbstractStreamSourceConduit<StreamSourceC
         return connection.getIoThread() == Thread.currentThread();
     }
 
-    /** May be called by any thread. */
+    /** Closes the connection. Any thread may call this method. */
     void close() {
         if (isOfThisThread()) {
             IoUtils.safeClose(connection);
@@ -104,7 +104,7 @@ final class AdmittedConnection extends AbstractStreamSourceConduit<StreamSourceC
         }
     }
 
-    /** Closes a connection on its own thread, to which Undertow confines its work. May be called by any thread. */
+    /** Closes a connection on its I/O thread, because Undertow's connections are not thread-safe. */
     static void close(XnioIoThread thread, Closeable connection) {
         try {
             thread.execute(() -> IoUtils.safeClose(connection));

@@ -2,5 +2,5 @@ package io.rollcall.mock.internal.http;
 
 import java.io.IOException;
 
-/** A body that is larger, or announced as larger, than the registry reads even to drop it. */
+/** Thrown when a request body is so large that the registry will not even read and discard it. */
 final class BodyTooLargeException extends IOException {}

@@ -6,12 +6,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Decodes a chunked body (RFC 9112, section 7.1). It is strict, because tolerant parsers may disagree about the end of
- * a request: sizes consist only of hexadecimal digits, and lines end with CR and LF. Extensions and trailers are
- * checked and dropped. Not threadsafe.
+ * Decodes a chunked body (RFC 9112, section 7.1). The decoder is strict, because lenient parsers can disagree about
+ * where a request ends. Chunk sizes must be hexadecimal, and lines must end with CRLF. Extensions and trailers are
+ * validated and discarded. Not thread-safe.
  */
 final class ChunkDecoder {
-    /** The maximum bytes of extensions and trailers in one body. */
+    /** The maximum total size of chunk extensions and trailers per body, in bytes. */
     private static final int MAX_OVERHEAD = 4 * 1024;
 
     private static final int MAX_DIGITS = 15;
@@ -25,12 +25,12 @@ final class ChunkDecoder {
     private long remaining;
     private int overhead;
 
-    /** @param maxSize the largest chunk */
+    /** @param maxSize the maximum chunk size, in bytes */
     ChunkDecoder(long maxSize) {
         this.maxSize = maxSize;
     }
 
-    /** What comes next: a line, unless it is data. */
+    /** The element that the decoder expects next. */
     private enum Part {
         SIZE,
         DATA,
@@ -45,7 +45,7 @@ final class ChunkDecoder {
         }
     }
 
-    /** Decodes until the input is empty, the output is full, or the body has ended. */
+    /** Decodes until the input is empty, the output is full, or the body is complete. */
     void decode(ByteBuffer from, ByteBuffer to) throws IOException {
         while (!isDone() && from.hasRemaining()) {
             if (part != Part.DATA) {
@@ -58,7 +58,7 @@ final class ChunkDecoder {
         }
     }
 
-    /** Whether the body is at its end. */
+    /** Returns whether the whole body has been decoded. */
     boolean isDone() {
         return part == Part.NOTHING;
     }

@@ -16,8 +16,8 @@ import org.xnio.conduits.ConduitReadableByteChannel;
 import org.xnio.conduits.StreamSourceConduit;
 
 /**
- * A chunked body, read from the connection. It replaces Undertow's own reader, which closes the connection before a
- * response can be sent, prints a stack trace for a body that is too large, and accepts broken chunks. Not threadsafe.
+ * Reads a chunked request body in place of Undertow's reader. Undertow's reader accepts malformed chunks, logs a stack
+ * trace for oversized bodies, and closes the connection before an error response can be sent. Not thread-safe.
  */
 final class ChunkedBody extends AbstractStreamSourceConduit<StreamSourceConduit> {
     private final HttpServerExchange exchange;
@@ -36,9 +36,9 @@ final class ChunkedBody extends AbstractStreamSourceConduit<StreamSourceConduit>
     }
 
     /**
-     * Reads the body of a request with this class if it is chunked.
+     * Installs this reader if the request has a chunked body.
      *
-     * @param maxBytes the maximum bytes of the body that are read, even to drop them
+     * @param maxBytes the maximum number of body bytes to read, including discarded bytes
      */
     static void install(HttpServerExchange exchange, long maxBytes) {
         if (!exchange.isRequestComplete()
@@ -52,18 +52,18 @@ final class ChunkedBody extends AbstractStreamSourceConduit<StreamSourceConduit>
     public int read(ByteBuffer to) throws IOException {
         int start = to.position();
         while (!decoder.isDone() && to.hasRemaining() && decodeMore(to)) {
-            // Until the buffer is full, nothing more has arrived, or the body is at its end.
+            // Keep decoding until the buffer is full, no input is available, or the body is complete.
         }
         int count = to.position() - start;
         if (count > 0 || !decoder.isDone()) {
             return count;
         }
-        // Not earlier: once the request is complete, the connection belongs to the next request.
+        // Terminate only now, because a terminated request hands the connection to the next request.
         Connectors.terminateRequest(exchange);
         return -1;
     }
 
-    /** False if nothing has arrived. */
+    /** Decodes the available input, and returns false if no input was available. */
     private boolean decodeMore(ByteBuffer to) throws IOException {
         PooledByteBuffer pooled = connection.getByteBufferPool().allocate();
         try {

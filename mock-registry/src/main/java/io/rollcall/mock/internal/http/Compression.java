@@ -5,13 +5,13 @@ import io.undertow.util.HeaderValues;
 import io.undertow.util.Headers;
 import io.undertow.util.QValueParser;
 
-/** Responses with gzip, for clients that accept it. */
+/** Negotiates gzip compression for responses. */
 final class Compression {
     private static final String GZIP = "gzip";
 
     private Compression() {}
 
-    /** Whether the client accepts it. The response says that it depends on that. */
+    /** Returns whether the client accepts gzip, and adds a {@code Vary} header to the response. */
     static boolean isAccepted(HttpServerExchange exchange) {
         exchange.getResponseHeaders().put(Headers.VARY, Headers.ACCEPT_ENCODING_STRING);
         HeaderValues accepted = exchange.getRequestHeaders().get(Headers.ACCEPT_ENCODING);
@@ -21,7 +21,7 @@ final class Compression {
                         .anyMatch(each -> each.getValue().equalsIgnoreCase(GZIP) && !each.isQValueZero());
     }
 
-    /** The body of the response will be a gzip stream. */
+    /** Sets the response's {@code Content-Encoding} to gzip. */
     static void announce(HttpServerExchange exchange) {
         exchange.getResponseHeaders().put(Headers.CONTENT_ENCODING, GZIP);
     }

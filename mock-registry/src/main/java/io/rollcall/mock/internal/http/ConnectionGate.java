@@ -23,35 +23,36 @@ import org.xnio.IoUtils;
 import org.xnio.StreamConnection;
 
 /**
- * Limits connections, so that some clients cannot lock out the others. A connection is <em>serving</em> from when a
- * complete request was received until its response has been sent, and <em>waiting</em> otherwise: it has sent nothing,
- * a part of a request, or is idle between two requests. Only half of the connections may be waiting. If there is no
- * room for a new connection, the one that has waited longest is closed. So well-behaved clients, which send their
- * requests at once, are always served, and unused connections are closed first.
+ * Limits connections so that misbehaving clients cannot lock out other clients.
  *
- * <p>A client is an IPv4 address or the /64 network of an IPv6 address. The bytes of incomplete requests are also
- * limited, and so is the time until a request is complete. This is the last deadline, for requests that Undertow
- * refuses before the registry's own handlers receive them.
+ * <p>A connection is <em>serving</em> from the arrival of a complete request until the response is sent. At all other
+ * times, the connection is <em>waiting</em>. At most 50% of the allowed connections may be waiting. To make room for a
+ * new connection, the gate closes the connection that has waited longest. Clients that send their requests promptly are
+ * therefore always served.
  *
- * <p><b>Concurrency.</b> All collections are guarded by this object's monitor, which is held for a few instructions,
- * twice a second for a look at each connection, and never while one is closed. {@code byPeer} is read without it.
+ * <p>The gate identifies a client by its IPv4 address or IPv6 /64 network. The gate also limits the size and duration
+ * of incomplete requests. This deadline covers requests that Undertow rejects before they reach the registry's
+ * handlers.
+ *
+ * <p><b>Concurrency.</b> This object's monitor guards all collections, except that {@code byPeer} is read without
+ * locking. The monitor is never held while a connection is closed.
  */
 public final class ConnectionGate {
-    /** Lower limits do not protect clients, and are only used by tests. */
+    /** The minimum for derived connection limits. A lower limit would not protect any client. */
     private static final int MIN_SHARE = 64;
-    /** A connection that has sent less of a request than this is not worth closing for its memory. */
+    /** Closing a connection with fewer buffered request bytes than this would free too little memory. */
     private static final int SMALL = 4 * 1024;
 
     private static final int LARGE_HEAD = 8 * 1024;
-    /** Includes the part of the body in the head's buffer. */
+    /** The size limit for request headers plus the start of the body, which share a buffer. */
     private static final int LARGE_HEAD_AND_BODY = 24 * 1024;
 
-    /** What an idle connection may keep: buffers, its parser, its last exchange. */
+    /** The estimated memory of an idle connection, including its buffers, parser and last exchange. */
     private static final long WAITING_BYTES = 64 * 1024;
 
     static final int TICK_MILLIS = 500;
     private static final int LINGER_TICKS = 2;
-    /** Leaves time to respond to a late request. */
+    /** Extra ticks that leave time to send an error response to a slow request. */
     private static final int SLACK_TICKS = 2;
 
     private static final AttachmentKey<AdmittedConnection> ADMITTED = AttachmentKey.create(AdmittedConnection.class);
@@ -60,7 +61,7 @@ public final class ConnectionGate {
     private final int maxWaiting;
     private final long maxUnfinishedBytes;
     private final long unfinishedTicks;
-    /** How many connections each has. */
+    /** The number of connections per client. */
     private final Map<Object, Integer> clients = new HashMap<>();
 
     private final Set<AdmittedConnection> waiting = new LinkedHashSet<>();
@@ -69,13 +70,12 @@ public final class ConnectionGate {
     private long tick;
 
     /**
-     * A gate without connections.
+     * Creates a gate.
      *
-     * @param maxConnections the most connections of the server
-     * @param maxPerClient the most connections of one client; 0 for half of all
-     * @param maxUnfinishedBytes the most bytes of requests that are not complete
-     * @param requestTimeout how long the head of a request may take, and its body; the sum of both, and twice that at
-     *     most, is what a request has here
+     * @param maxConnections the maximum total number of connections
+     * @param maxPerClient the maximum number of connections per client, or 0 for 50% of the total
+     * @param maxUnfinishedBytes the maximum total size of incomplete requests
+     * @param requestTimeout the timeout for the headers and for the body; the gate allows twice this time per request
      */
     public ConnectionGate(int maxConnections, int maxPerClient, long maxUnfinishedBytes, Duration requestTimeout) {
         this.maxPerClient =
@@ -86,7 +86,7 @@ public final class ConnectionGate {
         this.unfinishedTicks = (2 * requestTimeout.toMillis() + TICK_MILLIS - 1) / TICK_MILLIS + SLACK_TICKS;
     }
 
-    /** Lets {@code open} serve a new connection if there is room; otherwise closes it. */
+    /** Passes a new connection to {@code open}, or closes the connection if a limit is reached. */
     void admit(StreamConnection connection, org.xnio.ChannelListener<StreamConnection> open) {
         InetSocketAddress peer = connection.getPeerAddress(InetSocketAddress.class);
         if (peer == null) {
@@ -112,7 +112,7 @@ public final class ConnectionGate {
         }
     }
 
-    /** A complete request was received: until its response is sent, the connection is not closed for another one. */
+    /** Marks the connection as serving a complete request, which protects it from eviction. */
     void serving(HttpServerExchange exchange) {
         AdmittedConnection admitted = of(exchange);
         if (admitted != null) {
@@ -124,7 +124,7 @@ public final class ConnectionGate {
         }
     }
 
-    /** The response was sent. */
+    /** Marks the connection as waiting, after its response has been sent. */
     void waiting(HttpServerExchange exchange) {
         AdmittedConnection admitted = of(exchange);
         if (admitted != null) {
@@ -140,8 +140,8 @@ public final class ConnectionGate {
     }
 
     /**
-     * The response that follows is the last one: further data from the client is read and dropped for a moment, because
-     * closing with unread data would reset the connection before the client has received the response.
+     * Prepares to close the connection after the next response. The gate briefly discards further input, because
+     * closing a socket with unread data resets the connection and could lose the response.
      */
     void dropRest(HttpServerExchange exchange) {
         AdmittedConnection admitted = of(exchange);
@@ -154,7 +154,7 @@ public final class ConnectionGate {
         }
     }
 
-    /** How many bytes of the present request were received, about. */
+    /** Returns the approximate number of bytes received for the current request. */
     long received(HttpServerExchange exchange) {
         AdmittedConnection admitted = of(exchange);
         synchronized (this) {
@@ -162,7 +162,10 @@ public final class ConnectionGate {
         }
     }
 
-    /** Whether the head is so large that the connection, whose parser keeps what it has grown to, must not be kept. */
+    /**
+     * Returns whether the request headers are too large to reuse the connection. Undertow's parser never shrinks its
+     * buffers.
+     */
     boolean hasLargeHead(HttpServerExchange exchange) {
         return received(exchange) > (exchange.isRequestComplete() ? LARGE_HEAD : LARGE_HEAD_AND_BODY);
     }
@@ -215,7 +218,7 @@ public final class ConnectionGate {
         return waiting.stream().filter(which).findFirst().orElse(null);
     }
 
-    /** The bytes of later requests that were read together with this one. */
+    /** Returns the number of buffered bytes that belong to pipelined requests. */
     private static int received(ServerConnection connection) {
         PooledByteBuffer next = connection instanceof AbstractServerConnection http ? http.getExtraBytes() : null;
         return next == null ? 0 : next.getBuffer().remaining();
@@ -243,7 +246,7 @@ public final class ConnectionGate {
         close(victim);
     }
 
-    /** Closes the connections whose time is over. To be called every {@value #TICK_MILLIS} ms. */
+    /** Closes the connections whose deadline has passed. Call this method every {@value #TICK_MILLIS} ms. */
     void closeLate() {
         List<AdmittedConnection> late;
         synchronized (this) {

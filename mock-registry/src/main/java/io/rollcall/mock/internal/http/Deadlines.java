@@ -8,12 +8,9 @@ import org.jspecify.annotations.Nullable;
 import org.xnio.IoUtils;
 import org.xnio.XnioExecutor;
 
-/**
- * Bounds the time in which a client sends the body of a request and reads a response. A client that is too slow loses
- * its connection. Immutable.
- */
+/** Closes the connection if a client sends a request body or reads a response too slowly. Immutable. */
 final class Deadlines {
-    /** A response has to be read at this rate on average of one timeout. */
+    /** The minimum rate at which a client must read a response, averaged over one timeout period. */
     static final int BYTES_PER_SECOND = 64 * 1024;
 
     private final long millis;
@@ -23,9 +20,9 @@ final class Deadlines {
     }
 
     /**
-     * Call it when the head of a request was received: its body must arrive within the timeout.
+     * Starts the timeout for the request body. Call this method after the request headers have arrived.
      *
-     * @param whenLate responds and closes the connection
+     * @param whenLate sends an error response and closes the connection
      */
     void awaitBody(HttpServerExchange exchange, Runnable whenLate) {
         new Timer(exchange).start(() -> {
@@ -35,12 +32,12 @@ final class Deadlines {
         });
     }
 
-    /** Call it before a response is sent, or right after if the response is not complete then. */
+    /** Starts monitoring how fast the client reads the response. */
     void awaitResponse(HttpServerExchange exchange) {
         new Timer(exchange).awaitProgress(0);
     }
 
-    /** Runs once after the timeout, on the exchange's I/O thread, unless the exchange is complete by then. */
+    /** Runs a task on the I/O thread after the timeout, unless the exchange has completed. */
     private final class Timer {
         private final HttpServerExchange exchange;
         private XnioExecutor.@Nullable Key key;

@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Serves the protocols of other registries, with the same limits, deadlines, faults and journal as this registry's own
- * protocol. Immutable.
+ * Serves the emulated Eureka, Consul and Nacos APIs. Their requests get the same limits, timeouts, faults and recording
+ * as Rollcall's API. Immutable.
  */
 record DialectRoutes(
         List<Dialect> dialects,
@@ -35,7 +35,7 @@ record DialectRoutes(
         ErrorHandler errors,
         RegistryMetrics metrics,
         RequestInterceptor interceptor) {
-    /** @param unknownPath handles paths outside of all dialects */
+    /** @param unknownPath the handler for paths that belong to no emulated API */
     HttpHandler or(HttpHandler unknownPath) {
         Map<String, MethodRouter> paths = new LinkedHashMap<>();
         for (Dialect dialect : dialects) {
@@ -48,7 +48,7 @@ record DialectRoutes(
         paths.forEach((path, router) -> {
             handler.add(path, router);
             if (path.indexOf('{') < 0 && !path.endsWith("*")) {
-                // A path with parameters matches with a slash at its end, too.
+                // Undertow accepts a trailing slash only for paths with parameters, so add this variant explicitly.
                 handler.add(path + "/", router);
             }
         });
@@ -112,9 +112,9 @@ record DialectRoutes(
             if (dialect.roots().stream().anyMatch(root -> path.equals(root) || path.startsWith(root + "/"))) {
                 throw new ProblemException(
                         Kind.LEFT_OUT,
-                        "path: " + ProblemDetail.shown(path) + " is a part of " + dialect.name()
-                                + " that this registry leaves out (expected: registration, discovery and health)",
-                        "See docs/reference/dialects.md for what it speaks, or use a real " + dialect.name() + ".");
+                        "path: " + ProblemDetail.shown(path) + " is a " + dialect.name()
+                                + " endpoint that this registry does not support (expected: registration, discovery and health)",
+                        "See docs/reference/dialects.md for the supported endpoints, or use a real " + dialect.name() + ".");
             }
         }
         unknownPath.handleRequest(exchange);

@@ -7,7 +7,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import org.xnio.IoUtils;
 
-/** Responds with a problem to whatever a handler throws. Immutable. */
+/** Converts any exception from a handler into an RFC 9457 problem response. Immutable. */
 record ErrorHandler(Responder responder) {
     private static final Logger LOG = System.getLogger(ErrorHandler.class.getName());
 
@@ -31,11 +31,11 @@ record ErrorHandler(Responder responder) {
         }
     }
 
-    /** Every error only ends this request, because the I/O thread serves others. */
+    /** Fails only this request, even for an {@link Error}, because the I/O thread also serves other connections. */
     private void failed(HttpServerExchange exchange, Throwable failure) {
         if (!exchange.getConnection().isOpen()) {
-            // Undertow refuses to continue a request whose connection was closed meanwhile.
-            LOG.log(Level.DEBUG, "the client is gone", failure);
+            // Undertow throws an exception if a handler continues after the connection has closed.
+            LOG.log(Level.DEBUG, "The client closed the connection", failure);
             return;
         }
         try {

@@ -17,7 +17,7 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Opens event streams. Immutable. */
+/** Serves the endpoint that opens event streams. Immutable. */
 record EventRoutes(
         InstanceQueries store,
         PushHub hub,
@@ -28,7 +28,7 @@ record EventRoutes(
         Duration patience,
         RequestInterceptor interceptor) {
     static final String PATH = "/services/events";
-    /** Identifies the incarnation of the registry: revisions of different incarnations cannot be compared. */
+    /** The header that identifies one run of the registry. Revisions from different runs are not comparable. */
     static final HttpString INCARNATION = new HttpString("X-Rollcall-Incarnation");
 
     private static final HttpString LAST_EVENT_ID = new HttpString("Last-Event-ID");
@@ -60,19 +60,19 @@ record EventRoutes(
                     "at most " + hub.maxSubscribers(),
                     "Poll the instances with If-None-Match, or try again later.");
         }
-        // The stream may last for days: the query is not needed any more.
+        // The stream may stay open for days, so release the memory of the query.
         exchange.getQueryParameters().clear();
         exchange.setQueryString("");
         exchange.getResponseHeaders().put(Headers.CONTENT_TYPE, "text/event-stream");
         exchange.getResponseHeaders().put(Headers.CACHE_CONTROL, "no-store");
-        // Without this header, nginx holds events back until its buffer is full.
+        // Without this header, nginx delays events until its buffer is full.
         exchange.getResponseHeaders().put(HttpString.tryFromString("X-Accel-Buffering"), "no");
         boolean isPacked = Compression.isAccepted(exchange);
         if (isPacked) {
             Compression.announce(exchange);
         }
         interceptor.responding(exchange);
-        // Runs after this call has returned: until then Undertow counts the exchange as being handled.
+        // Dispatch the task, because Undertow still owns the exchange until this handler returns.
         exchange.dispatch(
                 exchange.getIoThread(),
                 () -> hub.add(new Subscriber(
@@ -89,7 +89,7 @@ record EventRoutes(
                         patience)));
     }
 
-    /** The services that the query names, each once. */
+    /** Returns the distinct services named in the query. */
     static List<String> services(HttpServerExchange exchange) {
         Collection<String> named = exchange.getQueryParameters().getOrDefault("service", new ArrayDeque<>());
         List<String> services = named.stream().distinct().toList();
@@ -104,8 +104,8 @@ record EventRoutes(
     }
 
     /**
-     * The last revision that the client has, if it is one of this incarnation. A client that does not send its
-     * incarnation is trusted unless this incarnation has not reached its revision.
+     * Returns the revision to resume from, or -1 if the client's revision comes from another incarnation. If the client
+     * sends no incarnation, any revision up to the current revision is accepted.
      */
     private long since(HttpServerExchange exchange) {
         Long last = lastEventId(exchange.getRequestHeaders().getFirst(LAST_EVENT_ID));

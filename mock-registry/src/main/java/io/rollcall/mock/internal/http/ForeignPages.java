@@ -9,10 +9,9 @@ import io.undertow.util.Methods;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses a browser's requests for web pages of other origins. A browser sends forms and plain text to any address of
- * the developer's machine without a preflight request, and the protocols of other registries accept both; but the
- * browser adds the origin. Other clients do not send these headers. Links from other sites may open the registry's
- * page.
+ * Rejects cross-origin browser requests, to prevent cross-site request forgery. Browsers send forms and plain text to
+ * local addresses without a preflight request, and the emulated APIs accept both formats. This check uses headers that
+ * only browsers send. Links from other sites may still open the web UI.
  */
 final class ForeignPages {
     private static final HttpString FETCH_SITE = new HttpString("Sec-Fetch-Site");
@@ -20,7 +19,7 @@ final class ForeignPages {
 
     private ForeignPages() {}
 
-    /** @throws ProblemException if a page of another origin has sent the request */
+    /** @throws ProblemException if the request is a cross-origin browser request */
     static void check(HttpServerExchange exchange) {
         HeaderMap headers = exchange.getRequestHeaders();
         String origin = headers.getFirst(Headers.ORIGIN);
@@ -33,7 +32,7 @@ final class ForeignPages {
         }
     }
 
-    /** Schemes are not compared: behind a proxy that ends TLS they differ. */
+    /** Ignores the scheme, which differs behind a TLS-terminating proxy. */
     private static boolean isOwn(String origin, @Nullable String host) {
         int authority = origin.indexOf("://");
         return authority >= 0 && origin.substring(authority + 3).equalsIgnoreCase(host);
@@ -51,6 +50,6 @@ final class ForeignPages {
                 header,
                 ProblemDetail.shown(value),
                 rule,
-                "Send the request from a program, or from the registry's own page.");
+                "Send the request from a non-browser client, or from the registry's web UI.");
     }
 }

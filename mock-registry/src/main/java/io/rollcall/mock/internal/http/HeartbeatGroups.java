@@ -7,21 +7,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients renew together, so that they need not list it each time. Without room, the groups that were not used for
- * longest are forgotten.
+ * Caches the members of each heartbeat group, so that clients can omit the list from later batched heartbeats. When the
+ * cache is full, the least recently used groups are evicted.
  *
- * <p><b>Concurrency.</b> Guarded by its own monitor.
+ * <p><b>Concurrency.</b> All state is guarded by this object's monitor.
  */
 final class HeartbeatGroups {
-    /** Of a name. */
+    /** The estimated memory of one group or member, in bytes. */
     private static final int BYTES = 400;
-    /** How many instances and groups: no more than a twentieth of the heap. */
+    /** The maximum number of groups plus members. The cache uses at most 5% of the heap. */
     private static final long MOST = Math.min(100_000, Runtime.getRuntime().maxMemory() / 20 / BYTES);
 
     private final Map<String, List<Member>> groups = new LinkedHashMap<>(16, 0.75f, true);
     private int size;
 
-    /** An instance whose lease is to be renewed. */
+    /** An instance whose lease the group renews. */
     record Member(String serviceName, String id, long generation) {}
 
     synchronized @Nullable List<Member> get(String group) {

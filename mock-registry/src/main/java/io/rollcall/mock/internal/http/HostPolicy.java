@@ -12,13 +12,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Decides which host names clients may use for the registry. A web page can make its own domain resolve to the
- * registry's address (DNS rebinding), and is then of the same origin as the registry; but its requests name that domain
- * in {@code Host}. So only names that a foreign domain cannot have are allowed: IP addresses, {@code localhost}, the
- * host that the registry listens on, and configured ones. Immutable.
+ * Validates the {@code Host} header to prevent DNS rebinding attacks. In such an attack, a website resolves its domain
+ * to the registry's address, so requests carry the attacker's domain in {@code Host}. This policy allows only IP
+ * addresses, {@code localhost}, the listening host and configured names. Immutable.
  */
 final class HostPolicy {
-    /** Stands for all names. */
+    /** The wildcard that allows every host name. */
     static final String ANY = "*";
 
     private static final Pattern IPV4 = Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,3}){3}");
@@ -28,9 +27,9 @@ final class HostPolicy {
     private final Set<String> names;
 
     /**
-     * Allows these names besides IP addresses and localhost.
+     * Creates a policy that allows the given names in addition to IP addresses and localhost.
      *
-     * @param names without ports; {@link #ANY} allows every name
+     * @param names host names without ports, or {@link #ANY} to allow every name
      */
     HostPolicy(Collection<String> names) {
         this.names = names.stream().map(HostPolicy::normalized).collect(Collectors.toCollection(TreeSet::new));
@@ -39,7 +38,7 @@ final class HostPolicy {
     /** @throws ProblemException if the request names a host that is not allowed */
     void check(HttpServerExchange exchange) {
         HeaderValues hosts = exchange.getRequestHeaders().get(Headers.HOST);
-        // HTTP/1.0 has no Host, and browsers do not use it.
+        // Only HTTP/1.0 requests can omit Host, and browsers do not use HTTP/1.0.
         if (hosts == null || hosts.size() == 1 && isAllowed(hosts.getFirst())) {
             return;
         }
@@ -48,8 +47,8 @@ final class HostPolicy {
                 "Host",
                 ProblemDetail.shown(String.join(", ", hosts)),
                 "an IP address, localhost or an allowed host",
-                "Call the registry by its IP address, or start it with --allowed-host (in Java: allowedHosts) and this"
-                        + " name.");
+                "Call the registry by its IP address, or allow this name with --allowed-host"
+                        + " (in Java: allowedHosts).");
     }
 
     private boolean isAllowed(String header) {

@@ -27,14 +27,15 @@ import org.xnio.XnioWorker;
 import org.xnio.channels.AcceptingChannel;
 
 /**
- * A running HTTP listener with its own threads. It is built from Undertow's parts, because Undertow's own builder does
- * not support a {@link ConnectionGate}.
+ * A running HTTP server with its own threads. This class assembles Undertow's components directly, because Undertow's
+ * builder has no hook for a {@link ConnectionGate}.
  *
- * <p><b>Concurrency.</b> Requests run on the listener's I/O threads. Starting and stopping is for one thread at a time.
+ * <p><b>Concurrency.</b> Requests run on the listener's I/O threads. Only one thread at a time may start or stop the
+ * listener.
  */
 public final class HttpListener {
     private static final Duration THREADS_TIMEOUT = Duration.ofSeconds(5);
-    /** The usual time after which a connection without a request is closed. */
+    /** The default time after which the server closes an idle connection. */
     public static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
     private static final int THREAD_LOCAL_BUFFERS = 4;
@@ -53,13 +54,13 @@ public final class HttpListener {
     }
 
     /**
-     * Where and how to listen.
+     * The settings of a listener.
      *
-     * @param threadPrefix the prefix of its threads' names
-     * @param port 0 for any free one
-     * @param maxConnections the most connections at once; further ones wait in the backlog
-     * @param requestTimeout how long the head of a request may take to arrive
-     * @param idleTimeout after which a connection without a request is closed
+     * @param threadPrefix the prefix for thread names
+     * @param port the port, or 0 to select a free port
+     * @param maxConnections the maximum number of open connections; additional connections wait in the backlog
+     * @param requestTimeout the timeout for receiving the request headers
+     * @param idleTimeout the time after which an idle connection is closed
      */
     public record Config(
             String threadPrefix,
@@ -71,20 +72,20 @@ public final class HttpListener {
             Duration idleTimeout) {}
 
     /**
-     * Starts to listen, and serves every connection.
+     * Starts a listener that serves every connection.
      *
-     * @throws IOException if the port is taken, or the host is unknown or not one of this machine
+     * @throws IOException if the port is in use, or the host is not a local address
      */
     public static HttpListener start(Config config, HttpHandler handler) throws IOException {
         return start(config, (connection, http) -> http.handleEvent(connection), handler);
     }
 
     /**
-     * Starts to listen.
+     * Starts a listener that serves only the connections that the gate admits.
      *
-     * @param gate decides which connections are served
-     * @param tls null for plain HTTP
-     * @throws IOException if the port is taken, or the host is unknown or not one of this machine
+     * @param gate the connection limiter
+     * @param tls the SSL context, or null for plain HTTP
+     * @throws IOException if the port is in use, or the host is not a local address
      */
     public static HttpListener start(Config config, ConnectionGate gate, @Nullable SSLContext tls, HttpHandler handler)
             throws IOException {
@@ -93,7 +94,7 @@ public final class HttpListener {
                 config,
                 (connection, http) -> gate.admit(
                         connection,
-                        // The handshake begins with the first read.
+                        // The TLS handshake starts on the first read.
                         admitted -> http.handleEvent(
                                 secured == null
                                         ? admitted
@@ -119,7 +120,7 @@ public final class HttpListener {
         try {
             thread.executeAfter(look, ConnectionGate.TICK_MILLIS, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException serverHasStopped) {
-            // It has no connections any more.
+            // The server has stopped, so no connections are left to check.
         }
     }
 
@@ -127,11 +128,11 @@ public final class HttpListener {
             Config config, BiConsumer<StreamConnection, HttpOpenListener> admission, HttpHandler handler)
             throws IOException {
         QuietLogs.apply();
-        // Heap buffers: freeing direct ones by hand makes newer JDKs print a warning.
+        // Use heap buffers, because newer JDKs print a warning when Undertow frees direct buffers.
         HttpOpenListener http = new HttpOpenListener(
                 new DefaultByteBufferPool(false, RequestLimits.BUFFER, -1, THREAD_LOCAL_BUFFERS),
                 OptionMap.builder()
-                        // Set for each request: Undertow's reader of chunks would print a stack trace.
+                        // The body limit is set per request, because Undertow's chunk reader would log a stack trace.
                         .set(UndertowOptions.MAX_ENTITY_SIZE, -1L)
                         .set(UndertowOptions.MAX_HEADER_SIZE, RequestLimits.MAX_HEAD)
                         .set(UndertowOptions.MAX_PARAMETERS, 2 * RequestLimits.MAX_SERVICES)
@@ -170,7 +171,7 @@ public final class HttpListener {
         return listening.getLocalAddress(InetSocketAddress.class);
     }
 
-    /** Closes every connection and ends every thread. */
+    /** Closes all connections and stops all threads. */
     public void stop() {
         listening.suspendAccepts();
         IoUtils.safeClose(listening);

@@ -8,9 +8,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects instances by a query such as {@code ?version=2.0.0&env=prod&status=UP}: every name has to match, and a name
- * that is given more than once matches any of its values. {@code status} is the instance's status, every other name a
- * metadata key.
+ * Filters instances by a query such as {@code ?version=2.0.0&env=prod&status=UP}. An instance must match every
+ * parameter. A repeated parameter matches any of its values. Every parameter except {@code status} is a metadata key.
  */
 record InstanceFilter(Map<String, ? extends Collection<String>> criteria) implements Predicate<RegisteredInstance> {
 

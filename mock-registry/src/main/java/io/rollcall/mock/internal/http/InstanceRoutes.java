@@ -12,7 +12,7 @@ import io.rollcall.mock.internal.store.UpdateResult;
 import io.undertow.server.HttpServerExchange;
 import java.util.List;
 
-/** The routes of instances: register, heartbeat, deregister. Immutable. */
+/** Serves the register, heartbeat and deregister endpoints. Immutable. */
 record InstanceRoutes(
         LeaseConfig leases,
         JsonWriter writer,
@@ -48,7 +48,7 @@ record InstanceRoutes(
         });
     }
 
-    /** Renews leases together: those in the body, or those that were in the last body of this group. */
+    /** Renews a batch of leases. If the body is empty, this method reuses the last list that was sent for the group. */
     void heartbeats(HttpServerExchange exchange) throws Exception {
         String group = InstanceValidator.id("group", RequestParameters.query(exchange, "group"));
         body.receive(exchange, (received, bytes) -> {
@@ -56,8 +56,8 @@ record InstanceRoutes(
             if (members == null) {
                 throw new ProblemException(
                         Kind.UNKNOWN_INSTANCE,
-                        "group: " + group + " is not known, or not any more",
-                        "Send its instances with the request.");
+                        "group: " + group + " is unknown or was evicted",
+                        "Send the group's instances in the request body.");
             }
             List<String> services = members.stream()
                     .map(HeartbeatGroups.Member::serviceName)
@@ -108,7 +108,7 @@ record InstanceRoutes(
                         "generation",
                         "older than the one that is registered",
                         "at least the registered one",
-                        "A newer process owns this instance id: stop sending requests for it.");
+                        "A newer process owns this instance id. Stop sending requests for this id.");
         }
     }
 

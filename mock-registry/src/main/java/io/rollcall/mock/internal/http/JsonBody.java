@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 import org.xnio.channels.StreamSourceChannel;
 
 /**
- * Receives a request's JSON body on the I/O thread, up to a limit. Unlike Undertow's own receiver, it allocates the
- * received size, not the announced one, and detects truncated bodies. Immutable.
+ * Reads a size-limited request body on the I/O thread. Unlike Undertow's receiver, this class detects truncated bodies
+ * and does not preallocate the declared length. Immutable.
  *
- * @param errors responds to failures in a callback
+ * @param errors the handler for exceptions from callbacks
  */
 record JsonBody(ErrorHandler errors, ConnectionGate gate, Deadlines deadlines) {
     /** Handles a request whose body has been received. */
@@ -30,7 +30,7 @@ record JsonBody(ErrorHandler errors, ConnectionGate gate, Deadlines deadlines) {
         });
     }
 
-    /** Receives a body of any type. */
+    /** Reads a body without checking its content type. */
     void receiveAny(HttpServerExchange exchange, BodyHandler handler) throws Exception {
         if (exchange.getRequestContentLength() > RequestLimits.MAX_BODY) {
             throw tooLarge();
@@ -46,8 +46,8 @@ record JsonBody(ErrorHandler errors, ConnectionGate gate, Deadlines deadlines) {
                 () -> errors.run(exchange, () -> {
                     throw new ProblemException(
                                     Kind.BODY_TOO_SLOW,
-                                    "body: did not end in time (expected: as long as Content-Length, or chunks of HTTP/1.1)",
-                                    "Send the request again, as a whole.")
+                                    "body: timed out (expected: as long as Content-Length, or chunks of HTTP/1.1)",
+                                    "Retry with a complete request.")
                             .closing();
                 }));
         channel.getReadSetter().set(readable -> continueReading(exchange, readable, body, handler));
@@ -59,7 +59,7 @@ record JsonBody(ErrorHandler errors, ConnectionGate gate, Deadlines deadlines) {
         Connectors.executeRootHandler(
                 ignored -> errors.run(exchange, () -> {
                     if (!Responder.canRespond(exchange)) {
-                        // A connection that is being closed has its last events after its last response.
+                        // A closing connection can still fire read events after its final response.
                         channel.suspendReads();
                     } else if (read(exchange, channel, body)) {
                         received(exchange, body, handler);
@@ -70,7 +70,7 @@ record JsonBody(ErrorHandler errors, ConnectionGate gate, Deadlines deadlines) {
                 exchange);
     }
 
-    /** Reads the received data; false if the body is not complete. */
+    /** Reads the available data, and returns whether the body is complete. */
     private static boolean read(HttpServerExchange exchange, StreamSourceChannel channel, ByteArrayOutputStream body) {
         try (PooledByteBuffer pooled =
                 exchange.getConnection().getByteBufferPool().allocate()) {
@@ -95,7 +95,7 @@ record JsonBody(ErrorHandler errors, ConnectionGate gate, Deadlines deadlines) {
             throw new ProblemException(
                             Kind.MALFORMED_BODY,
                             "body: cut off, or in broken chunks (expected: as long as Content-Length, or chunks of HTTP/1.1)",
-                            "Send the request again, as a whole.")
+                            "Retry with a complete request.")
                     .closing();
         }
     }

@@ -22,7 +22,7 @@ import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
 
-/** Parses the JSON bodies of requests. Unknown fields are ignored; a field of a wrong type is refused. Immutable. */
+/** Parses JSON request bodies. Unknown fields are ignored, and fields of the wrong type are rejected. Immutable. */
 final class JsonReader {
     private static final int MAX_DEPTH = 16;
     private static final int SHOWN = 200;
@@ -36,10 +36,10 @@ final class JsonReader {
             .build();
 
     /**
-     * A heartbeat's body.
+     * The body of a heartbeat request.
      *
-     * @param status null if there is none in it
-     * @param generation {@link InstanceStore#ANY_GENERATION} if there is none in it
+     * @param status the reported status, or null if absent
+     * @param generation the reported generation, or {@link InstanceStore#ANY_GENERATION} if absent
      */
     record Heartbeat(@Nullable RegisteredStatus status, long generation) {
         static final Heartbeat EMPTY = new Heartbeat(null, InstanceStore.ANY_GENERATION);
@@ -75,7 +75,7 @@ final class JsonReader {
                 status(text(json, "status")), generation == null ? InstanceStore.ANY_GENERATION : generation);
     }
 
-    /** The instances whose leases are to be renewed together. */
+    /** Parses the instances in a batched heartbeat. */
     List<HeartbeatGroups.Member> heartbeats(byte[] body) {
         JsonNode listed = object(body).path("heartbeats");
         if (!listed.isArray()) {
@@ -92,7 +92,7 @@ final class JsonReader {
         return List.copyOf(members);
     }
 
-    /** The status of that name; null for null. */
+    /** Parses a status name. Returns null if the name is null. */
     static @Nullable RegisteredStatus status(@Nullable String name) {
         if (name == null) {
             return null;
@@ -144,7 +144,7 @@ final class JsonReader {
         return text;
     }
 
-    /** The value of a field; null if it is missing or null. */
+    /** Returns the value of a field, or null if the field is absent or null. */
     private static @Nullable JsonNode optional(JsonNode json, String field, Predicate<JsonNode> type, String rule) {
         JsonNode value = json.get(field);
         if (value == null || value.isNull()) {

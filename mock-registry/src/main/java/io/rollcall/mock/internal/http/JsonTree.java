@@ -11,22 +11,22 @@ import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Reads a text as a tree, as Jackson's mapper does. The mapper's first use would load 800 classes, for which each test
- * would wait.
+ * Parses JSON into a tree without Jackson's mapper. The mapper loads about 800 classes on first use, which would slow
+ * down every test run.
  */
 final class JsonTree {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
     private JsonTree() {}
 
-    /** The only value of {@code text}, which is missing if the text is empty. */
+    /** Parses a single JSON value. Returns a missing node if the input is empty. */
     static JsonNode read(JsonParser text) {
         if (text.nextToken() == null) {
             return MissingNode.getInstance();
         }
         JsonNode value = value(text);
         if (text.nextToken() != null) {
-            throw new StreamReadException(text, "something follows the value");
+            throw new StreamReadException(text, "unexpected content after the JSON value");
         }
         return value;
     }
@@ -46,7 +46,7 @@ final class JsonTree {
         };
     }
 
-    /** There numbers are texts, as they were sent: a version 1.10 is not 1.1. */
+    /** Numbers in metadata keep their original spelling, so that version 1.10 does not become 1.1. */
     private static boolean isMetadata(JsonParser at) {
         TokenStreamContext parent = at.streamReadContext().getParent();
         return parent != null && "metadata".equals(parent.currentName());

@@ -31,10 +31,10 @@ import tools.jackson.core.json.JsonFactory;
 /** Writes the JSON bodies of responses and events. Immutable. */
 record JsonWriter(String incarnation) {
     private static final JsonFactory FACTORY = new JsonFactory();
-    /** Of an event. */
+    /** The blank line that terminates a server-sent event. */
     private static final byte[] END = {'\n', '\n'};
 
-    /** The state of a service as an event, written once for all subscribers. */
+    /** Renders a service's state as a server-sent event. All subscribers share the result. */
     byte[] event(ServiceState state) {
         return state.rendered().event().get(() -> {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -52,20 +52,20 @@ record JsonWriter(String incarnation) {
         });
     }
 
-    /** The text before the JSON, which is one line. */
+    /** Renders the event fields that precede the single line of JSON. */
     private static byte[] head(ServiceState state) {
         String type = state instanceof Snapshot ? "snapshot" : "changes";
         return ("id: " + state.revision() + "\nevent: " + type + "\ndata: ").getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** The JSON in that event. */
+    /** Returns the snapshot as JSON, reusing the bytes of the rendered event. */
     ByteBuffer snapshot(Snapshot snapshot) {
         byte[] event = event(snapshot);
         int start = head(snapshot).length;
         return ByteBuffer.wrap(event, start, event.length - END.length - start);
     }
 
-    /** The same, compressed once for all readers. */
+    /** Returns the snapshot as gzip-compressed JSON. All clients share the result. */
     ByteBuffer gzip(Snapshot snapshot) {
         return ByteBuffer.wrap(snapshot.rendered().packedList().get(() -> {
             ByteBuffer json = snapshot(snapshot);
@@ -86,7 +86,7 @@ record JsonWriter(String incarnation) {
         }
     }
 
-    /** @param instances those of the snapshot that match a filter */
+    /** @param instances the instances of the snapshot that match the client's filter */
     Consumer<OutputStream> instances(Snapshot snapshot, List<RegisteredInstance> instances) {
         return object(json -> instances(json, snapshot, instances));
     }
@@ -148,7 +148,7 @@ record JsonWriter(String incarnation) {
         });
     }
 
-    /** @param leases by service */
+    /** @param leases the leases, keyed by service name */
     Consumer<OutputStream> leases(Map<String, List<LeaseInfo>> leases, LeaseConfig config) {
         return object(json -> {
             json.writeStringProperty("incarnation", incarnation);
@@ -165,7 +165,7 @@ record JsonWriter(String incarnation) {
         });
     }
 
-    /** The instances whose leases were not renewed. */
+    /** Renders the instances whose leases a batched heartbeat failed to renew. */
     Consumer<OutputStream> refused(List<HeartbeatGroups.Member> members) {
         return object(json -> objects(json, "refused", members, member -> {
             json.writeStringProperty("serviceName", member.serviceName());

@@ -10,7 +10,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The methods of one path; any other is answered with 405 and their list. Immutable once it is in use. */
+/**
+ * Dispatches requests for one path by HTTP method, and responds to other methods with status 405. Do not modify a
+ * router after it starts serving requests.
+ */
 final class MethodRouter implements HttpHandler {
     private final Map<HttpString, HttpHandler> handlers = new LinkedHashMap<>();
 
@@ -44,6 +47,6 @@ final class MethodRouter implements HttpHandler {
                 "method",
                 ProblemDetail.shown(exchange.getRequestMethod().toString()),
                 allowed,
-                "Use one of the methods in Allow.");
+                "Use a method from the Allow header.");
     }
 }

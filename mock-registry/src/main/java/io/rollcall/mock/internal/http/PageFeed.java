@@ -26,20 +26,20 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.util.RawValue;
 
 /**
- * Sends the state to one open page, once a second and soon after each change. Confined to the I/O thread of its
- * connection. While the page does not read, nothing is sent: it then receives the newest state.
+ * Streams the registry's state to one browser tab, once per second and shortly after each change. If the browser stops
+ * reading, the feed skips updates and later sends only the latest state. Confined to the connection's I/O thread.
  */
 final class PageFeed implements EventCallback {
-    /** How many services a page shows at once. */
+    /** The number of services per page in the web UI. */
     static final int SERVICES = 25;
 
     private static final JsonMapper JSON = new JsonMapper();
     private static final long TICK_MILLIS = 200;
     private static final int TICKS_PER_SECOND = 5;
     private static final int MOST_LEASES = 1_000;
-    /** The maximum bytes of lists in one event, unless a single one is larger; the next event has the rest. */
+    /** The size limit for the instance lists in one event. An event always contains at least one pending list. */
     private static final int ENOUGH_BYTES = 2 * 1024 * 1024;
-    /** Of each list: as a text of its own, as a part of the event, and as its bytes. */
+    /** Each list is in memory three times: as a string, inside the event string, and as encoded bytes. */
     private static final int COPIES = 3;
 
     private static final int LEASE_BYTES = 128;
@@ -58,12 +58,12 @@ final class PageFeed implements EventCallback {
     private UnsentBytes.@Nullable Hold sending;
 
     /**
-     * A feed that has not sent anything yet.
+     * Creates a feed.
      *
-     * @param registry the state of what is the same for all pages
-     * @param unsent bounds the memory of what the page has not read
-     * @param text what the page searches for
-     * @param number of the page of services, from 0
+     * @param registry supplies the state that all browser tabs share
+     * @param unsent limits the memory of data that the browser has not read
+     * @param text the search string
+     * @param number the zero-based page number
      */
     PageFeed(
             InstanceQueries store,
@@ -116,7 +116,7 @@ final class PageFeed implements EventCallback {
 
     @Override
     public void failed(ServerSentEventConnection same, String data, String event, String id, IOException pageIsGone) {
-        // Its close task ends the rest.
+        // The connection's close task does the cleanup.
     }
 
     private void send() {
@@ -131,7 +131,7 @@ final class PageFeed implements EventCallback {
         Map<String, List<LeaseInfo>> leases = leases(names);
         long size = COPIES * changed.stream().mapToLong(Snapshot::size).sum()
                 + LEASE_BYTES * leases.values().stream().mapToLong(List::size).sum();
-        // A large page is still shown if nobody else reads anything.
+        // Cap the reservation, so that a very large state can still be sent when memory is otherwise free.
         sending = unsent.hold(this, Math.min(size, unsent.maximum() / 2), this::close);
         if (sending != null) {
             int instances = all.stream().mapToInt(RegisteredService::instances).sum();
@@ -146,7 +146,7 @@ final class PageFeed implements EventCallback {
         thread.execute(() -> IoUtils.safeClose(connection));
     }
 
-    /** The lists that the page does not have yet. It is also notified of services that have become empty. */
+    /** Returns the snapshots that the browser has not received yet, including those of services that became empty. */
     private List<Snapshot> changed(List<String> names) {
         Set<String> wanted = new LinkedHashSet<>(names);
         wanted.addAll(sent.keySet());

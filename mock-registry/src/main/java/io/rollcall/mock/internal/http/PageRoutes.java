@@ -31,16 +31,16 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The routes that the registry's page needs in addition to the contract: the state as a stream, and commands for
- * faults, draining and expiry. They are only for this page and may change with it.
+ * Serves the web UI's private endpoints, which stream the state, inject faults, and drain or expire instances. These
+ * endpoints are not part of the public contract.
  *
- * <p>Commands are PUT and DELETE, which a browser only sends to another origin if that allows it. This registry never
- * does.
+ * <p>Commands use PUT and DELETE, so browsers send them cross-origin only after a CORS preflight. The registry never
+ * approves a preflight.
  *
- * <p><b>Concurrency.</b> Threadsafe; the numbers of the faults are under this object's lock.
+ * <p><b>Concurrency.</b> Thread-safe. This object's monitor guards the fault numbers.
  */
 final class PageRoutes {
-    /** Its responses do not end. */
+    /** The path of the web UI's event stream. */
     static final String STATE_PATH = "/page/state";
 
     private static final int MOST_PAGES = 16;
@@ -59,7 +59,7 @@ final class PageRoutes {
     private final Map<Fault, Integer> numbers = new WeakHashMap<>();
     private int lastNumber;
 
-    /** @param controls whether the page may change anything, and read the journal */
+    /** @param controls whether the web UI may modify the registry and read the request journal */
     PageRoutes(
             InstanceStore store,
             LeaseConfig leases,
@@ -100,7 +100,7 @@ final class PageRoutes {
             if (!controls) {
                 throw new ProblemException(
                         Kind.UNKNOWN_PATH,
-                        "path: the page may only show what is registered here",
+                        "path: the web UI of this registry is read-only",
                         "Start the registry on 127.0.0.1, with pageControls.");
             }
             handler.handleRequest(exchange);
@@ -112,7 +112,7 @@ final class PageRoutes {
             throw new ProblemException(
                     Kind.TOO_MANY_SUBSCRIBERS,
                     "pages: " + MOST_PAGES + " are open (expected: at most " + MOST_PAGES + ")",
-                    "Close one of them.");
+                    "Close the web UI in another browser tab.");
         }
         String text = Objects.requireNonNullElse(RequestParameters.query(exchange, "find"), "");
         int page = number(RequestParameters.query(exchange, "page"));
@@ -126,7 +126,7 @@ final class PageRoutes {
                 .handleRequest(exchange);
     }
 
-    /** Far more pages than there can be services; 0 for anything else. */
+    /** Parses a page number of up to six digits. Returns 0 for any other input. */
     private static int number(@Nullable String text) {
         return text != null && text.matches("[0-9]{1,6}") ? Integer.parseInt(text) : 0;
     }
@@ -156,14 +156,14 @@ final class PageRoutes {
     }
 
     /**
-     * A fault in the page's form.
+     * The fault form of the web UI.
      *
-     * @param operation null for all
-     * @param service empty for all
-     * @param status for {@code RESPOND}
-     * @param delayMillis before the effect
-     * @param times how many requests, or 0
-     * @param seconds for how long, or 0; without both it lasts until it is cleared
+     * @param operation the affected operation, or null for all operations
+     * @param service the affected service, or empty for all services
+     * @param status the response status for {@code RESPOND}
+     * @param delayMillis the delay before the effect
+     * @param times the number of affected requests, or 0 to use {@code seconds}
+     * @param seconds the duration of the fault, or 0 to keep the fault until it is cleared
      */
     record FaultForm(
             @Nullable Operation operation,
@@ -173,7 +173,7 @@ final class PageRoutes {
             long delayMillis,
             int times,
             long seconds) {
-        /** Created with the first fault: tests do not wait for it. */
+        /** Initialized on first use, because creating a mapper would slow down startup. */
         private static final JsonMapper JSON = new JsonMapper();
 
         private void order(FaultPlan faults) {
@@ -232,7 +232,7 @@ final class PageRoutes {
                 throw new ProblemException(
                         Kind.UNKNOWN_INSTANCE,
                         "instance: " + id + " of " + service + " is not registered",
-                        "It has left meanwhile.");
+                        "The instance has already left. Reload the page.");
             }
             responder.empty(exchange, 204);
         };

@@ -12,15 +12,15 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.util.RawValue;
 
 /**
- * The state of the page at one moment.
+ * A snapshot of the data that the web UI displays.
  *
- * @param registry what is the same for all pages
- * @param services how many services have instances
- * @param instances how many instances they have
- * @param found how many services match the page's search
- * @param names the services to show, in this order
- * @param lists instances of services, as in the contract; those that the page does not have yet
- * @param leases by service
+ * @param registry the state that all browser tabs share
+ * @param services the number of services that have instances
+ * @param instances the total number of instances
+ * @param found the number of services that match the search
+ * @param names the services to display, in order
+ * @param lists the instance lists that the browser has not received yet
+ * @param leases the leases, keyed by service name
  */
 record PageState(
         @JsonUnwrapped Registry registry,
@@ -32,9 +32,10 @@ record PageState(
         Map<String, List<LeaseInfo>> leases) {
 
     /**
-     * The registry as a whole.
+     * The state that does not depend on the search or the page number.
      *
-     * @param controls whether the page may change anything; without, the fields after it are empty
+     * @param controls whether the web UI may modify the registry; if false, the drained instances, faults and requests
+     *     are empty
      */
     record Registry(
             String incarnation,
@@ -45,7 +46,7 @@ record PageState(
             List<OrderedFault> faults,
             List<Request> requests) {}
 
-    /** A fault that may affect further requests. */
+    /** An active fault, as listed in the web UI. */
     record OrderedFault(int id, String description, int hits) {}
 
     record Request(

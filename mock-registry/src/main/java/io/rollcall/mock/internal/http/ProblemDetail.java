@@ -6,13 +6,13 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An error response (RFC 9457).
+ * An error response in the format of RFC 9457.
  *
- * @param detail what is wrong with this request
- * @param field the field that is wrong, if it is a single one
- * @param rule what is expected, if there is a rule
- * @param action what the client can do about it
- * @param holder the owner of the instance's id, if that is the problem
+ * @param detail a description of the error
+ * @param field the invalid field, or null if no single field is at fault
+ * @param rule a description of the valid values, or null
+ * @param action advice on how the client can resolve the error
+ * @param holder the process that owns the instance ID, for generation conflicts
  */
 record ProblemDetail(
         Kind kind,
@@ -23,30 +23,30 @@ record ProblemDetail(
         RefusedException.@Nullable Holder holder) {
     private static final int SHOWN = 100;
 
-    /** The kinds of errors of the contract. The name, in lower case with hyphens, is the end of the problem's type. */
+    /** The error types of the contract. The problem's type URN ends with the constant's name in kebab case. */
     enum Kind {
-        NOT_KNOWN_YET(202, "Another registry has not told yet"),
-        INVALID_VALUE(400, "A value violates its rule"),
+        NOT_KNOWN_YET(202, "The upstream registry has not reported this service yet"),
+        INVALID_VALUE(400, "A value is invalid"),
         MALFORMED_JSON(400, "The body is not the expected JSON"),
         MALFORMED_BODY(400, "The body is incomplete, or its framing is broken"),
         UNAUTHORIZED(401, "The token is missing or wrong"),
-        FOREIGN_PAGE(403, "A web page of another origin has sent the request"),
-        UNKNOWN_PATH(404, "There is nothing at this path"),
+        FOREIGN_PAGE(403, "Cross-origin browser requests are not allowed"),
+        UNKNOWN_PATH(404, "The path does not exist"),
         UNKNOWN_INSTANCE(404, "The instance is not registered"),
         METHOD_NOT_ALLOWED(405, "The path does not support this method"),
         BODY_TOO_SLOW(408, "The body did not arrive in time"),
         OLDER_GENERATION(409, "A newer generation is registered"),
         BODY_TOO_LARGE(413, "The body is too large"),
-        UNKNOWN_HOST(421, "The registry does not have this name"),
+        UNKNOWN_HOST(421, "The host name is not allowed"),
         UNSUPPORTED_MEDIA_TYPE(415, "The body's media type is not supported"),
         TOO_MANY_SUBSCRIPTIONS(429, "There is no memory for another subscription"),
         TOO_MUCH_UNSENT(429, "There is no memory for another response"),
-        SOURCE_SILENT(424, "Another registry does not respond"),
+        SOURCE_SILENT(424, "The upstream registry does not respond"),
         INTERNAL_ERROR(500, "The registry failed"),
-        LEFT_OUT(501, "This registry does not speak that part of the protocol"),
-        TOO_MANY_SUBSCRIBERS(503, "There is no room for another subscriber"),
+        LEFT_OUT(501, "This registry does not support the endpoint"),
+        TOO_MANY_SUBSCRIBERS(503, "The subscriber limit is reached"),
         STOPPING(503, "The registry is stopping"),
-        NOT_KNOWN(503, "Another registry has not responded"),
+        NOT_KNOWN(503, "The upstream registry has not responded"),
         REGISTRY_FULL(507, "The registry is full");
 
         private final int status;
@@ -74,7 +74,7 @@ record ProblemDetail(
         this(kind, detail, field, rule, action, null);
     }
 
-    /** Text from a client in a form that is safe to show: printable, and not longer than the rest of the problem. */
+    /** Truncates and sanitizes a client's string for use in an error response. */
     static String shown(String value) {
         return ClientText.shown(value, SHOWN);
     }

@@ -2,7 +2,9 @@ package io.rollcall.mock.internal.http;
 
 import io.rollcall.mock.internal.http.ProblemDetail.Kind;
 
-/** Carries a problem to the error handler. It has no stack trace: the client is at fault, not the registry. */
+/**
+ * Carries an error response to the error handler. The exception has no stack trace because it does not indicate a bug.
+ */
 final class ProblemException extends RuntimeException {
     private final transient ProblemDetail problem;
     private final boolean closing;
@@ -11,7 +13,7 @@ final class ProblemException extends RuntimeException {
         this(ProblemDetail.of(kind, detail, action), false);
     }
 
-    /** A field, or a part of the request, that violates its rule. */
+    /** Creates an exception for an invalid field or header. */
     ProblemException(Kind kind, String field, String value, String rule, String action) {
         this(new ProblemDetail(kind, field + ": " + value + " (expected: " + rule + ")", field, rule, action), false);
     }
@@ -22,7 +24,7 @@ final class ProblemException extends RuntimeException {
         this.closing = closing;
     }
 
-    /** The same, after which nothing more can be read from the connection. */
+    /** Returns a copy of this exception that also closes the connection. */
     ProblemException closing() {
         return new ProblemException(problem, true);
     }

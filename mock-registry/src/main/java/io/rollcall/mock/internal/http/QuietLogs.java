@@ -9,19 +9,25 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
 /**
- * Keeps the server's start banners out of a test's output, and stack traces that a client or a stop can cause, unless
- * the application has set its own levels or filters.
+ * Suppresses Undertow's startup banners and the harmless stack traces that clients or a shutdown can cause. Log levels
+ * and filters that the application has set take precedence.
  */
 final class QuietLogs {
-    /** Referenced here because java.util.logging loses the level of a logger that is garbage collected. */
+    /** Strong references, because java.util.logging loses the level of a logger that is garbage collected. */
     private static final List<Logger> LOGGERS = List.of(
             Logger.getLogger("io.undertow"), Logger.getLogger("org.xnio"), Logger.getLogger("org.jboss.threads"));
 
-    /** The logger for exceptions of Undertow's readers; a filter only applies to its own logger. */
+    /**
+     * The loggers that report Undertow's read errors. Each logger needs its own filter because filters are not
+     * inherited.
+     */
     private static final List<Logger> FAILURES =
             List.of(Logger.getLogger("io.undertow.request.io"), Logger.getLogger("org.xnio.listener"));
 
-    /** It fails for some broken trailers. It is in use only for requests that Undertow itself has refused already. */
+    /**
+     * This Undertow class throws on some malformed trailers. It runs only for requests that Undertow has already
+     * rejected.
+     */
     private static final String READER_OF_TRAILERS = "io.undertow.conduits.ChunkReader";
 
     private QuietLogs() {}
@@ -39,7 +45,7 @@ final class QuietLogs {
         }
     }
 
-    /** A connection that was open, or about to be, when the registry stopped. */
+    /** Returns whether the log record comes from a connection that was interrupted by shutdown. */
     private static boolean isOfStop(LogRecord logged) {
         return logged.getThrown() instanceof ClosedChannelException
                 || logged.getThrown() instanceof RejectedExecutionException;

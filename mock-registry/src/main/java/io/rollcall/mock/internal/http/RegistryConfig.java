@@ -19,8 +19,8 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values of a registry, and their defaults. {@link io.rollcall.mock.MockRegistryBuilder} documents and sets them;
- * each registry has a copy, which nobody changes.
+ * The settings of a registry and their defaults. {@link io.rollcall.mock.MockRegistryBuilder} documents and sets these
+ * values. Each registry gets a copy that is never modified.
  */
 public final class RegistryConfig implements Cloneable {
     private static final long HEAP = Runtime.getRuntime().maxMemory();
@@ -38,11 +38,11 @@ public final class RegistryConfig implements Cloneable {
     public Duration preservation = Duration.ZERO;
     public Duration streamBeat = Duration.ofSeconds(5);
     public Duration streamPatience = Duration.ofSeconds(30);
-    /** The most bytes of registered instances. */
+    /** The memory limit for registered instances, in bytes. */
     public long instanceBytes = HEAP / 10 * 4;
-    /** The most bytes of the services that event streams name. */
+    /** The memory limit for event stream subscriptions, in bytes. */
     public long subscriptionBytes = HEAP / 10;
-    /** The most bytes of responses and events that clients have not read; half as many of incomplete requests. */
+    /** The memory limit for unsent responses and events, in bytes. Incomplete requests may use half as much. */
     public long unsentBytes = HEAP / 100 * 15;
 
     public int maxInstances = 100_000;
@@ -60,9 +60,9 @@ public final class RegistryConfig implements Cloneable {
     public @Nullable InstanceSource source;
 
     /**
-     * The values of one registry.
+     * Copies these settings for a new registry.
      *
-     * @param own the registry's clock
+     * @param own the new registry's clock
      */
     public RegistryConfig copy(RegistryClock own) {
         try {
@@ -77,13 +77,13 @@ public final class RegistryConfig implements Cloneable {
         }
     }
 
-    /** @throws IllegalArgumentException if the times do not fit together */
+    /** @throws IllegalArgumentException if the lease durations are inconsistent */
     public LeaseConfig leases() {
         Duration usual = Collections.min(List.of(Duration.ofSeconds(10), ttl.dividedBy(3)));
         return new LeaseConfig(ttl, Objects.requireNonNullElse(heartbeat, usual), sweep, preservation);
     }
 
-    /** Whether the page may inject faults, change instances and read the journal. */
+    /** Returns whether the web UI may inject faults, modify instances and read the request journal. */
     boolean controlsPage() throws UnknownHostException {
         return pageControls && InetAddress.getByName(host).isLoopbackAddress();
     }

@@ -32,7 +32,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 
-/** All routes of the contract, as one handler. Nothing in it blocks. */
+/** The root HTTP handler, which checks each request and dispatches it to a route. The handler never blocks. */
 public final class RegistryHandler implements HttpHandler {
     private static final byte[] ALIVE = "{\"status\":\"UP\"}".getBytes(StandardCharsets.US_ASCII);
 
@@ -50,15 +50,15 @@ public final class RegistryHandler implements HttpHandler {
     private volatile boolean stopping;
 
     /**
-     * The handler of one incarnation.
+     * Creates the handler for one run of the registry.
      *
-     * @param incarnation the incarnation's id
-     * @param gate is notified which connections are serving
+     * @param incarnation the ID of this run
+     * @param gate the connection limiter, which the handler notifies when requests start and complete
      * @param faults the injected faults
-     * @param journal records the requests of the contract
-     * @param dialects the supported protocols of other registries
-     * @param waiting the dialects' queries that wait for a change
-     * @throws UnknownHostException if the host is none
+     * @param journal the journal that records API requests
+     * @param dialects the emulated APIs of other registries
+     * @param waiting the blocking queries that are waiting for a change
+     * @throws UnknownHostException if the configured host cannot be resolved
      */
     public RegistryHandler(
             String incarnation,
@@ -119,13 +119,13 @@ public final class RegistryHandler implements HttpHandler {
         this.routes = new GracefulShutdownHandler(paths);
     }
 
-    /** Returns the body of the response that lists these instances. */
+    /** Returns the JSON response body for a snapshot. */
     public byte[] json(Snapshot snapshot) {
         ByteBuffer json = new JsonWriter(incarnation).snapshot(snapshot);
         return Arrays.copyOfRange(json.array(), json.position(), json.limit());
     }
 
-    /** From now on every request is answered with 503. */
+    /** Starts rejecting new requests with status 503. */
     public void stopping() {
         stopping = true;
         routes.shutdown();
@@ -133,10 +133,10 @@ public final class RegistryHandler implements HttpHandler {
     }
 
     /**
-     * Waits until all requests have been answered.
+     * Waits until all pending requests have completed.
      *
-     * @param timeout the longest wait
-     * @throws InterruptedException if the thread is interrupted meanwhile
+     * @param timeout the maximum wait time
+     * @throws InterruptedException if the thread is interrupted while waiting
      */
     public void awaitResponses(Duration timeout) throws InterruptedException {
         routes.awaitShutdown(timeout.toMillis());
@@ -175,7 +175,7 @@ public final class RegistryHandler implements HttpHandler {
         });
     }
 
-    /** A connection keeps its last exchange until the next one. */
+    /** Frees the request data, because a connection retains its last exchange until the next request. */
     private static void forget(HttpServerExchange done) {
         done.getQueryParameters().clear();
         done.setQueryString("");

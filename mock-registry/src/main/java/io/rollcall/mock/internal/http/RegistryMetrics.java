@@ -20,8 +20,8 @@ import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * The registry's metrics, for Prometheus. The values of every label are a fixed set: routes are templates, never paths.
- * Threadsafe.
+ * The registry's Prometheus metrics. Labels use route templates instead of paths, which keeps their cardinality
+ * bounded. Thread-safe.
  */
 final class RegistryMetrics {
     private static final String PREFIX = "rollcall_registry_";
@@ -43,21 +43,21 @@ final class RegistryMetrics {
         gauge("suspects", "Instances that are kept although their lease is overdue.", store::suspects);
         total(
                 "preservations_total",
-                "How often expiry was suspended, since too many leases would have expired.",
+                "How often self-preservation suspended lease expiry.",
                 store::preservations);
         gauge("instances", "Registered instances.", store::instances);
         gauge("subscribers", "Open event streams.", hub::subscribers);
-        gauge("instance_bytes", "Memory of registered instances, estimated.", store::bytes);
-        gauge("subscription_bytes", "Memory of subscriptions, estimated.", hub::bytes);
+        gauge("instance_bytes", "Estimated memory of registered instances.", store::bytes);
+        gauge("subscription_bytes", "Estimated memory of subscriptions.", hub::bytes);
         gauge("unsent_bytes", "Responses and events that clients have not read.", unsent::total);
         gauge("connections", "Open connections.", gate::connections);
         total("expirations_total", "Instances whose lease has expired.", store::expirations);
         registrations = counter("registrations_total", "Accepted registrations.");
         heartbeats = counter("heartbeats_total", "Heartbeats, by outcome.", "outcome");
-        requests = counter("requests_total", "Answered requests.", "route", "status");
+        requests = counter("requests_total", "Completed requests.", "route", "status");
         durations = Histogram.builder()
                 .name(PREFIX + "request_duration_seconds")
-                .help("Time from a request's head to the end of its response, without event streams.")
+                .help("Time from receiving the request headers to completing the response, excluding event streams.")
                 .labelNames("route")
                 .classicOnly()
                 .classicUpperBounds(BOUNDS)

@@ -6,15 +6,15 @@ import io.undertow.util.HeaderValues;
 import io.undertow.util.Headers;
 
 /**
- * Refuses requests whose end is unclear. Undertow refuses those that have more than one length, or one beside chunks,
- * and takes every transfer encoding for chunks.
+ * Rejects requests with an unsupported transfer encoding. Undertow already rejects conflicting lengths, but treats
+ * every transfer encoding as chunked.
  */
 final class RequestFraming {
     private static final String CHUNKED = "chunked";
 
     private RequestFraming() {}
 
-    /** @throws ProblemException if the request has a transfer encoding other than {@code chunked} of HTTP/1.1 */
+    /** @throws ProblemException if the request has a transfer encoding other than HTTP/1.1 {@code chunked} */
     static void check(HttpServerExchange exchange) {
         HeaderValues encodings = exchange.getRequestHeaders().get(Headers.TRANSFER_ENCODING);
         if (encodings == null
@@ -28,7 +28,7 @@ final class RequestFraming {
                         "Transfer-Encoding",
                         ProblemDetail.shown(String.join(", ", encodings)) + " in " + exchange.getProtocol(),
                         CHUNKED + " in HTTP/1.1",
-                        "Send the body in chunks of HTTP/1.1, or with a Content-Length.")
+                        "Send the body with HTTP/1.1 chunked encoding, or with a Content-Length.")
                 .closing();
     }
 }

@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 import org.xnio.IoUtils;
 
 /**
- * Records each request of the contract, and injects faults. Immutable.
+ * Records each API request in the journal and injects faults. Immutable.
  *
- * <p>Every route calls {@link #handle} once it knows the request's services. A request that is refused earlier is
- * recorded without them.
+ * <p>Each route calls {@link #handle} after it has parsed the service names. A request that is rejected before that
+ * call is recorded without service names.
  */
 record RequestInterceptor(
         FaultPlan faults,
@@ -37,7 +37,7 @@ record RequestInterceptor(
         Responder responder,
         InstanceStore store,
         @Nullable InstanceSource source) {
-    /** What a relay sends comes by this path, in front of that of the contract. */
+    /** The path prefix for requests that a relay sends on behalf of its instances. */
     private static final String RELAYED_PATH = "/relayed";
 
     private static final AttachmentKey<Boolean> RELAYED = AttachmentKey.create(Boolean.class);
@@ -49,7 +49,7 @@ record RequestInterceptor(
     private static final byte[] GARBAGE_EVENT =
             "id: 1\nevent: snapshot\ndata: {\"instances\":[{]\n\n".getBytes(StandardCharsets.US_ASCII);
 
-    /** Requests of this route have this operation. */
+    /** Wraps a handler to tag its requests with the given operation. */
     static HttpHandler operation(Operation operation, HttpHandler next) {
         return exchange -> {
             exchange.putAttachment(OPERATION, operation);
@@ -57,7 +57,7 @@ record RequestInterceptor(
         };
     }
 
-    /** Notes that a request is a relay's, and leaves the path of the contract. */
+    /** If the request comes from a relay, marks the request and strips the relay prefix from its path. */
     static void markRelayed(HttpServerExchange exchange) {
         String path = exchange.getRelativePath();
         if (path.startsWith(RELAYED_PATH + "/")) {
@@ -67,16 +67,16 @@ record RequestInterceptor(
     }
 
     interface Handling {
-        /** @param access the store, as a fault lets this request see it */
+        /** @param access a view of the store that applies the request's injected fault */
         void run(StoreAccess access) throws Exception;
     }
 
     /**
-     * Handles a request, unless a fault prevents that. One that lists instances waits until those of another registry
-     * are known, for as long as that is asked to wait.
+     * Handles a request and applies any injected fault. If the registry has an {@link InstanceSource}, queries first
+     * wait for the source to load the services.
      *
-     * @param services the services it is about
-     * @param instanceId the instance it is about; empty if there is none
+     * @param services the services named in the request
+     * @param instanceId the instance named in the request, or an empty string
      */
     void handle(HttpServerExchange exchange, List<String> services, String instanceId, Handling handling)
             throws Exception {
@@ -111,15 +111,17 @@ record RequestInterceptor(
                 .toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Clients of this registry's own protocol stay with it. Those of others know that a server may not be ready. */
+    /**
+     * Rollcall clients get status 202 or 424, so that they do not fail over. Other clients get the conventional 503.
+     */
     private static ProblemException notKnown(HttpServerExchange exchange, List<String> services, boolean isSilent) {
         boolean isDialect = !exchange.getRelativePath().startsWith("/services/");
         Kind kind = isSilent ? Kind.SOURCE_SILENT : Kind.NOT_KNOWN_YET;
         return new ProblemException(
                 isDialect ? Kind.NOT_KNOWN : kind,
-                "Nothing is known of " + String.join(", ", services) + " yet: the registry that this one follows "
+                "The instances of " + String.join(", ", services) + " are not known yet, because the upstream registry "
                         + (isSilent ? "does not respond." : "has not responded."),
-                "Ask again, or subscribe to its events.");
+                "Retry, or subscribe to the service's events.");
     }
 
     private void handleNow(HttpServerExchange exchange, List<String> services, String instanceId, Handling handling)
@@ -145,14 +147,17 @@ record RequestInterceptor(
         return entry;
     }
 
-    /** Handles a heartbeat of several instances, without a fault: see {@link #mayAffect}. */
+    /** Handles a batched heartbeat without injecting a fault. See {@link #mayAffect}. */
     void handleTogether(HttpServerExchange exchange, List<String> services, List<String> instances, Handling handling)
             throws Exception {
         recorded(exchange, request(exchange, services, instances));
         handling.run(access(exchange, null));
     }
 
-    /** Whether a fault may affect an instance of a common heartbeat, which then has to send its own. */
+    /**
+     * Returns whether a fault could affect an instance in a batched heartbeat. If so, the client must renew that
+     * instance separately.
+     */
     boolean mayAffect(HttpServerExchange exchange, String service, String instance) {
         return !faults.isEmpty() && faults.mayAffect(request(exchange, List.of(service), List.of(instance)));
     }
@@ -162,7 +167,7 @@ record RequestInterceptor(
         return new StoreAccess(store, origin, fault);
     }
 
-    /** The response to a request has begun, and may take long. */
+    /** Records the status of a long-running response that has just started. */
     void responding(HttpServerExchange exchange) {
         RequestJournal.Entry entry = exchange.getAttachment(ENTRY);
         if (entry != null) {
@@ -173,7 +178,7 @@ record RequestInterceptor(
     void ended(HttpServerExchange exchange) {
         Operation operation = exchange.getAttachment(OPERATION);
         if (operation != null) {
-            // The connection keeps its last exchange.
+            // Remove the entry, because the connection retains its last exchange.
             RequestJournal.Entry entry = exchange.removeAttachment(ENTRY);
             (entry == null ? journal.received(request(exchange, List.of(), List.of())) : entry)
                     .ended(exchange.isResponseStarted() ? exchange.getStatusCode() : 0);
@@ -235,7 +240,7 @@ record RequestInterceptor(
         }
     }
 
-    /** Runs a task once the handler has returned, and leaves the exchange open. */
+    /** Runs a task after the handler returns, and keeps the exchange open. */
     private static void dispatched(HttpServerExchange exchange, Runnable task) {
         exchange.dispatch(exchange.getIoThread(), task);
     }

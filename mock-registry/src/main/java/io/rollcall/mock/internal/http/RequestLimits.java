@@ -1,17 +1,20 @@
 package io.rollcall.mock.internal.http;
 
-/** How much of a request is read, in bytes. */
+/** The size limits for requests. Sizes are in bytes. */
 final class RequestLimits {
     static final int MAX_HEAD = 256 * 1024;
     static final int MAX_BODY = 64 * 1024;
-    /** A body that is too large is read up to this size, so that its sender receives the response. */
+    /**
+     * The registry reads and discards an oversized body up to this size, so that the client receives the error
+     * response.
+     */
     static final long MAX_DRAINED = 16L * MAX_BODY;
-    /** Of a connection. */
+    /** The size of a connection's read buffer. */
     static final int BUFFER = 16 * 1024 - 20;
-    /** The maximum of a whole request. */
+    /** The maximum size of a whole request, including its headers. */
     static final long MAX_REQUEST = MAX_HEAD + MAX_DRAINED + 4 * BUFFER;
 
-    /** The most services that a query names. */
+    /** The maximum number of services in one query. */
     static final int MAX_SERVICES = 1_024;
 
     private RequestLimits() {}

@@ -6,7 +6,7 @@ import io.undertow.util.PathTemplateMatch;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** The parameters in a request's path and query. */
+/** Reads the path and query parameters of a request. */
 final class RequestParameters {
     private RequestParameters() {}
 
@@ -23,7 +23,7 @@ final class RequestParameters {
         return match.getParameters().getOrDefault(name, "");
     }
 
-    /** The first value of a parameter of the query; null if it has none. */
+    /** Returns the first value of a query parameter, or null if the parameter is absent. */
     static @Nullable String query(HttpServerExchange exchange, String name) {
         Deque<String> values = exchange.getQueryParameters().get(name);
         return values == null ? null : values.peek();

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.xnio.IoUtils;
 
-/** Sends complete responses. Immutable. */
+/** Sends non-streaming responses, and enforces their memory limit and deadline. Immutable. */
 record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent, ConnectionGate gate) {
     static final String JSON = "application/json";
     static final String PROBLEM = "application/problem+json";
@@ -29,30 +29,30 @@ record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent, Conne
     private static final AttachmentKey<Unsent> UNSENT = AttachmentKey.create(Unsent.class);
     private static final AttachmentKey<Boolean> TRUNCATED = AttachmentKey.create(Boolean.class);
 
-    /** A JSON text, which counts while it is being written. */
+    /** Renders and sends a JSON response. */
     void json(HttpServerExchange exchange, int status, Consumer<OutputStream> body) {
         write(exchange, status, JSON, body);
     }
 
-    /** Writes a body for this response only. It takes room before it takes memory. */
+    /** Renders and sends a body that is not shared. Memory is reserved before the buffer grows. */
     void write(HttpServerExchange exchange, int status, String type, Consumer<OutputStream> body) {
         BoundedOutput bytes = new BoundedOutput(size -> hold(exchange, exchange, size));
         body.accept(bytes);
         send(exchange, status, type, bytes.written());
     }
 
-    /** Bytes that there are already, and that others may share. */
+    /** Sends an existing byte array, which other responses may share. */
     void bytes(HttpServerExchange exchange, int status, String type, byte[] body) {
         hold(exchange, body, body.length);
         send(exchange, status, type, ByteBuffer.wrap(body));
     }
 
     /**
-     * A JSON text that all clients share.
+     * Sends a JSON body that all clients share.
      *
-     * @param shared identifies it
-     * @param size how long it is at most
-     * @param body writes it, or returns what another client has written
+     * @param shared the identity of the body, for memory accounting
+     * @param size an upper bound on the body size, in bytes
+     * @param body renders the body or returns the cached bytes
      */
     void json(HttpServerExchange exchange, SharedBytes shared, long size, Supplier<ByteBuffer> body) {
         hold(exchange, shared, size);
@@ -67,7 +67,10 @@ record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent, Conne
         }
     }
 
-    /** Responds, and ends the connection: further data is dropped until the client has received the response. */
+    /**
+     * Sends an error response and closes the connection. Further input is discarded so that the client receives the
+     * response.
+     */
     void problemAndClose(HttpServerExchange exchange, ProblemDetail problem) {
         if (!canRespond(exchange)) {
             IoUtils.safeClose(exchange.getConnection());
@@ -79,12 +82,12 @@ record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent, Conne
         problem(exchange, problem);
     }
 
-    /** The response to this request will be cut off. */
+    /** Marks the response to be truncated, as an injected fault. */
     static void truncate(HttpServerExchange exchange) {
         exchange.putAttachment(TRUNCATED, true);
     }
 
-    /** False if the response has begun, or the client is gone. */
+    /** Returns false if the response has already started or the client has disconnected. */
     static boolean canRespond(HttpServerExchange exchange) {
         return !exchange.isResponseStarted()
                 && !exchange.isResponseComplete()
@@ -93,11 +96,11 @@ record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent, Conne
 
     void empty(HttpServerExchange exchange, int status) {
         exchange.setStatusCode(status);
-        // The unused rest of the request is read after the response.
+        // Undertow discards the unread rest of the request after sending the response.
         awaited(exchange, () -> exchange.getResponseSender().close(IoCallback.END_EXCHANGE));
     }
 
-    /** Most responses to whole requests end while they are sent, and need no timer. */
+    /** Sends with a deadline. Most responses complete synchronously, so the timer starts only when necessary. */
     private void awaited(HttpServerExchange exchange, Runnable send) {
         boolean isWholeRequest = exchange.isRequestComplete();
         if (!isWholeRequest) {
@@ -128,8 +131,8 @@ record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent, Conne
     }
 
     /**
-     * Undertow's connection keeps what it wrote together with a head until its next response, though the client has
-     * received it, with the whole array behind it: so that is only the body's beginning.
+     * Sends a small copy of the first bytes separately. Undertow retains the buffer that it wrote with the headers
+     * until the next response, and that buffer would otherwise be the whole body.
      */
     private static void sendLarge(HttpServerExchange exchange, ByteBuffer body) {
         exchange.setResponseContentLength(body.remaining());
@@ -148,7 +151,7 @@ record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent, Conne
         });
     }
 
-    /** Announces the whole body, and closes the connection after half of it. */
+    /** Declares the full content length, but closes the connection after half of the body. */
     private static void sendHalf(HttpServerExchange exchange, ByteBuffer body) {
         exchange.setResponseContentLength(body.remaining());
         body.limit(body.position() + body.remaining() / 2);
@@ -165,7 +168,7 @@ record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent, Conne
         });
     }
 
-    /** Takes room for the response, in place of what it has taken before. */
+    /** Reserves memory for the response, replacing the connection's previous reservation. */
     private void hold(HttpServerExchange exchange, Object content, long size) {
         Unsent current = exchange.getConnection().getAttachment(UNSENT);
         if (current == null) {
@@ -183,7 +186,7 @@ record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent, Conne
         current.hold = hold;
     }
 
-    /** The response is sent, or its client is gone. */
+    /** Releases the memory reservation after the response is sent or the client disconnects. */
     static void sent(HttpServerExchange exchange) {
         Unsent current = exchange.getConnection().getAttachment(UNSENT);
         if (current != null) {
@@ -195,12 +198,12 @@ record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent, Conne
         return new ProblemException(
                 Kind.TOO_MUCH_UNSENT,
                 "response",
-                "other clients have not read theirs",
-                "at most " + unsent.maximum() + " bytes of responses that are not read",
+                "unread responses of other clients have used up the memory",
+                "at most " + unsent.maximum() + " bytes of unread responses",
                 "Try again in a second.");
     }
 
-    /** What a connection still has to send. A connection sends one response at a time. */
+    /** The memory reservation for a connection's current response. */
     private static final class Unsent {
         private volatile UnsentBytes.@Nullable Hold hold;
 

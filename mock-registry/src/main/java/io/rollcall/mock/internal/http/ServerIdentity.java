@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
-/** A server's certificate and key, from PEM files. */
+/** Loads a server certificate and private key from PEM files. */
 public final class ServerIdentity {
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
@@ -28,11 +28,11 @@ public final class ServerIdentity {
     private ServerIdentity() {}
 
     /**
-     * A context that shows this certificate.
+     * Creates an SSL context that presents the given certificate.
      *
-     * @param chain the server's certificate first
-     * @param key in PKCS #8, without a password
-     * @throws IllegalArgumentException if a file cannot be read or used, or the key is not the certificate's
+     * @param chain a PEM file that starts with the server's certificate
+     * @param key a PEM file with the unencrypted PKCS #8 private key
+     * @throws IllegalArgumentException if a file is unreadable or invalid, or the key does not match the certificate
      */
     public static SSLContext of(Path chain, Path key) {
         try {
@@ -48,7 +48,7 @@ public final class ServerIdentity {
             return context;
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalArgumentException(
-                    "certificate: " + chain + " with key " + key + " (expected: two PEM files that fit; " + e + ")", e);
+                    "certificate: " + chain + " with key " + key + " (expected: a matching certificate and key in PEM format; " + e + ")", e);
         }
     }
 

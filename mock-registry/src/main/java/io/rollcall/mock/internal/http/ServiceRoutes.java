@@ -12,9 +12,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The routes of callers: services, instances and leases. Immutable. */
+/** Serves the endpoints that list services, instances and leases. Immutable. */
 record ServiceRoutes(LeaseConfig leaseConfig, JsonWriter writer, Responder responder, RequestInterceptor interceptor) {
-    /** Instances: fewer fit into a packet as they are. */
+    /** The minimum number of instances for gzip. Shorter lists fit into one packet uncompressed. */
     private static final int WORTH_PACKING = 5;
 
     void services(HttpServerExchange exchange) throws Exception {
@@ -43,7 +43,7 @@ record ServiceRoutes(LeaseConfig leaseConfig, JsonWriter writer, Responder respo
         });
     }
 
-    /** Separate from the instances, whose responses do not change with each heartbeat. */
+    /** Leases have a separate endpoint so that heartbeats do not invalidate cached instance lists. */
     void leases(HttpServerExchange exchange) throws Exception {
         List<String> services = EventRoutes.services(exchange);
         interceptor.handle(exchange, services, "", store -> {
@@ -54,7 +54,7 @@ record ServiceRoutes(LeaseConfig leaseConfig, JsonWriter writer, Responder respo
         });
     }
 
-    /** A whole list is written once for all readers, one with a filter for each of them. */
+    /** An unfiltered list is rendered once and shared. A filtered list is rendered for each request. */
     private void respond(HttpServerExchange exchange, Snapshot snapshot, InstanceFilter filter, boolean isPacked) {
         if (isPacked) {
             responder.json(exchange, snapshot.rendered().packedList(), snapshot.size(), () -> {

@@ -10,15 +10,15 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Finds the services that have a text in their name, or in an instance's id, address, status or metadata. A service
- * that has not changed is not searched again. Not threadsafe.
+ * Implements the web UI's search over service names and instance IDs, addresses, statuses and metadata. Results are
+ * cached until a service changes. Not thread-safe.
  */
 final class ServiceSearch {
     private final InstanceQueries store;
     private final String text;
     private Map<String, Result> results = new HashMap<>();
 
-    /** @param text empty for all services */
+    /** @param text the search string, or an empty string to match all services */
     ServiceSearch(InstanceQueries store, String text) {
         this.store = store;
         this.text = text.strip().toLowerCase(Locale.ROOT);
@@ -58,7 +58,7 @@ final class ServiceSearch {
                         .anyMatch(entry -> isIn(entry.getKey() + "=" + entry.getValue()));
     }
 
-    /** As the page shows it. */
+    /** Formats the address as the web UI displays it. */
     private static String address(RegisteredInstance instance) {
         String host = instance.ip().indexOf(':') < 0 ? instance.ip() : "[" + instance.ip() + "]";
         return (instance.secure() ? "https://" : "") + host + ":" + instance.port();

@@ -14,11 +14,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the registry's token in requests: as a bearer token, as the password of any user, or in the form of Consul's
- * and Nacos' clients. Immutable.
+ * Authenticates requests with the registry's token. Accepts a bearer token, a basic authentication password, or the
+ * token formats of Consul and Nacos. Immutable.
  */
 final class TokenPolicy {
-    /** The open paths do not show registrations. The page asks for the token itself. */
+    /** These paths need no token because they reveal no registrations. The web UI prompts for the token. */
     private static final Set<String> OPEN = Set.of("/", "/openapi.yaml", "/healthz", "/readyz");
 
     private static final Pattern NACOS_LOGIN = Pattern.compile("/nacos/v[123]/auth/(users?/)?login/?");
@@ -26,12 +26,12 @@ final class TokenPolicy {
 
     private final byte @Nullable [] token;
 
-    /** @param token null if every request is allowed */
+    /** @param token the required token, or null to allow every request */
     TokenPolicy(@Nullable String token) {
         this.token = token == null ? null : token.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** @throws ProblemException if the request needs the token and does not have it */
+    /** @throws ProblemException if the required token is missing or wrong */
     void check(HttpServerExchange exchange) {
         if (token == null || isOpen(exchange.getRequestPath()) || hasToken(exchange)) {
             return;
@@ -55,7 +55,7 @@ final class TokenPolicy {
         return isToken(headers.getFirst(CONSUL))
                 || isToken(credentials(headers.getFirst(Headers.AUTHORIZATION)))
                 || path.startsWith("/nacos/") && isToken(RequestParameters.query(exchange, "accessToken"))
-                // Older clients of Consul, such as that of Spring Cloud for Spring Boot 3.
+                // Older Consul clients, such as Spring Cloud for Boot 3, send the token in the query.
                 || path.startsWith("/v1/") && isToken(RequestParameters.query(exchange, "token"));
     }
 
@@ -81,7 +81,7 @@ final class TokenPolicy {
         }
     }
 
-    /** Takes the same time for every wrong token of one length. */
+    /** Compares in constant time to prevent timing attacks. */
     private boolean isToken(@Nullable String given) {
         return given != null && MessageDigest.isEqual(token, given.getBytes(StandardCharsets.UTF_8));
     }

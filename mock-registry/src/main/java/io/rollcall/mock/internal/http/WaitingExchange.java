@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.xnio.XnioExecutor;
 
 /**
- * A request whose response waits for a change. Everything but {@link #wake} and {@link #end} runs on its I/O thread.
+ * A blocking query that waits for a change before it responds. All methods except {@link #wake} and {@link #end} run on
+ * the I/O thread.
  */
 final class WaitingExchange implements Waiters.Waiter {
     private final HttpServerExchange exchange;
@@ -38,7 +39,9 @@ final class WaitingExchange implements Waiters.Waiter {
         this.respond = respond;
     }
 
-    /** Responds once there is the change or the time is over, and at once if there is no room to wait. */
+    /**
+     * Responds when the change occurs or the timeout elapses. If too many queries are waiting, responds immediately.
+     */
     void start() {
         exchange.dispatch(exchange.getIoThread(), () -> {
             if (!waiting.add(this)) {

@@ -1,4 +1,7 @@
-/** The HTTP contract: routes, JSON, problems, probes, metrics and the page, over the store and the push hub. */
+/**
+ * Request handling that all routes share: security checks, JSON, error responses and fault injection. Start with {@code
+ * RequestInterceptor} and {@code Responder}.
+ */
 @NullMarked
 package io.rollcall.mock.internal.http;
 

@@ -13,18 +13,18 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The newest requests, up to a number and an amount of memory.
+ * Records the most recent requests, limited by count and by memory.
  *
- * <p><b>Concurrency.</b> One lock guards the list, an entry's own fields are volatile. A registry that is under load
- * spends less than a tenth of a request's time here.
+ * <p><b>Concurrency.</b> One lock guards the list, and the mutable fields of each entry are volatile. Under load,
+ * recording takes less than 10% of a request's time.
  */
 public final class RequestJournal {
-    /** The budgets of instances, subscriptions and responses leave little room in a small heap. */
+    /** The limit is small because instances, subscriptions and responses may use most of a small heap. */
     private static final long MAX_BYTES =
             Math.min(8 * 1024 * 1024, Runtime.getRuntime().maxMemory() / 64);
 
     private static final int ENTRY_BYTES = 256;
-    /** The bytes of each name without its characters: the string, its array, and the reference. */
+    /** The memory overhead of one name: the string object, its array header and the reference. */
     private static final int NAME_BYTES = 56;
 
     private final RegistryClock clock;
@@ -33,10 +33,10 @@ public final class RequestJournal {
     private long bytes;
 
     /**
-     * An empty journal.
+     * Creates an empty journal.
      *
      * @param clock the registry's clock
-     * @param maxRequests how many requests it remembers; none are recorded for 0
+     * @param maxRequests the maximum number of requests to keep, or 0 to disable recording
      */
     public RequestJournal(RegistryClock clock, int maxRequests) {
         this.clock = clock;
@@ -59,12 +59,12 @@ public final class RequestJournal {
         }
     }
 
-    /** The recorded requests, the oldest first. */
+    /** Returns the recorded requests, oldest first. */
     public synchronized List<RecordedRequest> requests() {
         return entries.stream().map(Entry::recorded).toList();
     }
 
-    /** The newest requests, the newest first. */
+    /** Returns up to {@code number} recent requests, newest first. */
     public synchronized List<RecordedRequest> newest(int number) {
         List<RecordedRequest> newest = new ArrayList<>();
         for (Iterator<Entry> all = entries.descendingIterator(); all.hasNext() && newest.size() < number; ) {
@@ -78,7 +78,7 @@ public final class RequestJournal {
         bytes = 0;
     }
 
-    /** One request. */
+    /** The mutable journal entry for one request. */
     public final class Entry {
         private final RegistryRequest request;
         private final int bytes;
@@ -100,7 +100,7 @@ public final class RequestJournal {
             fault = description;
         }
 
-        /** The response has begun: an event stream is open. */
+        /** Records the status of an event stream that has just opened. */
         public void responding(int withStatus) {
             status = withStatus;
         }

@@ -1,4 +1,4 @@
-/** The requests that a registry has received. */
+/** Records the requests that a registry receives. Start with {@code RequestJournal}. */
 @NullMarked
 package io.rollcall.mock.internal.journal;
 

@@ -8,26 +8,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines the next state for a subscriber: a snapshot, or the changes since the state of that service that it has
- * received before. The revisions that it receives only rise, and a subscriber that resumes after the last one has
- * missed nothing.
+ * Selects the next event for a subscriber, which is either a full snapshot or an incremental change. Events have
+ * increasing revisions, so a subscriber can resume from its last revision without missing changes.
  *
- * <p>A pass reads the registry's revision W first and then each service's revision. Every change up to W is visible by
- * then, so the services that changed since they were last sent, up to W, are sent in the order of their revisions. A
- * change during the pass has a revision above W and is left to the next pass; the older state of that service is
- * skipped. Between two events only numbers are kept.
+ * <p>Each pass first reads the registry's revision as a watermark, and then reads the revision of each service. The
+ * pass sends the changed services up to the watermark in revision order. If a service changes again during the pass,
+ * the cursor skips it until the next pass. Between events, the cursor retains only revision numbers.
  *
- * <p>Not threadsafe.
+ * <p>Not thread-safe.
  */
 final class EventCursor {
     private final InstanceQueries store;
     private final List<String> services;
     private final long[] sent;
-    /** Whether changes may follow: the subscriber wants them, and has received the service's state before. */
+    /** For each service, whether the subscriber accepts incremental changes and already has a snapshot. */
     private final boolean[] mayFollow;
 
     private final boolean withChanges;
-    /** What {@link #repeat} takes back. */
+    /** The previous position, which {@link #repeat} restores. */
     private Sent before = new Sent(0, 0, false);
 
     private Due[] due = {};
@@ -35,11 +33,11 @@ final class EventCursor {
     private boolean hasBegun;
 
     /**
-     * A cursor at its beginning.
+     * Creates a cursor.
      *
-     * @param services the subscription
-     * @param since the last revision that the subscriber has; -1 if it has none
-     * @param withChanges whether the subscriber accepts changes in place of snapshots
+     * @param services the subscribed services
+     * @param since the last revision that the subscriber received, or -1 for none
+     * @param withChanges whether the subscriber accepts incremental changes instead of snapshots
      */
     EventCursor(InstanceQueries store, List<String> services, long since, boolean withChanges) {
         this.store = store;
@@ -53,9 +51,9 @@ final class EventCursor {
     private record Sent(int service, long revision, boolean mayFollow) {}
 
     /**
-     * The next state to send, or null if the subscriber is up to date.
+     * Returns the next state to send, or null if the subscriber is up to date.
      *
-     * @param isFrozen whether nothing is sent but what was current when the subscriber came
+     * @param isFrozen whether push events are suspended, in which case only the initial snapshots are sent
      */
     @Nullable
     ServiceState next(boolean isFrozen) {
@@ -85,7 +83,7 @@ final class EventCursor {
         return changes == null ? store.snapshot(name) : changes;
     }
 
-    /** The last state could not be sent: its service is due again. */
+    /** Moves the cursor back because the last event could not be sent. */
     void repeat() {
         sent[before.service] = before.revision;
         mayFollow[before.service] = before.mayFollow;

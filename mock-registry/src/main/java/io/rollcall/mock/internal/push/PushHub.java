@@ -5,15 +5,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The subscribers of each service, which are woken when the service changes. Threadsafe.
+ * Tracks the subscribers of each service and wakes them when the service changes. Thread-safe.
  *
- * <p><b>Concurrency.</b> Waking only marks a subscriber and passes a task to its connection's own thread, so a change
- * costs the writer the same whether the subscribers read or not.
+ * <p><b>Concurrency.</b> Waking a subscriber only schedules a task on its I/O thread. A slow subscriber therefore never
+ * delays the thread that made the change.
  */
 public final class PushHub extends Waiters<Subscriber> {
     private static final long SUBSCRIBER_BYTES = 2_048;
     private static final long SERVICE_BYTES = 400;
-    /** The copies of the head: in the parser, as the text of each part, and in Undertow's collections. */
+    /** Undertow keeps three copies of the request headers: in the parser, as strings, and in its collections. */
     private static final long HEAD_COPIES = 3;
 
     private final AtomicInteger reserved = new AtomicInteger();
@@ -22,27 +22,27 @@ public final class PushHub extends Waiters<Subscriber> {
     private final long maxBytes;
 
     /**
-     * A hub without subscribers.
+     * Creates a hub.
      *
-     * @param maxSubscribers the most subscribers
-     * @param maxBytes the most memory for their subscriptions
+     * @param maxSubscribers the maximum number of subscribers
+     * @param maxBytes the memory limit for all subscriptions, in bytes
      */
     public PushHub(int maxSubscribers, long maxBytes) {
         this.maxSubscribers = maxSubscribers;
         this.maxBytes = maxBytes;
     }
 
-    /** The result of a reservation: success, or the reached limit. */
+    /** The result of reserving capacity for a subscriber. */
     public enum Reservation {
-        /** A place was reserved. */
+        /** The reservation succeeded. */
         DONE,
         /** The maximum number of subscribers is reached. */
         TOO_MANY,
-        /** The maximum memory of subscriptions is reached. */
+        /** The memory limit for subscriptions is reached. */
         TOO_LARGE
     }
 
-    /** Reserves a place for a subscriber that takes so much memory. */
+    /** Reserves capacity for one subscriber that needs the given number of bytes. */
     public Reservation reserve(long memory) {
         if (reserved.incrementAndGet() > maxSubscribers) {
             reserved.decrementAndGet();
@@ -57,10 +57,9 @@ public final class PushHub extends Waiters<Subscriber> {
     }
 
     /**
-     * The memory of a subscription, an estimate that is rather too high: with a service's entry in the index even if it
-     * is shared.
+     * Estimates the memory of a subscription conservatively. The estimate counts each index entry even if it is shared.
      *
-     * @param headBytes the size of the request's head, which the connection keeps
+     * @param headBytes the size of the request headers, which the connection retains
      */
     public static long memory(List<String> services, long headBytes) {
         return SUBSCRIBER_BYTES
@@ -70,12 +69,12 @@ public final class PushHub extends Waiters<Subscriber> {
                         .sum();
     }
 
-    /** The memory that subscriptions take, about. */
+    /** Returns the estimated memory of all subscriptions, in bytes. */
     public long bytes() {
         return bytes.get();
     }
 
-    /** The most memory for subscriptions. */
+    /** Returns the memory limit for all subscriptions, in bytes. */
     public long maxBytes() {
         return maxBytes;
     }
@@ -89,15 +88,15 @@ public final class PushHub extends Waiters<Subscriber> {
     }
 
     /**
-     * Adds a subscriber, for which a place was reserved, and sends it the snapshots it does not have yet. To be called
-     * on its I/O thread.
+     * Adds a subscriber and sends its initial snapshots. Call this method on the subscriber's I/O thread, after {@link
+     * #reserve}.
      */
     public void add(Subscriber subscriber) {
         enter(subscriber);
         subscriber.start(this::isFrozen, () -> remove(subscriber));
     }
 
-    /** Sends a comment on every quiet stream, and closes the streams that are no longer read. */
+    /** Sends a keep-alive comment on each idle stream, and closes streams whose clients have stopped reading. */
     public void keepAlive() {
         all().forEach(Subscriber::keepAlive);
     }

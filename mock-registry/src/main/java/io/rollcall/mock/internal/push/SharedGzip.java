@@ -10,14 +10,13 @@ import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 
 /**
- * A gzip stream (RFC 1952) whose parts are compressed independently of each other. So all responses share each part,
- * and a stream that is open for days keeps nothing but a checksum, where a compressor of its own would take 256 KiB.
- * Not threadsafe.
+ * A gzip stream (RFC 1952) made of independently compressed parts, which all subscribers can share. Each stream keeps
+ * only a checksum, whereas a dedicated compressor would need 256 KiB per stream. Not thread-safe.
  */
 final class SharedGzip {
     private static final byte[] HEAD = {0x1f, (byte) 0x8b, 8, 0, 0, 0, 0, 0, 0, (byte) 0xff};
     private static final byte[] EMPTY_LAST_BLOCK = {3, 0};
-    /** Of a stored block: its type, its length, and that length inverted. */
+    /** The header size of an uncompressed block: the block type, the length and the inverted length. */
     private static final int STORED_HEAD = 1 + 2 * Short.BYTES;
 
     private static final int TRAILER = 2 * Integer.BYTES;
@@ -25,12 +24,12 @@ final class SharedGzip {
     private final CRC32 checksum = new CRC32();
     private int length;
 
-    /** Begins a stream with a part that is too short to be compressed. */
+    /** Returns the gzip header followed by an uncompressed first part. */
     byte[] first(byte[] plain) {
         return joined(HEAD, stored(plain));
     }
 
-    /** A part that is too short to be compressed: a stored block. */
+    /** Encodes a short part as an uncompressed block. */
     byte[] stored(byte[] plain) {
         sent(plain);
         return ByteBuffer.allocate(STORED_HEAD + plain.length)
@@ -42,7 +41,7 @@ final class SharedGzip {
                 .array();
     }
 
-    /** Compresses a part, for any number of streams. */
+    /** Compresses a part so that any number of streams can send it. */
     static byte[] part(byte[] plain) {
         Deflater deflater = new Deflater(Deflater.BEST_SPEED, true);
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
@@ -57,13 +56,13 @@ final class SharedGzip {
         }
     }
 
-    /** A part is sent; {@code plain} is what it was before. */
+    /** Adds the uncompressed bytes of a sent part to the checksum and length. */
     void sent(byte[] plain) {
         length += plain.length;
         checksum.update(plain);
     }
 
-    /** A last part, and what ends the stream. */
+    /** Returns an uncompressed final part followed by the gzip trailer. */
     byte[] last(byte[] plain) {
         byte[] part = stored(plain);
         byte[] end = ByteBuffer.allocate(EMPTY_LAST_BLOCK.length + TRAILER)

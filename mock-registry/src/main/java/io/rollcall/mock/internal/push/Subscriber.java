@@ -21,20 +21,20 @@ import org.xnio.XnioIoThread;
 import org.xnio.channels.StreamSinkChannel;
 
 /**
- * One open event stream. It writes one event at a time, in one piece, directly from the bytes that all subscribers of a
- * service share. While the client does not read, nothing is queued: the newest snapshots are looked up when the socket
- * has room again.
+ * One open event stream. The subscriber writes one event at a time, directly from bytes that all subscribers share. No
+ * events are queued for a slow client. When the socket becomes writable again, the subscriber sends the latest state.
  *
- * <p>Undertow's own event connection copies and encodes each event for each subscriber, and sends no comment with text.
+ * <p>Undertow's server-sent event support is not used because it copies each event for each subscriber and cannot send
+ * comment text.
  *
- * <p><b>Concurrency.</b> {@link #wake}, {@link #keepAlive} and {@link #end} may be called by any thread and only pass a
- * task to the connection's I/O thread, to which everything else is confined.
+ * <p><b>Concurrency.</b> Any thread may call {@link #wake}, {@link #keepAlive} and {@link #end}, which only schedule a
+ * task. All other work is confined to the connection's I/O thread.
  */
 public final class Subscriber implements Waiters.Waiter {
     private static final byte[] FIRST_COMMENT = ": rollcall\n\n".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] KEEP_ALIVE = ": beat\n\n".getBytes(StandardCharsets.US_ASCII);
 
-    /** The last line: how long a standard client waits before it reconnects. */
+    /** The final line of a stream, which tells clients how long to wait before reconnecting. */
     private static final byte[] RETRY_HINT = "retry: 1000\n\n".getBytes(StandardCharsets.US_ASCII);
 
     private static final long RETRY_MILLIS = 100;
@@ -50,9 +50,9 @@ public final class Subscriber implements Waiters.Waiter {
     private final XnioIoThread thread;
     private final AtomicBoolean wakePending = new AtomicBoolean();
     private final UnsentBytes unsent;
-    /** Null if the client wants no compression. */
+    /** The gzip state, or null if the stream is not compressed. */
     private final @Nullable SharedGzip gzip;
-    /** Set while the socket has no room: a change then costs nothing here. */
+    /** True while the socket's send buffer is full. Wake-ups are skipped during that time. */
     private volatile boolean awaitsRoom;
 
     private @Nullable ByteBuffer pending;
@@ -65,16 +65,16 @@ public final class Subscriber implements Waiters.Waiter {
     private Runnable onEnd = () -> {};
 
     /**
-     * A stream over an exchange whose response has not begun. To be created on the exchange's I/O thread.
+     * Creates a subscriber. Call this constructor on the exchange's I/O thread, before the response has started.
      *
-     * @param services the subscription, each service once
-     * @param memory the reserved memory
-     * @param since the last revision that the client has; -1 if it has none
-     * @param withChanges whether it accepts changes in place of snapshots
-     * @param renderer renders a state as an event, once for all streams
+     * @param services the distinct subscribed services
+     * @param memory the memory reserved for this subscriber, in bytes
+     * @param since the last revision that the client received, or -1 for none
+     * @param withChanges whether the client accepts incremental changes instead of snapshots
+     * @param renderer renders a state as an event that all streams share
      * @param isPacked whether the stream is compressed with gzip
-     * @param unsent bounds the memory of events that are not read
-     * @param patience how long a client may read nothing before its connection is closed
+     * @param unsent limits the memory of events that clients have not read
+     * @param patience how long the client may stop reading before its connection is closed
      */
     public Subscriber(
             HttpServerExchange exchange,
@@ -113,10 +113,10 @@ public final class Subscriber implements Waiters.Waiter {
     }
 
     /**
-     * Starts to send.
+     * Starts sending events.
      *
-     * @param frozen whether changes are held back
-     * @param whenEnded runs when the stream has ended for whatever reason, possibly more than once
+     * @param frozen tells whether push events are suspended
+     * @param whenEnded runs when the stream closes for any reason, possibly more than once
      */
     void start(BooleanSupplier frozen, Runnable whenEnded) {
         isFrozen = frozen;
@@ -139,14 +139,12 @@ public final class Subscriber implements Waiters.Waiter {
         if (exchange.getConnection().isOpen()) {
             wake();
         } else {
-            // It was closed before there was a listener.
+            // The connection closed before the close listener was added.
             abort();
         }
     }
 
-    /**
-     * Sends the next snapshot if there is one. Does nothing if that is scheduled already, or the socket has no room.
-     */
+    /** Schedules the next event, unless a send is already scheduled or the socket's send buffer is full. */
     @Override
     public void wake() {
         if (!awaitsRoom && wakePending.compareAndSet(false, true)) {
@@ -164,7 +162,7 @@ public final class Subscriber implements Waiters.Waiter {
         });
     }
 
-    /** Ends the stream and its connection, after the event that is being written and a hint when to connect again. */
+    /** Finishes the current event, sends the reconnect delay, and closes the connection. */
     @Override
     public void end() {
         onIoThread(() -> {
@@ -195,7 +193,7 @@ public final class Subscriber implements Waiters.Waiter {
                 }
             });
         } catch (RejectedExecutionException serverHasStopped) {
-            // The I/O thread has ended and has closed its connections.
+            // The I/O thread has already stopped.
             IoUtils.safeClose(exchange.getConnection());
         }
     }
@@ -232,11 +230,11 @@ public final class Subscriber implements Waiters.Waiter {
             gzip.sent(event);
             write(shared.get(() -> SharedGzip.part(event)));
         }
-        // One event at a time, so that the other streams of this thread get their turn.
+        // Send one event per task, so that the other streams on this thread are not starved.
         wake();
     }
 
-    /** There is no memory for another event while other clients read theirs. */
+    /** Retries after a delay, because unread data for other clients has used up the memory limit. */
     private void wakeLater() {
         try {
             thread.executeAfter(this::wake, RETRY_MILLIS, TimeUnit.MILLISECONDS);
@@ -251,7 +249,10 @@ public final class Subscriber implements Waiters.Waiter {
         flushed();
     }
 
-    /** Writes as much as the socket accepts; true if nothing is left. Otherwise it continues when there is room. */
+    /**
+     * Writes as much as the socket accepts, and returns whether everything was written. Writing resumes when the socket
+     * is writable.
+     */
     private boolean flushed() {
         ByteBuffer rest = pending;
         try {

@@ -12,26 +12,26 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the memory of responses and events that clients have not read yet. They count before they are written, and
- * once if several clients share them. If there is no room, the connections that have been reading longest are closed,
- * unless all have only just begun. What these still take until they are closed may exceed the limit by half.
+ * Limits the memory of responses and events that clients have not read yet. Memory is reserved before rendering, and
+ * shared bytes are counted once. At the limit, the slowest connections are closed, except for connections that started
+ * reading less than one second ago. Until those connections have closed, memory use may exceed the limit by 50%.
  *
- * <p><b>Concurrency.</b> Threadsafe; everything is guarded by this object's monitor, and connections are closed outside
- * of it.
+ * <p><b>Concurrency.</b> Thread-safe. This object's monitor guards all state, and is not held while connections are
+ * closed.
  */
 public final class UnsentBytes {
     private static final long SLOW_NANOS = Duration.ofSeconds(1).toNanos();
-    /** Smaller ones are not worth counting. */
+    /** Responses below this size are not counted. */
     private static final int SMALL = 4 * 1024;
 
     private final RegistryClock clock;
     private final long maximum;
-    /** How many clients read the same. */
+    /** The number of clients that are reading each shared body. */
     private final Map<Object, Integer> readers = new IdentityHashMap<>();
 
     private final Set<Hold> holds = new LinkedHashSet<>();
     private long total;
-    /** What connections take that are being closed for others. */
+    /** The bytes still held by evicted connections that have not closed yet. */
     private long closing;
 
     public UnsentBytes(RegistryClock clock, long maximum) {
@@ -48,12 +48,12 @@ public final class UnsentBytes {
     }
 
     /**
-     * Takes room for bytes until they are sent.
+     * Reserves memory for a body until it is sent.
      *
-     * @param content identifies the bytes, which need not be written yet
-     * @param size how many there are at most
-     * @param abort closes the client's connection, which releases its hold; runs on any thread
-     * @return to be released when they are sent; null if there is no room now
+     * @param content the identity of the body, which may not be rendered yet
+     * @param size an upper bound on the body size, in bytes
+     * @param abort closes the client's connection, and may be called on any thread
+     * @return the reservation to release after sending, or null if no memory is available
      */
     public @Nullable Hold hold(Object content, long size, Runnable abort) {
         Hold hold = new Hold(content, size, abort, clock.nanos());
@@ -91,20 +91,20 @@ public final class UnsentBytes {
         return slow;
     }
 
-    /** How many bytes nobody reads any more. */
+    /** Removes one reader of a body, and returns the number of bytes freed. */
     private long freed(Hold hold) {
         boolean isShared = readers.merge(hold.content, -1, Integer::sum) > 0;
         if (!isShared) {
             readers.remove(hold.content);
         }
-        // A connection keeps its last hold until its next response.
+        // Drop the reference to the body, because a connection retains its last reservation.
         hold.content = hold;
         long freed = isShared ? 0 : hold.size;
         total -= freed;
         return freed;
     }
 
-    /** Bytes that one client has not read yet. */
+    /** A memory reservation for bytes that one client has not read yet. */
     public final class Hold {
         private Object content;
         private final long size;
@@ -119,7 +119,7 @@ public final class UnsentBytes {
             this.since = since;
         }
 
-        /** The client has read them, or is gone. Calling it again does nothing. */
+        /** Releases the reservation. Subsequent calls have no effect. */
         public void release() {
             synchronized (UnsentBytes.this) {
                 if (holds.remove(this)) {

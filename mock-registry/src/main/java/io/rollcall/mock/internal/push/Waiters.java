@@ -6,12 +6,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Clients that wait for changes of services. A change costs nothing for those who wait for other services. Threadsafe.
+ * Indexes waiting clients by service, so that a change wakes only the clients that watch that service. Thread-safe.
  *
- * @param <T> how they wait
+ * @param <T> the type of waiting client
  */
 public abstract class Waiters<T extends Waiters.Waiter> implements ChangeListener {
-    /** Stands for all services, because service names are never empty. */
+    /** The wildcard for all services. No real service has an empty name. */
     public static final String ANY = "";
 
     private final Set<T> all = ConcurrentHashMap.newKeySet();
@@ -20,17 +20,17 @@ public abstract class Waiters<T extends Waiters.Waiter> implements ChangeListene
 
     Waiters() {}
 
-    /** One that waits. Its methods return at once and may be called by any thread. */
+    /** A client that waits for changes. Its methods must not block, and any thread may call them. */
     public interface Waiter {
         Collection<String> services();
 
         void wake();
 
-        /** It has waited long enough. */
+        /** Stops waiting because the registry is shutting down. */
         void end();
     }
 
-    /** All of them; a live view. */
+    /** Returns a live view of all waiting clients. */
     final Set<T> all() {
         return all;
     }
@@ -46,7 +46,7 @@ public abstract class Waiters<T extends Waiters.Waiter> implements ChangeListene
         }
     }
 
-    /** False if it has left already. */
+    /** Removes a waiting client, and returns false if it was already removed. */
     final boolean leave(T waiter) {
         boolean left = all.remove(waiter);
         for (String service : waiter.services()) {
@@ -70,7 +70,7 @@ public abstract class Waiters<T extends Waiters.Waiter> implements ChangeListene
         return frozen;
     }
 
-    /** Ends or begins again to pass on changes. When it begins again, all learn what they have missed. */
+    /** Suspends or resumes notifications. Resuming wakes all clients, so that they receive the changes they missed. */
     public final void freeze(boolean now) {
         frozen = now;
         if (!now) {

@@ -1,15 +1,15 @@
 package io.rollcall.mock.internal.push;
 
-/** Queries whose response waits for a change. Threadsafe. */
+/** The blocking queries that are waiting for a change. Thread-safe. */
 public final class WaitingQueries extends Waiters<Waiters.Waiter> {
     private final int maximum;
 
-    /** @param maximum the most queries that wait at once */
+    /** @param maximum the maximum number of waiting queries */
     public WaitingQueries(int maximum) {
         this.maximum = maximum;
     }
 
-    /** Adds a query; false if there is no room for it, and it must not wait. */
+    /** Adds a query. Returns false if the limit is reached, in which case the query must respond immediately. */
     public boolean add(Waiter query) {
         if (all().size() >= maximum) {
             return false;
@@ -18,7 +18,7 @@ public final class WaitingQueries extends Waiters<Waiters.Waiter> {
         return true;
     }
 
-    /** Removes a query that waits no longer. */
+    /** Removes a query that has completed. */
     public void remove(Waiter query) {
         leave(query);
     }

@@ -1,4 +1,4 @@
-/** Pushes snapshots to subscribers as server-sent events, with bounded memory for each of them. */
+/** Pushes changes to subscribers as server-sent events, with bounded memory. Start with {@code PushHub}. */
 @NullMarked
 package io.rollcall.mock.internal.push;
 

@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** The capacity for instances, and the used part of it. Threadsafe; writers of different services meet here. */
+/** Tracks the number and memory of instances across all services, and enforces the limits. Thread-safe. */
 final class Capacity {
     private final StoreLimits limits;
     private final AtomicInteger instances = new AtomicInteger();
@@ -29,9 +29,10 @@ final class Capacity {
     }
 
     /**
-     * Takes room for an instance, in place of the one that it replaces. Under the entry's lock.
+     * Reserves capacity for an instance, minus the size of the instance it replaces. The caller must hold the entry's
+     * lock.
      *
-     * @throws RefusedException if there is none; then nothing is taken
+     * @throws RefusedException if a limit would be exceeded, in which case nothing is reserved
      */
     void take(ServiceEntry entry, InstanceSize size, @Nullable Lease existing) {
         InstanceSize before = existing == null ? new InstanceSize(0, 0) : existing.size();

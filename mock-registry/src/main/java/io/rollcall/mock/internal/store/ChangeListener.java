@@ -1,12 +1,14 @@
 package io.rollcall.mock.internal.store;
 
-/** Notified of each change, without any lock of the store, on the thread that made the change. */
+/**
+ * A listener for changes to the store. The listener runs on the thread that made the change, with no store lock held.
+ */
 @FunctionalInterface
 public interface ChangeListener {
     /**
-     * A service has a new revision.
+     * Called when a service has changed.
      *
-     * @param serviceName the service's name
+     * @param serviceName the service name
      */
     void changed(String serviceName);
 }

@@ -1,24 +1,24 @@
 package io.rollcall.mock.internal.store;
 
 /**
- * An instance that is not registered any more.
+ * A record of an instance that has left the registry.
  *
- * @param id the instance
- * @param generation the generation that has left
- * @param reason why it has left
- * @param at when it left, by the store's clock
+ * @param id the instance ID
+ * @param generation the generation of the instance
+ * @param reason the reason why the instance left
+ * @param at the time of the departure on the store's clock
  */
 public record Departure(String id, long generation, Reason reason, long at) {
 
-    /** Why an instance has left. */
+    /** The reason why an instance left the registry. */
     public enum Reason {
-        /** The instance was removed. */
+        /** The instance was deregistered. */
         DEREGISTERED,
-        /** The same, after it had announced its end with status DRAINING. */
+        /** The instance was deregistered while its status was DRAINING. */
         DRAINED,
-        /** Its lease has expired. */
+        /** The instance's lease expired. */
         EXPIRED,
-        /** A test has let its lease expire. */
+        /** A test forced the instance's lease to expire. */
         ENDED
     }
 }

@@ -7,13 +7,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /**
- * The newest departures of one service. All services share the room for them; without room, callers do not receive the
- * reason of a departure.
+ * The most recent departures of one service. All services share one size limit. Above that limit, departures are
+ * dropped, and clients do not learn why an instance left.
  *
- * <p><b>Concurrency.</b> Guarded by its own monitor, within which no other lock is taken.
+ * <p><b>Concurrency.</b> This object's monitor guards the list. No other lock is acquired while the monitor is held.
  */
 final class Departures {
-    /** Of all services: some megabytes. */
+    /** The maximum number of departures across all services, which take a few megabytes. */
     static final int MAX = 20_000;
 
     private static final int MAX_OF_SERVICE = 32;
@@ -21,7 +21,7 @@ final class Departures {
     private final AtomicInteger all;
     private final Deque<Departure> newest = new ArrayDeque<>(0);
 
-    /** @param all counts the departures of all services */
+    /** @param all the shared counter of departures across all services */
     Departures(AtomicInteger all) {
         this.all = all;
     }

@@ -7,10 +7,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Instances that an operator drains: their status is DRAINING, regardless of the status that they report.
+ * Tracks the instances that an operator is draining. These instances are listed as DRAINING regardless of the status
+ * that they report.
  *
- * <p>Threadsafe: an order is noted before the status changes, and the store looks at the orders under the lock with
- * which it writes a status, so the later of both holds.
+ * <p>Thread-safe. A drain is recorded before the status changes, and the store checks for drains under the lock that
+ * guards the status. A concurrent heartbeat therefore cannot undo a drain.
  */
 public final class DrainOrders {
     private static final int MAX_ORDERS = 1_000;
@@ -18,15 +19,18 @@ public final class DrainOrders {
     private final InstanceStore store;
     private final Set<Instance> drained = ConcurrentHashMap.newKeySet();
 
-    /** @param store where they are registered */
+    /** @param store the store that contains the instances */
     public DrainOrders(InstanceStore store) {
         this.store = store;
     }
 
-    /** An instance, which need not be registered any more. */
+    /** Identifies an instance, which may no longer be registered. */
     public record Instance(String service, String id) {}
 
-    /** Drains an instance until {@link #resume}, also if it registers again; false if it is not registered. */
+    /**
+     * Drains an instance until {@link #resume} is called, even if it registers again. Returns false if the instance is
+     * not registered.
+     */
     public boolean drain(String service, String id) {
         Instance instance = new Instance(service, id);
         boolean isNew = drained.size() < MAX_ORDERS && drained.add(instance);
@@ -37,7 +41,7 @@ public final class DrainOrders {
         return done;
     }
 
-    /** Ends {@link #drain}; false if the instance is not registered. */
+    /** Stops draining an instance. Returns false if the instance is not registered. */
     public boolean resume(String service, String id) {
         drained.remove(new Instance(service, id));
         return changeStatus(service, id, RegisteredStatus.UP);
@@ -47,28 +51,28 @@ public final class DrainOrders {
         return store.heartbeat(service, id, status, InstanceStore.ANY_GENERATION) == UpdateResult.DONE;
     }
 
-    /** The drained instances. */
+    /** Returns the instances that are being drained. */
     public Set<Instance> all() {
         return Set.copyOf(drained);
     }
 
-    /** Drains what an earlier run of the registry did, before that registers again. */
+    /** Restores the drains from a previous run of the registry. Call this method before restoring the instances. */
     public void restore(Set<Instance> instances) {
         drained.addAll(instances);
     }
 
-    /** Ends all orders. */
+    /** Stops draining all instances. */
     public void clear() {
         all().forEach(instance -> resume(instance.service(), instance.id()));
     }
 
-    /** The status after draining. */
+    /** Returns DRAINING if the instance is being drained, and the reported status otherwise. */
     @Nullable
     RegisteredStatus status(String service, String id, @Nullable RegisteredStatus reported) {
         return isDrained(service, id) ? RegisteredStatus.DRAINING : reported;
     }
 
-    /** The instance after draining. */
+    /** Returns the instance, with its status set to DRAINING if it is being drained. */
     RegisteredInstance instance(RegisteredInstance changed) {
         return isDrained(changed) ? changed.withStatus(RegisteredStatus.DRAINING) : changed;
     }

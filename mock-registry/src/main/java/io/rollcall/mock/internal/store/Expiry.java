@@ -7,10 +7,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes instances whose leases have expired: before each change of their service, when it is read, and with each
- * sweep.
+ * Removes instances whose leases have expired. Expiry runs on each sweep, and before each read or write of a service.
  *
- * <p><b>Concurrency.</b> Threadsafe: entries are changed under their locks. The listener is notified outside of them.
+ * <p><b>Concurrency.</b> Thread-safe. Each service entry is modified under its lock, and the listener is notified after
+ * the lock is released.
  */
 final class Expiry {
     private final LeaseTime time;
@@ -28,17 +28,17 @@ final class Expiry {
         this.listener = listener;
     }
 
-    /** Whether nothing in this service expires now. */
+    /** Returns whether self-preservation has suspended expiry for the service. */
     boolean isSuspended(ServiceEntry entry) {
         return preservation.preserves(entry);
     }
 
-    /** How often expiry was suspended for all services. */
+    /** Returns how often self-preservation has suspended expiry for the whole registry. */
     long suspensions() {
         return preservation.activations();
     }
 
-    /** How many leases have expired. */
+    /** Returns the total number of expired leases. */
     long count() {
         return expirations.sum();
     }
@@ -63,8 +63,8 @@ final class Expiry {
     }
 
     /**
-     * Runs {@code change} under the entry's lock after removing what has expired, and notifies the listener outside of
-     * the lock if the revision rose.
+     * Removes expired leases and then runs {@code change}, both under the entry's lock. If the revision has changed,
+     * this method notifies the listener after releasing the lock.
      */
     <T extends @Nullable Object> T changing(ServiceEntry entry, Supplier<T> change) {
         long before = entry.revision();
@@ -80,7 +80,7 @@ final class Expiry {
         }
     }
 
-    /** Notices which instances are kept although their lease is overdue. */
+    /** Recomputes the service's suspects, which are instances that are kept despite an overdue lease. */
     void updateSuspects(ServiceEntry entry) {
         boolean preserves = isSuspended(entry);
         if (preserves || entry.hasGrace() || entry.suspects() > 0) {
@@ -91,12 +91,12 @@ final class Expiry {
         }
     }
 
-    /** Whether a lease was renewed in its grace. */
+    /** Returns whether a renewal rescued a lease that was in its grace period. */
     static boolean isForgiven(ServiceEntry entry, Lease lease) {
         return lease.hasGrace() && entry.isSuspect(lease.instance().id());
     }
 
-    /** Under the entry's lock. */
+    /** Recomputes the suspects and publishes any change. The caller must hold the entry's lock. */
     void publishSuspects(ServiceEntry entry) {
         if (entry.updateSuspects(time, isSuspended(entry))) {
             revisions.publish(entry);

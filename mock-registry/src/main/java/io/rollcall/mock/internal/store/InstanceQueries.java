@@ -11,14 +11,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** What is registered, for those who only read it. Threadsafe; {@link InstanceStore} describes the locks. */
+/** The read-only API of the store. Thread-safe. See {@link InstanceStore} for the locking rules. */
 public abstract sealed class InstanceQueries permits InstanceStore {
     final ConcurrentHashMap<String, ServiceEntry> entries = new ConcurrentHashMap<>();
     final Revisions revisions = new Revisions(entries);
     final Capacity capacity;
     final LeaseTime time;
     final Expiry expiry;
-    /** The services of which another registry has not told yet. */
+    /** The services whose instances the upstream registry has not reported yet. */
     final Set<String> awaited = ConcurrentHashMap.newKeySet();
 
     InstanceQueries(LeaseTime time, LeaseConfig leases, StoreLimits limits, ChangeListener listener) {
@@ -27,7 +27,7 @@ public abstract sealed class InstanceQueries permits InstanceStore {
         this.expiry = new Expiry(time, new Preservation(leases), capacity, revisions, listener);
     }
 
-    /** A service without what has expired; null if it is unknown. */
+    /** Removes a service's expired instances and returns its entry, or null if the service is unknown. */
     final @Nullable ServiceEntry entry(String service) {
         ServiceEntry entry = entries.get(service);
         if (entry != null) {
@@ -36,24 +36,27 @@ public abstract sealed class InstanceQueries permits InstanceStore {
         return entry;
     }
 
-    /** The live instances of a service; empty if there are none or the service is unknown. */
+    /** Returns the current instances of a service. The snapshot of an unknown service is empty. */
     public Snapshot snapshot(String service) {
         ServiceEntry entry = entry(service);
         return entry == null ? Snapshot.empty(service, revisions.ofUnknown()) : entry.snapshot();
     }
 
-    /** What has changed in a service since a revision; null if that is too long ago, or a snapshot is hardly larger. */
+    /**
+     * Returns the changes to a service since a revision. Returns null if the revision is too old or more than 50% of
+     * the instances changed.
+     */
     public @Nullable ServiceChanges changes(String service, long since) {
         ServiceEntry entry = entry(service);
         return entry == null ? null : entry.changes(since);
     }
 
-    /** A live instance; empty if there is none of that id. */
+    /** Finds a registered instance by ID. */
     public Optional<RegisteredInstance> find(String service, String id) {
         return Optional.ofNullable(entry(service)).map(entry -> entry.lease(id)).map(Lease::instance);
     }
 
-    /** The leases of a service's live instances, in the order of the instances' ids. */
+    /** Returns the leases of a service, sorted by instance ID. */
     public List<LeaseInfo> leases(String service) {
         ServiceEntry entry = entry(service);
         if (entry == null) {
@@ -66,7 +69,7 @@ public abstract sealed class InstanceQueries permits InstanceStore {
         return found;
     }
 
-    /** The services that have live instances, in the order of their names. */
+    /** Returns the services that have instances, sorted by name. */
     public List<RegisteredService> services() {
         List<RegisteredService> found = new ArrayList<>();
         for (ServiceEntry entry : entries.values()) {
@@ -77,17 +80,17 @@ public abstract sealed class InstanceQueries permits InstanceStore {
         return found;
     }
 
-    /** The names of all services, also of some that have no instance any more; a live view. */
+    /** Returns a live view of all service names, including some services that no longer have instances. */
     public Set<String> names() {
         return Collections.unmodifiableSet(entries.keySet());
     }
 
-    /** All changes up to this revision are visible: a reader of it and then of a snapshot misses none of them. */
+    /** Returns the registry's revision. Snapshots read after this call include every change up to that revision. */
     public long revision() {
         return revisions.published();
     }
 
-    /** The revision that a service's snapshot would have, without building one; -1 while nothing is known of it. */
+    /** Returns the revision of a service without building a snapshot, or -1 if its instances are not known yet. */
     public long revision(String service) {
         ServiceEntry entry = entries.get(service);
         if (isAwaited(service)) {
@@ -96,7 +99,7 @@ public abstract sealed class InstanceQueries permits InstanceStore {
         return entry == null ? revisions.ofUnknown() : entry.revision();
     }
 
-    /** Whether nothing is known of a service yet: an empty list of it would say that it has no instance. */
+    /** Returns whether the registry is still waiting for the upstream registry to report the service. */
     public boolean isAwaited(String service) {
         if (!awaited.contains(service)) {
             return false;
@@ -105,32 +108,32 @@ public abstract sealed class InstanceQueries permits InstanceStore {
         return entry == null || entry.isForgotten(time);
     }
 
-    /** How many instances are kept although their lease is overdue. */
+    /** Returns the number of instances that are kept despite an overdue lease. */
     public int suspects() {
         return entries.values().stream().mapToInt(ServiceEntry::suspects).sum();
     }
 
-    /** How often expiry was suspended for all services. */
+    /** Returns how often self-preservation has suspended expiry for the whole registry. */
     public long preservations() {
         return expiry.suspensions();
     }
 
-    /** How many instances are registered, including expired ones that no read or sweep has found yet. */
+    /** Returns the number of instances, including expired instances that have not been removed yet. */
     public int instances() {
         return capacity.instances();
     }
 
-    /** The memory that they take, about. */
+    /** Returns the estimated memory of all instances, in bytes. */
     public long bytes() {
         return capacity.bytes();
     }
 
-    /** How many leases have expired so far. */
+    /** Returns the total number of expired leases. */
     public long expirations() {
         return expiry.count();
     }
 
-    /** How many services take up memory, including empty ones. */
+    /** Returns the number of services in memory, including empty services. */
     int rememberedServices() {
         return entries.size();
     }

@@ -4,10 +4,10 @@ import io.rollcall.mock.instance.RegisteredInstance;
 import java.util.Map;
 
 /**
- * The size of an instance, in bytes. Both are estimates that are rather too high.
+ * Conservative estimates of an instance's size, in bytes.
  *
- * @param json in a list as JSON
- * @param memory on the heap, with its lease and its part of the rendered list
+ * @param json the size of the instance as JSON
+ * @param memory the heap size of the instance, including its lease and its rendered JSON
  */
 record InstanceSize(int json, int memory) {
     private static final int JSON_FRAME = 260;
@@ -32,7 +32,9 @@ record InstanceSize(int json, int memory) {
         return new InstanceSize(json, memory + json);
     }
 
-    /** In UTF-8, with the two characters escaped that have to be; there are no control characters. */
+    /**
+     * Returns the UTF-8 length of a string after escaping quotes and backslashes. Metadata has no control characters.
+     */
     private static int json(String text) {
         int bytes = text.length();
         for (int i = 0; i < text.length(); i++) {
@@ -46,7 +48,7 @@ record InstanceSize(int json, int memory) {
         return bytes;
     }
 
-    /** One byte a character if all are ASCII, else two at most. */
+    /** Strings take one byte per character if they are ASCII, and at most two bytes otherwise. */
     private static int memory(String key, String value, int json) {
         int characters = key.length() + value.length();
         return 2 * STRING + (json == characters ? characters : 2 * characters);

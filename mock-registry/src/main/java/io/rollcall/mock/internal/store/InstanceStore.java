@@ -17,17 +17,17 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All registered instances, in memory. Threadsafe.
+ * The in-memory store of all registered instances. Thread-safe.
  *
- * <p>An instance is gone one ttl after its last heartbeat: a reader never sees it later than that, and {@link #sweep()}
- * removes it and notifies the listener even if nothing is read.
+ * <p>An instance expires one TTL after its last heartbeat, and readers never see an expired instance. {@link #sweep()}
+ * removes expired instances and notifies the listener even if no client is reading.
  *
- * <p><b>Concurrency.</b> Writers of one service take that service's lock; writers of different services share only the
- * atomic add that numbers a change ({@link Revisions}). A heartbeat that changes nothing takes no lock. Readers take
- * none unless the service has changed since the last read or an instance may have expired.
+ * <p><b>Concurrency.</b> Each service has a write lock. Writers of different services share only the revision counter
+ * in {@link Revisions}. A heartbeat that changes nothing takes no lock. A reader locks only if the service has changed
+ * since the last read or an instance may have expired.
  */
 public final class InstanceStore extends InstanceQueries {
-    /** Stands for all generations. */
+    /** A wildcard that matches every generation. */
     public static final long ANY_GENERATION = -1;
 
     private final AtomicInteger departed = new AtomicInteger();
@@ -37,12 +37,12 @@ public final class InstanceStore extends InstanceQueries {
     private final DrainOrders drains = new DrainOrders(this);
 
     /**
-     * An empty store.
+     * Creates an empty store.
      *
-     * @param clock measures leases and stamps registrations
-     * @param leases how long a lease lasts
-     * @param limits how much it takes
-     * @param listener notified of each change
+     * @param clock the clock for leases and registration timestamps
+     * @param leases the lease settings
+     * @param limits the capacity limits
+     * @param listener the listener to notify of each change
      */
     public InstanceStore(RegistryClock clock, LeaseConfig leases, StoreLimits limits, ChangeListener listener) {
         super(new LeaseTime(clock, leases), leases, limits, listener);
@@ -51,28 +51,28 @@ public final class InstanceStore extends InstanceQueries {
     }
 
     /**
-     * Registers an instance, or replaces the one of its id at once. A registration that changes nothing renews the
-     * lease, without a new revision.
+     * Registers an instance, replacing any instance with the same ID. An unchanged registration only renews the lease
+     * and creates no new revision.
      *
      * @return the registered instance
-     * @throws RefusedException if a newer generation is registered, or there is no room
+     * @throws RefusedException if a newer generation is registered or the store is full
      */
     public RegisteredInstance register(RegistrationRequest request) {
         return register(request, Origin.CLIENT);
     }
 
-    /** The same, with who vouches for the instance. */
+    /** Registers an instance on behalf of the given origin. */
     public RegisteredInstance register(RegistrationRequest request, Origin origin) {
         InstanceSize size = InstanceSize.of(request.instance());
         return adding(request.instance().serviceName(), entry -> registerIn(entry, request, size, origin));
     }
 
     /**
-     * Replaces the instances of a service that have no lease, since this process vouches for them. An instance with a
-     * lease stays, unless one of a higher generation is among them.
+     * Replaces the held instances of a service, which have no lease. A held instance replaces a leased instance with
+     * the same ID only if it has a higher generation.
      *
-     * @param instances null while they are not known yet
-     * @throws RefusedException if there is no room for all; then some are listed
+     * @param instances the instances to hold, or null if they are not known yet
+     * @throws RefusedException if the store is full, in which case some of the instances may have been added
      */
     public void hold(String service, @Nullable Collection<RegisteredInstance> instances) {
         if (instances == null) {
@@ -88,7 +88,7 @@ public final class InstanceStore extends InstanceQueries {
         }
     }
 
-    /** @param isNews whether it is a change even if the instances are the same */
+    /** @param isNews whether to publish a new revision even if the instances are unchanged */
     private void replaceHeld(ServiceEntry entry, Collection<RegisteredInstance> instances, boolean isNews) {
         Map<String, RegisteredInstance> wanted = new LinkedHashMap<>();
         instances.forEach(instance -> wanted.put(instance.id(), instance));
@@ -109,7 +109,7 @@ public final class InstanceStore extends InstanceQueries {
         }
     }
 
-    /** False if the instance is listed already, or another one with its id. */
+    /** Adds a held instance. Returns false if the instance is unchanged or a leased instance takes precedence. */
     private boolean holdIn(ServiceEntry entry, RegisteredInstance instance) {
         Lease existing = entry.lease(instance.id());
         boolean isNew = existing == null
@@ -124,7 +124,7 @@ public final class InstanceStore extends InstanceQueries {
         return isNew;
     }
 
-    /** The instances of a service that have a lease. */
+    /** Returns the instances of a service that have a lease. */
     public List<LeasedInstance> leased(String service) {
         ServiceEntry entry = entry(service);
         if (entry == null) {
@@ -137,12 +137,12 @@ public final class InstanceStore extends InstanceQueries {
                 .toList();
     }
 
-    /** Instances that an operator drains. */
+    /** Returns the tracker for instances that an operator is draining. */
     public DrainOrders drains() {
         return drains;
     }
 
-    /** Changes the entry of a service, which may be new. */
+    /** Modifies the entry of a service, creating the entry if necessary. */
     private <T> T adding(String service, Function<ServiceEntry, T> change) {
         while (true) {
             ServiceEntry entry = entries.computeIfAbsent(
@@ -162,15 +162,15 @@ public final class InstanceStore extends InstanceQueries {
     /**
      * Renews a lease.
      *
-     * @param status the instance's present status; null if it is unchanged
+     * @param status the instance's current status, or null to keep the status
      * @param generation the sender's generation, or {@link #ANY_GENERATION}
-     * @return {@link UpdateResult#UNKNOWN} also for a generation newer than the registered one: it has to register
+     * @return the result, which is {@link UpdateResult#UNKNOWN} if the sender's generation has not registered yet
      */
     public UpdateResult heartbeat(String service, String id, @Nullable RegisteredStatus status, long generation) {
         return heartbeat(service, id, status, generation, Origin.CLIENT);
     }
 
-    /** The same, with who vouches for the instance. */
+    /** Renews a lease on behalf of the given origin. */
     public UpdateResult heartbeat(
             String service, String id, @Nullable RegisteredStatus status, long generation, Origin origin) {
         ServiceEntry entry = entries.get(service);
@@ -205,11 +205,11 @@ public final class InstanceStore extends InstanceQueries {
             if (entry.lease(id) == lease) {
                 return UpdateResult.UNKNOWN;
             }
-            // The lease was replaced meanwhile: renew its successor.
+            // Another thread replaced the lease, so retry with the new lease.
         }
     }
 
-    /** An instance that comes here from another relay is news to this one, though no list changes. */
+    /** Records a direct heartbeat. Notifies the listener if the instance has just moved here from another relay. */
     private void heardHere(ServiceEntry entry, Lease lease) {
         boolean isNews = !lease.isHeardHere(time);
         lease.heard(time);
@@ -219,10 +219,10 @@ public final class InstanceStore extends InstanceQueries {
     }
 
     /**
-     * Replaces an instance by one that is computed from it, and renews its lease. Nothing else changes it meanwhile.
+     * Atomically updates an instance and renews its lease.
      *
-     * @param change returns an instance of the same service and id
-     * @throws RefusedException if there is no room for the new one
+     * @param change returns the updated instance, which must have the same service and ID
+     * @throws RefusedException if the updated instance exceeds a capacity limit
      */
     public UpdateResult update(String service, String id, UnaryOperator<RegisteredInstance> change) {
         return changing(service, id, (entry, lease) -> {
@@ -241,7 +241,10 @@ public final class InstanceStore extends InstanceQueries {
         return deregister(service, id, generation, Origin.CLIENT);
     }
 
-    /** The same, with who says so: a relay removes no instance that sends its heartbeats here. */
+    /**
+     * Removes an instance on behalf of the given origin. A relay cannot remove an instance that sends direct
+     * heartbeats.
+     */
     public UpdateResult deregister(String service, String id, long generation, Origin origin) {
         return changing(service, id, (entry, lease) -> {
             if (generation != ANY_GENERATION && generation < lease.instance().generation()) {
@@ -261,9 +264,9 @@ public final class InstanceStore extends InstanceQueries {
     }
 
     /**
-     * Ends the lease of an instance as if it had not been renewed in time.
+     * Expires the lease of an instance immediately.
      *
-     * @return false if it is not registered
+     * @return false if the instance is not registered
      */
     public boolean expire(String service, String id) {
         UpdateResult result = changing(service, id, (entry, lease) -> {
@@ -275,22 +278,22 @@ public final class InstanceStore extends InstanceQueries {
         return result == UpdateResult.DONE;
     }
 
-    /** Under the entry's lock. */
+    /** Removes an instance and frees its capacity. The caller must hold the entry's lock. */
     private void remove(ServiceEntry entry, Lease lease, Departure.Reason reason) {
         entry.remove(lease, reason, time.now());
         capacity.returnInstances(1, lease.size().memory());
     }
 
     /**
-     * Removes the expired leases, unless too many would expire (see {@link Preservation}). To be called once per sweep
-     * period; a call that is far too late extends every lease to one ttl from now.
+     * Removes expired leases, unless {@link Preservation} has suspended expiry. Call this method once per sweep
+     * interval. A very late call indicates a process pause, and extends every lease to one TTL from now.
      */
     public void sweep() {
         expiry.sweep(entries.values());
     }
 
     private <T> @Nullable T changeUnlessForgotten(ServiceEntry entry, Function<ServiceEntry, T> change) {
-        // Only an empty entry can be forgotten, and it cannot become empty while its lock is held.
+        // Only empty entries are evicted, and no other thread can empty this entry while its lock is held.
         if (entry.isEmpty() && !revisions.revive(entry)) {
             return null;
         }
@@ -336,13 +339,15 @@ public final class InstanceStore extends InstanceQueries {
         return instance;
     }
 
-    /** One generation has one registration time, however often it registers again. */
+    /** Keeps the original registration time when the same generation registers again. */
     private long timestamp(RegisteredInstance requested, @Nullable Lease existing) {
         boolean sameGeneration = existing != null && existing.instance().generation() == requested.generation();
         return existing != null && sameGeneration ? existing.instance().timestamp() : clock.millis();
     }
 
-    /** An operator may have drained the instance, or ended that, since the request arrived. */
+    /**
+     * Checks for drains again under the lock, because an operator may have started or stopped draining the instance.
+     */
     private UpdateResult changeStatus(
             String service, String id, @Nullable RegisteredStatus reported, long generation, Origin origin) {
         return changing(service, id, (entry, lease) -> {
@@ -357,7 +362,10 @@ public final class InstanceStore extends InstanceQueries {
         });
     }
 
-    /** Changes a live instance under its entry's lock; {@link UpdateResult#UNKNOWN} if there is none of that id. */
+    /**
+     * Modifies an instance under its entry's lock. Returns {@link UpdateResult#UNKNOWN} if the instance is not
+     * registered.
+     */
     private UpdateResult changing(String service, String id, BiFunction<ServiceEntry, Lease, UpdateResult> change) {
         ServiceEntry entry = entries.get(service);
         if (entry == null) {

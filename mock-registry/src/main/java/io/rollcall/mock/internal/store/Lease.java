@@ -8,11 +8,11 @@ import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance and the moment at which its lease expires.
+ * An instance and the deadline at which its lease expires.
  *
- * <p><b>Concurrency.</b> The deadline is one volatile number that only changes by compare-and-set: a heartbeat moves it
- * forward without a lock, and ending the lease sets it to {@link #ENDED} for good. So a heartbeat either comes before
- * the end and keeps the instance, or finds that the lease has ended.
+ * <p><b>Concurrency.</b> Heartbeats and expiry update the volatile deadline with compare-and-set. Expiry sets the
+ * deadline permanently to {@link #ENDED}. A concurrent heartbeat therefore either renews the lease first or sees that
+ * the lease has expired.
  */
 final class Lease {
     private static final long ENDED = Long.MIN_VALUE;
@@ -25,15 +25,15 @@ final class Lease {
     private final long since;
     private final boolean held;
     private volatile long deadline;
-    /** When the instance itself was heard here last; {@link #ENDED} if it never was. */
+    /** The time of the instance's last direct request, or {@link #ENDED} if it has sent none. */
     private volatile long heardHere;
 
     /**
-     * A lease that is renewed at {@code now}.
+     * Creates a lease that starts at {@code now}.
      *
-     * @param since when this generation of the instance was registered first
-     * @param origin who vouches for the instance now
-     * @param replaced the lease that this one replaces, of the same generation; null for none
+     * @param since the time when this generation of the instance first registered
+     * @param origin the kind of sender that registered the instance
+     * @param replaced the previous lease of the same generation, or null
      */
     Lease(
             RegisteredInstance instance,
@@ -52,12 +52,12 @@ final class Lease {
         this.deadline = now + terms.ttl();
     }
 
-    /** Whether there is no lease: the process of the registry vouches for the instance. */
+    /** Returns whether the instance is held by the registry's process and therefore never expires. */
     boolean isHeld() {
         return held;
     }
 
-    /** Whether the instance itself was heard here within a ttl, and not only a relay for it. */
+    /** Returns whether the instance contacted this registry directly, not through a relay, within the last TTL. */
     boolean isHeardHere(LeaseTime time) {
         return heardHere != ENDED && time.isWithin(1, heardHere, time.now());
     }
@@ -74,7 +74,7 @@ final class Lease {
         return size;
     }
 
-    /** Its state; nothing if it has ended, or there is none. */
+    /** Returns the state of the lease, or an empty result if the lease has ended or the instance is held. */
     Optional<LeaseInfo> info(LeaseTime time, long now) {
         long current = deadline;
         if (current == ENDED || held) {
@@ -89,17 +89,17 @@ final class Lease {
         return since;
     }
 
-    /** When the instance is lost at the earliest, unless it is renewed. */
+    /** Returns the earliest time at which the instance can be removed, including its grace period. */
     long end(LeaseTime time) {
         return time.notBefore(deadline, terms) + terms.grace();
     }
 
-    /** Whether heartbeats are missing, so that the instance will be lost. */
+    /** Returns whether the instance has missed enough heartbeats to count as late. */
     boolean isLate(LeaseTime time, long now) {
         return now >= end(time) - time.lateBefore(terms);
     }
 
-    /** Whether the instance is lost, unless its lease is renewed, about as soon as the next sweep. */
+    /** Returns whether the lease will expire within two sweep intervals unless it is renewed. */
     boolean isDue(LeaseTime time, long now) {
         return now + 2 * time.sweep() >= end(time);
     }
@@ -108,24 +108,24 @@ final class Lease {
         return terms.grace() > 0;
     }
 
-    /** Whether it was not renewed in time, even if it is kept. */
+    /** Returns whether the deadline has passed, even if the instance is still listed. */
     boolean isOverdue(LeaseTime time, long now) {
         return !time.isPaused(now) && now >= time.notBefore(deadline, terms);
     }
 
-    /** The owner of the instance's id. */
+    /** Describes this lease for a generation conflict error. */
     Holder holder(LeaseTime time) {
         long now = time.now();
         long left = Math.max(0, time.notBefore(deadline, terms) - now);
         return new Holder(instance.generation(), Duration.ofNanos(now - since), Duration.ofNanos(left));
     }
 
-    /** Moves the deadline to one ttl from now; false if the lease has ended or expired. */
+    /** Extends the deadline to one TTL from now. Returns false if the lease has ended or expired. */
     boolean renew(LeaseTime time) {
         return renew(time, false);
     }
 
-    /** @param preserved whether an overdue lease is renewed, too */
+    /** @param preserved whether to renew the lease even if it is overdue */
     boolean renew(LeaseTime time, boolean preserved) {
         long now = time.now();
         while (true) {
@@ -139,13 +139,13 @@ final class Lease {
         }
     }
 
-    /** Ends the lease if it has expired; false otherwise. */
+    /** Ends the lease if it has expired, and returns whether it did so. */
     boolean endIfExpired(LeaseTime time, long now) {
         long current = deadline;
         return isExpired(current, time, now) && DEADLINE.compareAndSet(this, current, ENDED);
     }
 
-    /** Whether the lease, and what grace it has, are over. */
+    /** Returns whether both the lease and its grace period have elapsed. */
     private boolean isExpired(long current, LeaseTime time, long now) {
         return !time.isPaused(now) && now >= time.notBefore(current, terms) + terms.grace();
     }

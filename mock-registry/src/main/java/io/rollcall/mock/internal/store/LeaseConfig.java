@@ -4,19 +4,20 @@ import io.rollcall.mock.internal.check.Require;
 import java.time.Duration;
 
 /**
- * The times of a lease.
+ * The timing settings for leases.
  *
  * @param ttl how long a lease lasts without a heartbeat
- * @param heartbeat the period that clients are asked to send heartbeats with; shorter than the ttl
- * @param sweep the period of the search for expired leases
- * @param preservation for how long expiry is suspended at most while too many leases would expire; zero for never
+ * @param heartbeat the heartbeat interval for clients, which must be shorter than the TTL
+ * @param sweep the interval between scans for expired leases
+ * @param preservation the maximum duration of self-preservation, or zero to disable it
  */
 public record LeaseConfig(Duration ttl, Duration heartbeat, Duration sweep, Duration preservation) {
 
     /**
-     * Checks the times.
+     * Validates the settings.
      *
-     * @throws IllegalArgumentException unless all are at least 1 ms, and the heartbeat is shorter than the ttl
+     * @throws IllegalArgumentException if an interval is below 1 ms, or the heartbeat interval is not shorter than the
+     *     TTL
      */
     public LeaseConfig {
         atLeastOneMilli("ttl", ttl);
@@ -26,14 +27,17 @@ public record LeaseConfig(Duration ttl, Duration heartbeat, Duration sweep, Dura
         Require.that(heartbeat.compareTo(ttl) < 0, "heartbeat", heartbeat, "shorter than the ttl " + ttl);
     }
 
-    /** How long a lease is without a renewal when it counts as late: halfway between heartbeat and ttl. */
+    /**
+     * Returns the time without a heartbeat after which a lease is late. This time is halfway between the heartbeat
+     * interval and the TTL.
+     */
     Duration lateAfter() {
         return heartbeat.plus(ttl.minus(heartbeat).dividedBy(2));
     }
 
     /**
-     * The longest time between two sweeps that is not taken for a pause of the process. A pause shorter than half of
-     * the slack between heartbeat and ttl cannot cost a live client its lease.
+     * Returns the longest gap between sweeps that does not count as a process pause. A shorter pause cannot make a
+     * healthy client lose its lease.
      */
     Duration maxSweepGap() {
         return sweep.plus(ttl.minus(heartbeat).dividedBy(2));

@@ -1,10 +1,10 @@
 package io.rollcall.mock.internal.store;
 
 /**
- * The state of an instance's lease at one moment.
+ * A snapshot of an instance's lease.
  *
- * @param id the instance
- * @param silentMillis the time since its last registration or heartbeat
- * @param leftMillis the time until the lease expires unless it is renewed; never negative
+ * @param id the instance ID
+ * @param silentMillis the time since the last registration or heartbeat
+ * @param leftMillis the remaining time of the lease, which is never negative
  */
 public record LeaseInfo(String id, long silentMillis, long leftMillis) {}

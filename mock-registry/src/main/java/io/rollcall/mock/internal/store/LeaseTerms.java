@@ -7,26 +7,26 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long an instance stays registered without a heartbeat. If a protocol lets instances choose their terms, they are
- * stored in the instance's metadata; all other instances have the store's.
+ * Defines how long an instance stays registered without a heartbeat. Eureka, Consul and Nacos clients choose their own
+ * durations, which are stored in the instance's metadata. Other instances use the registry's TTL.
  *
- * @param ttl how long its lease lasts, in nanoseconds
- * @param grace for how long it is kept after that, as suspect, in nanoseconds
+ * @param ttl the lease duration, in nanoseconds
+ * @param grace how long the instance stays listed as suspect after the lease expires, in nanoseconds
  */
 public record LeaseTerms(long ttl, long grace) {
-    /** The metadata entry with the ttl, in milliseconds. */
+    /** The metadata key for the TTL in milliseconds. */
     public static final String TTL = "lease.ttlMillis";
-    /** The metadata entry with the grace, in milliseconds; 0 if it is missing. */
+    /** The metadata key for the grace period in milliseconds. The default is 0. */
     public static final String GRACE = "lease.graceMillis";
-    /** Stands for an unlimited time: a hundred years. */
+    /** A duration of 100 years, which represents no limit. */
     public static final Duration FOREVER = Duration.ofDays(36_500);
 
-    /** Those of an instance without a lease. */
+    /** The terms for an instance that never expires. */
     static final LeaseTerms UNLIMITED = new LeaseTerms(FOREVER.toNanos(), 0);
 
     private static final int MAX_DIGITS = 13;
 
-    /** The entries for these terms, neither longer than {@link #FOREVER}. */
+    /** Returns the metadata entries for a TTL and a grace period, each capped at {@link #FOREVER}. */
     public static Map<String, String> entries(Duration ttl, Duration grace) {
         Map.Entry<String, String> lease = Map.entry(TTL, millis(ttl));
         return grace.isZero() ? Map.ofEntries(lease) : Map.ofEntries(lease, Map.entry(GRACE, millis(grace)));
@@ -36,12 +36,12 @@ public record LeaseTerms(long ttl, long grace) {
         return Long.toString((time.compareTo(FOREVER) < 0 ? time : FOREVER).toMillis());
     }
 
-    /** How long the lease of an instance lasts; {@code standard} if it has no terms of its own. */
+    /** Returns the TTL from the instance's metadata, or {@code standard} if the metadata has no TTL. */
     public static Duration ttl(RegisteredInstance instance, Duration standard) {
         return Duration.ofNanos(of(instance, new LeaseTerms(standard.toNanos(), 0)).ttl);
     }
 
-    /** Those of an instance; {@code standard} if it has none of its own. */
+    /** Returns the terms from the instance's metadata, or {@code standard} if the metadata has no TTL. */
     static LeaseTerms of(RegisteredInstance instance, LeaseTerms standard) {
         long ttl = nanos(instance.metadata().get(TTL));
         return ttl == 0
@@ -49,7 +49,7 @@ public record LeaseTerms(long ttl, long grace) {
                 : new LeaseTerms(ttl, nanos(instance.metadata().get(GRACE)));
     }
 
-    /** 0 for what is no number of milliseconds. */
+    /** Converts a millisecond string to nanoseconds. Returns 0 if the string is not a number. */
     private static long nanos(@Nullable String millis) {
         if (millis == null || millis.isEmpty() || millis.length() > MAX_DIGITS || !isNumber(millis)) {
             return 0;

@@ -4,10 +4,10 @@ import io.rollcall.mock.clock.RegistryClock;
 import io.rollcall.mock.instance.RegisteredInstance;
 
 /**
- * The monotonic clock of leases. While the process itself was paused it could receive no heartbeat: nothing expires
- * before the sweeper has run again, and from then on every lease lasts at least one ttl.
+ * The monotonic clock for leases, with detection of process pauses. A paused registry cannot receive heartbeats, so no
+ * lease expires until the next sweep. That sweep extends every lease to at least one TTL.
  *
- * <p><b>Concurrency.</b> The sweeper's thread writes the two volatile moments; any thread reads them.
+ * <p><b>Concurrency.</b> The sweeper thread writes the two volatile timestamps, and any thread may read them.
  */
 final class LeaseTime {
     private final RegistryClock clock;
@@ -18,7 +18,7 @@ final class LeaseTime {
     private final long lateBefore;
     private final long sweep;
     private volatile long lastSweep;
-    /** When the process was found to have been paused; long ago if it never was. */
+    /** The time when the last process pause was detected. The initial value is far in the past. */
     private volatile long resumed = Long.MIN_VALUE / 2;
 
     LeaseTime(RegistryClock clock, LeaseConfig config) {
@@ -31,7 +31,10 @@ final class LeaseTime {
         this.sweep = config.sweep().toNanos();
     }
 
-    /** Nanoseconds since the store was created: never negative, so deadlines compare as plain numbers. */
+    /**
+     * Returns the nanoseconds since the store was created. The value is never negative, so deadlines can be compared
+     * directly.
+     */
     long now() {
         return clock.nanos() - origin;
     }
@@ -41,39 +44,39 @@ final class LeaseTime {
     }
 
     /**
-     * Whether the process is, or was until now, paused: nothing expires then. Ask before {@link #notBefore}, whose
-     * answer a pause changes.
+     * Returns whether the sweep is so overdue that the process must have been paused. Call this method before {@link
+     * #notBefore}, whose result changes after a pause.
      */
     boolean isPaused(long now) {
         return now - lastSweep > maxSweepGap;
     }
 
-    /** How long before its end a lease without a renewal is late. */
+    /** Returns how long before its expiry a lease counts as late. */
     long lateBefore(LeaseTerms terms) {
         return terms.ttl() == ttl ? lateBefore : (long) ((double) lateBefore / ttl * terms.ttl());
     }
 
-    /** Why an instance leaves whose lease has expired. */
+    /** Returns the departure reason for an expired lease, which depends on whether a test advanced the clock. */
     Departure.Reason expired() {
         return clock.isMoved() ? Departure.Reason.ENDED : Departure.Reason.EXPIRED;
     }
 
-    /** The period of the sweep. */
+    /** Returns the sweep interval, in nanoseconds. */
     long sweep() {
         return sweep;
     }
 
-    /** Whether the moment is less than so many ttls ago. */
+    /** Returns whether {@code moment} is less than the given number of TTLs in the past. */
     boolean isWithin(int ttls, long moment, long now) {
         return now - moment < ttls * ttl;
     }
 
-    /** The earliest moment at which a lease with this deadline is over. */
+    /** Returns the deadline, extended if necessary to one TTL after the last process pause. */
     long notBefore(long deadline, LeaseTerms terms) {
         return Math.max(deadline, resumed + terms.ttl());
     }
 
-    /** Called at the start of each sweep; a sweep that is far too late means that the process was paused. */
+    /** Records the start of a sweep. A very late sweep means that the process was paused. */
     void sweepStarted() {
         long now = now();
         if (isPaused(now)) {

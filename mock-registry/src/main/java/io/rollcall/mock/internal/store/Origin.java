@@ -1,11 +1,11 @@
 package io.rollcall.mock.internal.store;
 
-/** Who vouches for an instance. */
+/** The kind of sender that keeps an instance registered. */
 public enum Origin {
-    /** The instance itself: it has a lease, which it renews here. */
+    /** The instance renews its own lease directly with this registry. */
     CLIENT,
-    /** A relay: it renews the lease of an instance that sends its heartbeats there. */
+    /** A relay renews the lease on behalf of the instance. */
     RELAY,
-    /** The process of this registry: the instance has no lease, and is listed until it is taken back. */
+    /** The registry's own process holds the instance, which has no lease and stays until it is removed. */
     HELD
 }

@@ -3,15 +3,17 @@ package io.rollcall.mock.internal.store;
 import java.util.Collection;
 
 /**
- * Suspends the expiry of leases while too many would expire at once, because then heartbeats are probably lost and the
- * instances still alive. Eureka calls that self-preservation.
+ * Implements self-preservation, as in Eureka. When many leases are about to expire together, the likely cause is a
+ * network failure, so this class suspends expiry.
  *
- * <p>Counted are the leases that are late (halfway between heartbeat and ttl without a renewal) and those that have
- * expired within the last ttl. Nothing expires any more when they are more than 15 % of all leases, but at least two;
- * and nothing in a service of three or more when they are more than half of it. It ends when no more than 15 % (or one)
- * are, or at a hard bound, after which all that is overdue expires. Single instances that end are not affected.
+ * <p>A lease counts as lost if it is late or has expired within the last TTL. Expiry stops for all services if more
+ * than 15% of the leases, and at least two, are lost. Expiry stops for a service of three or more instances if more
+ * than 50% of its leases are lost.
  *
- * <p><b>Concurrency.</b> {@link #update} runs on one thread at a time, that of the sweep; the result is volatile.
+ * <p>Expiry resumes when the losses fall to 15% or to one lease, or when the maximum duration elapses. Deregistration
+ * is never suspended.
+ *
+ * <p><b>Concurrency.</b> Only the sweeper calls {@link #update}, and the result is volatile.
  */
 final class Preservation {
     private static final double SHARE = 0.15;
@@ -22,22 +24,22 @@ final class Preservation {
     private volatile long activations;
     private long activeSince;
 
-    /** @param config with the hard bound; zero for no preservation */
+    /** @param config provides the maximum duration, where zero disables self-preservation */
     Preservation(LeaseConfig config) {
         this.bound = config.preservation().toNanos();
     }
 
-    /** Whether nothing in this service expires now. */
+    /** Returns whether expiry is suspended for the service. */
     boolean preserves(ServiceEntry entry) {
         return active || entry.isPreserved();
     }
 
-    /** How often it began, for all services together. */
+    /** Returns how often self-preservation has started for the whole registry. */
     long activations() {
         return activations;
     }
 
-    /** Counts the leases and decides anew. */
+    /** Counts the lost leases, and starts or stops self-preservation. */
     void update(Collection<ServiceEntry> entries, LeaseTime time) {
         if (bound == 0) {
             return;
@@ -68,7 +70,7 @@ final class Preservation {
         }
     }
 
-    /** Numbers of leases: all, late, late and about to expire, and expired within the last ttl. */
+    /** Counts leases in four categories: total, late, about to expire, and expired within the last TTL. */
     static final class Census {
         long leases;
         long late;

@@ -9,31 +9,31 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which instances of one service have changed, back to some revision. All services share the room for that; without
- * room, lists of all instances are sent.
+ * A bounded log of which instances of one service changed at each revision. All services share one memory limit. If the
+ * log does not reach back far enough, subscribers receive a full snapshot.
  *
- * <p><b>Concurrency.</b> To be used under the entry's lock, but for {@link #forget}; so the changes have a monitor of
- * their own, within which no other lock is taken.
+ * <p><b>Concurrency.</b> Callers hold the entry's lock, except when they call {@link #forget}. This object's monitor
+ * therefore also guards the log. No other lock is acquired while the monitor is held.
  */
 final class RecentChanges {
-    /** Beyond that, a list of all instances is sent. */
+    /** The maximum number of logged changes per service. */
     static final int MOST = 512;
 
-    /** Of one change. */
+    /** The estimated memory of one logged change, in bytes. */
     private static final int BYTES = 250;
-    /** Of all services: no more than a twentieth of the heap. */
+    /** The maximum number of logged changes across all services. The logs use at most 5% of the heap. */
     static final long MOST_OF_ALL = Math.min(200_000, Runtime.getRuntime().maxMemory() / 20 / BYTES);
 
     private final AtomicInteger all;
     private final Deque<Change> changes = new ArrayDeque<>(0);
-    /** What the next revision will contain. */
+    /** The IDs of the instances that changed since the last published revision. */
     private final Set<String> unpublished = new HashSet<>(0);
-    /** Every change after this revision is known. */
+    /** The log contains every change after this revision. */
     private long complete;
 
     private record Change(long revision, String id) {}
 
-    /** @param all counts the changes of all services */
+    /** @param all the shared counter of logged changes across all services */
     RecentChanges(AtomicInteger all, long revision) {
         this.all = all;
         this.complete = revision;
@@ -57,14 +57,14 @@ final class RecentChanges {
         all.decrementAndGet();
     }
 
-    /** The service itself is forgotten. */
+    /** Clears the log when the service is evicted. */
     synchronized void forget() {
         while (!changes.isEmpty()) {
             forgetOldest();
         }
     }
 
-    /** The ids of the instances that have changed after a revision, sorted; null if that is too long ago. */
+    /** Returns the sorted IDs of the instances that changed after a revision, or null if the revision is too old. */
     @Nullable
     synchronized Set<String> since(long revision) {
         if (revision < complete) {

@@ -7,34 +7,33 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.StampedLock;
 
 /**
- * Numbers the changes of all services with one rising counter, and forgets services that have been empty for long.
+ * Assigns revision numbers from one counter that all services share, and evicts empty services.
  *
- * <p>A service without instances keeps its entry, so that its revision stays the one that callers know. Beyond
- * {@value #MAX_EMPTY} of them the one that has been empty longest is forgotten. Its revision becomes the least that an
- * unknown service reports, so no service's revision ever falls.
+ * <p>An empty service keeps its entry so that its revision stays stable. Above {@value #MAX_EMPTY} empty services, the
+ * service that has been empty longest is evicted. Unknown services report the highest evicted revision, so no service's
+ * revision ever decreases.
  *
- * <p><b>Concurrency.</b> A writer holds {@code publishing} shared while it numbers a change and makes it visible, so
- * writers of different services do not wait for each other. A reader of {@link #published()} holds it exclusively for
- * an instant: no writer is between the two steps then, and every change up to that number is visible. The list of empty
- * entries is guarded by this object's monitor. Both locks are taken inside an entry's lock, never around one.
+ * <p><b>Concurrency.</b> A writer holds {@code publishing} in shared mode while it assigns and publishes a revision.
+ * {@link #published()} briefly takes that lock exclusively, which guarantees that every assigned revision is visible.
+ * This object's monitor guards the list of empty entries. Always acquire an entry's lock before either of these locks.
  */
 final class Revisions {
     static final int MAX_EMPTY = 10_000;
 
     private final Map<String, ServiceEntry> entries;
-    /** Ordered by how long they have been empty, the longest first. */
+    /** The empty services, starting with the service that has been empty longest. */
     private final Map<String, ServiceEntry> empty = new LinkedHashMap<>();
 
     private final AtomicLong last = new AtomicLong();
     private final StampedLock publishing = new StampedLock();
     private volatile long forgotten;
 
-    /** @param entries all entries; forgotten services are removed from it */
+    /** @param entries all service entries, from which this class removes evicted services */
     Revisions(Map<String, ServiceEntry> entries) {
         this.entries = entries;
     }
 
-    /** Every change up to this number is visible. */
+    /** Returns the latest revision. Every change up to that revision is visible. */
     long published() {
         long stamp = publishing.writeLock();
         try {
@@ -44,12 +43,12 @@ final class Revisions {
         }
     }
 
-    /** The revision of an unknown service. */
+    /** Returns the revision to report for an unknown service. */
     long ofUnknown() {
         return forgotten;
     }
 
-    /** Numbers the change that was made to the entry, and makes it visible. Under the entry's lock. */
+    /** Assigns a revision to the entry's pending changes and publishes them. The caller must hold the entry's lock. */
     void publish(ServiceEntry entry) {
         number(entry);
         if (entry.isEmpty()) {
@@ -74,16 +73,16 @@ final class Revisions {
     }
 
     /**
-     * Takes an empty entry back into use: it is not forgotten before it is empty again. Under the entry's lock.
+     * Protects an empty entry from eviction while it is modified. The caller must hold the entry's lock.
      *
-     * @return false if it is forgotten already
+     * @return false if the entry has already been evicted
      */
     synchronized boolean revive(ServiceEntry entry) {
         empty.remove(entry.name(), entry);
         return entries.get(entry.name()) == entry;
     }
 
-    /** Gives back a revived entry that is still empty. Under the entry's lock. */
+    /** Undoes {@link #revive} for an entry that is still empty. The caller must hold the entry's lock. */
     synchronized void abandon(ServiceEntry entry) {
         if (entry.isPublished()) {
             listAsEmpty(entry);

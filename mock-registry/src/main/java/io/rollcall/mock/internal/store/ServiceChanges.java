@@ -6,10 +6,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has changed in one service since another revision; immutable.
+ * The incremental changes to one service between two revisions. Immutable.
  *
- * @param since the revision to which they lead on
- * @param removed the instances that have left, in the order of their ids
+ * @param since the revision that the changes apply to
+ * @param removed the removed instances, sorted by ID
  */
 public record ServiceChanges(
         String serviceName,
@@ -22,9 +22,9 @@ public record ServiceChanges(
         Rendered rendered)
         implements ServiceState {
     /**
-     * An instance that is not registered any more.
+     * An instance that was removed.
      *
-     * @param reason why it has left; null if that is forgotten
+     * @param reason the reason for the removal, or null if the registry no longer knows the reason
      */
     public record Removed(String id, Departure.@Nullable Reason reason) {}
 }

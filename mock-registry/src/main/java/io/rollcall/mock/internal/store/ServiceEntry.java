@@ -19,11 +19,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One service and its leases.
+ * The mutable state of one service, including its leases.
  *
- * <p><b>Concurrency.</b> Whatever changes the entry runs inside {@link #locked}: {@link #put}, {@link #remove},
- * {@link #removeExpired} and {@link #publishedAs}. Leases and the revision are read without the lock. A change costs
- * the same however many instances there are: the snapshot is built by the first reader after the change.
+ * <p><b>Concurrency.</b> Call {@link #put}, {@link #remove}, {@link #removeExpired} and {@link #publishedAs} only
+ * inside {@link #locked}. Leases and the revision are read without the lock. Writes take constant time because the
+ * first reader after a change builds the snapshot.
  */
 final class ServiceEntry {
     private static final Comparator<RegisteredInstance> BY_ID = Comparator.comparing(RegisteredInstance::id);
@@ -31,21 +31,21 @@ final class ServiceEntry {
     private final String name;
     private final ReentrantLock lock = new ReentrantLock();
     private final ConcurrentHashMap<String, Lease> leases = new ConcurrentHashMap<>(4);
-    /** The sum over all leases. Guarded by the lock. */
+    /** The total JSON size of all instances. Guarded by the lock. */
     private long jsonBytes;
-    /** No lease can expire before this moment; found by the last scan, lowered by additions. */
+    /** No lease can expire before this time. Each scan recomputes the value, and new leases can lower it. */
     private volatile long nextExpiry = Long.MAX_VALUE;
 
     private final Departures departures;
-    /** When leases have expired, for a ttl. Guarded by the lock. */
+    /** The times at which leases expired during the last TTL. Guarded by the lock. */
     private final Deque<Long> expiries = new ArrayDeque<>(0);
 
-    /** Whether there ever was an instance with a grace. */
+    /** Whether any instance of this service has ever had a grace period. */
     private volatile boolean hasGrace;
 
     private volatile boolean preserved;
     private long preservedSince;
-    /** Instances whose lease is overdue, and that are kept. */
+    /** The IDs of the instances that are kept despite an overdue lease. */
     private volatile Set<String> suspects = Set.of();
 
     private volatile long revision;
@@ -53,10 +53,10 @@ final class ServiceEntry {
     private volatile @Nullable Snapshot snapshot;
     /** Guarded by the lock. */
     private final RecentChanges recent;
-    /** The last that a subscriber has asked for: most ask for the same. */
+    /** The last computed changes, cached because most subscribers request the same range of revisions. */
     private volatile @Nullable ServiceChanges changes;
 
-    /** @param revision what an unknown service reports, until the first change is published */
+    /** @param revision the revision to report until the first change is published */
     ServiceEntry(String name, Departures departures, RecentChanges recent, long revision) {
         this.name = name;
         this.departures = departures;
@@ -72,7 +72,7 @@ final class ServiceEntry {
         return revision;
     }
 
-    /** Whether a change of this service ever had a revision of its own. */
+    /** Returns whether this service has published at least one revision. */
     boolean isPublished() {
         return published;
     }
@@ -81,7 +81,7 @@ final class ServiceEntry {
         return leases.isEmpty();
     }
 
-    /** Whether there is no instance, and none has left within two ttl. */
+    /** Returns whether the service is empty and no instance has left within the last two TTLs. */
     boolean isForgotten(LeaseTime time) {
         return leases.isEmpty() && departures.list().stream().noneMatch(one -> time.isWithin(2, one.at(), time.now()));
     }
@@ -91,12 +91,12 @@ final class ServiceEntry {
         return leases.get(instanceId);
     }
 
-    /** A live view. */
+    /** Returns a live view of the leases. */
     Collection<Lease> leases() {
         return leases.values();
     }
 
-    /** Runs {@code action} while no other thread changes this entry. */
+    /** Runs {@code action} while holding this entry's lock. */
     <T extends @Nullable Object> T locked(Supplier<T> action) {
         lock.lock();
         try {
@@ -106,7 +106,7 @@ final class ServiceEntry {
         }
     }
 
-    /** Adds an instance, or replaces the one of its id. Under the lock. */
+    /** Adds an instance, replacing any instance with the same ID. The caller must hold the lock. */
     void put(RegisteredInstance instance, InstanceSize size, LeaseTime time, Origin origin) {
         long now = time.now();
         Lease replaced = leases.get(instance.id());
@@ -126,7 +126,7 @@ final class ServiceEntry {
         nextExpiry = Math.min(nextExpiry, lease.end(time));
     }
 
-    /** Ends a lease and removes its instance. Under the lock. */
+    /** Ends a lease and removes its instance. The caller must hold the lock. */
     void remove(Lease lease, Departure.Reason reason, long now) {
         lease.end();
         drop(lease);
@@ -138,7 +138,7 @@ final class ServiceEntry {
         departures.add(new Departure(instance.id(), instance.generation(), reason, now));
     }
 
-    /** The entry itself is forgotten. */
+    /** Releases this entry's departures and change log when the service is evicted. */
     void forget() {
         departures.forget(departure -> true);
         recent.forget();
@@ -150,17 +150,17 @@ final class ServiceEntry {
         jsonBytes -= lease.size().json();
     }
 
-    /** The size of the list as JSON, about. Under the lock. */
+    /** Returns the estimated JSON size of the instance list. The caller must hold the lock. */
     long jsonBytes() {
         return jsonBytes;
     }
 
-    /** Whether {@link #removeExpired} may find something. */
+    /** Returns whether any lease could have expired by now. */
     boolean mayHaveExpired(long now) {
         return now >= nextExpiry;
     }
 
-    /** Removes the expired leases and returns them. Under the lock. */
+    /** Removes and returns the expired leases. The caller must hold the lock. */
     List<Lease> removeExpired(LeaseTime time) {
         long now = time.now();
         if (!mayHaveExpired(now)) {
@@ -182,7 +182,7 @@ final class ServiceEntry {
         return removed;
     }
 
-    /** Counts its leases, and forgets departures of long ago. */
+    /** Counts the leases for self-preservation, and discards old departures. */
     Preservation.Census census(LeaseTime time, long now) {
         return locked(() -> {
             departures.forget(departure -> !time.isWithin(2, departure.at(), now));
@@ -200,7 +200,7 @@ final class ServiceEntry {
         });
     }
 
-    /** Suspends expiry, or ends that. Only called by the sweep. */
+    /** Suspends or resumes expiry for this service. Only the sweeper calls this method. */
     void preserve(boolean now, long since) {
         preserved = now;
         preservedSince = since;
@@ -214,7 +214,7 @@ final class ServiceEntry {
         return preservedSince;
     }
 
-    /** Finds which instances are kept although their lease is overdue; true if others than before. Under the lock. */
+    /** Recomputes the suspect instances and returns whether they changed. The caller must hold the lock. */
     boolean updateSuspects(LeaseTime time, boolean preserves) {
         Set<String> found = new TreeSet<>();
         if (preserves || hasGrace) {
@@ -242,26 +242,28 @@ final class ServiceEntry {
         return suspects.contains(instanceId);
     }
 
-    /** Whether some instance may be kept although its lease is overdue, even if nothing is preserved. */
+    /** Returns whether a grace period could keep an overdue instance listed, even without self-preservation. */
     boolean hasGrace() {
         return hasGrace;
     }
 
-    /** Makes the changes so far visible as {@code newRevision}. For {@link Revisions}, under the lock. */
+    /**
+     * Publishes the pending changes as {@code newRevision}. {@link Revisions} calls this method under the entry's lock.
+     */
     void publishedAs(long newRevision) {
         published = true;
         recent.publish(newRevision);
         revision = newRevision;
     }
 
-    /** Name, size and revision of one moment; nothing if there is no instance. */
+    /** Returns a consistent summary of the service, or an empty result if the service has no instances. */
     Optional<RegisteredService> summary() {
         return locked(() -> leases.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new RegisteredService(name, leases.size(), revision)));
     }
 
-    /** The instances at the current revision. */
+    /** Returns the snapshot for the current revision. */
     Snapshot snapshot() {
         Snapshot current = snapshot;
         if (current != null && current.revision() == revision) {
@@ -277,7 +279,10 @@ final class ServiceEntry {
         });
     }
 
-    /** What has changed since a revision; null if that is too long ago, or a snapshot is hardly larger. */
+    /**
+     * Returns the changes since a revision. Returns null if the revision is too old or more than 50% of the instances
+     * changed.
+     */
     @Nullable
     ServiceChanges changes(long since) {
         ServiceChanges known = changes;

@@ -4,39 +4,37 @@ import io.rollcall.mock.instance.RegisteredInstance;
 import java.util.List;
 import java.util.Set;
 
-/**
- * What a subscriber receives of a service: all its instances, or what has changed since another revision. Immutable.
- */
+/** The payload of an event, which is either a full snapshot of a service or its incremental changes. Immutable. */
 public sealed interface ServiceState permits Snapshot, ServiceChanges {
-    /** The service's name. */
+    /** Returns the service name. */
     String serviceName();
 
-    /** Rises with each change of this service, and with nothing else. */
+    /** Returns the revision, which increases only when this service changes. */
     long revision();
 
-    /** All instances, or those that are new or differ, in the order of their ids. */
+    /** Returns the instances, sorted by ID. Incremental changes contain only added and modified instances. */
     List<RegisteredInstance> instances();
 
-    /** The ids of all instances of the service that are kept although their lease is overdue. */
+    /** Returns the IDs of all instances of the service that are kept despite an overdue lease. */
     Set<String> suspects();
 
-    /** What its instances take as JSON, in bytes: rather too much than too little. */
+    /** Returns a conservative estimate of the instances' JSON size, in bytes. */
     long size();
 
-    /** The state as clients receive it. */
+    /** Returns the cached serialized forms of this state. */
     Rendered rendered();
 
-    /** Whether an instance is kept although its lease is overdue. */
+    /** Returns whether the instance is kept despite an overdue lease. */
     default boolean isSuspect(RegisteredInstance instance) {
         return suspects().contains(instance.id());
     }
 
     /**
-     * The forms of a state, each written for the first client that wants it.
+     * The serialized forms of a state. Each form is rendered on first use.
      *
-     * @param event the state as an event
-     * @param packedEvent the same, compressed
-     * @param packedList the list as JSON, compressed; not used for changes
+     * @param event the state as a server-sent event
+     * @param packedEvent the compressed event
+     * @param packedList the compressed JSON instance list, used only for snapshots
      */
     record Rendered(SharedBytes event, SharedBytes packedEvent, SharedBytes packedList) {
         Rendered() {

@@ -5,8 +5,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes that many clients receive. The first of them makes them; they are made again if the memory was needed
- * meanwhile. Threadsafe: who comes while they are being made waits for them.
+ * A lazily computed byte array that many responses share. The array is softly referenced and is recomputed if it was
+ * garbage collected. Thread-safe: concurrent callers wait for one computation.
  */
 public final class SharedBytes {
     private @Nullable SoftReference<byte[]> kept;
@@ -14,9 +14,9 @@ public final class SharedBytes {
     SharedBytes() {}
 
     /**
-     * Returns the bytes, which must not be changed.
+     * Returns the bytes. Callers must not modify the array.
      *
-     * @param maker makes them; the same for each call
+     * @param maker computes the bytes, and must always produce the same content
      */
     public synchronized byte[] get(Supplier<byte[]> maker) {
         byte[] bytes = kept == null ? null : kept.get();

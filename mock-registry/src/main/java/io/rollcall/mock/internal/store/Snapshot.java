@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The instances of one service at one revision; immutable.
+ * The instances of one service at one revision. Immutable.
  *
- * @param departures the instances that have left most recently, the newest last
+ * @param departures the most recently removed instances, oldest first
  */
 public record Snapshot(
         String serviceName,
@@ -18,17 +18,17 @@ public record Snapshot(
         long size,
         Rendered rendered)
         implements ServiceState {
-    /** A service without any instance or departure. */
+    /** Creates a snapshot with no instances or departures. */
     static Snapshot empty(String serviceName, long revision) {
         return new Snapshot(serviceName, revision, List.of(), Set.of(), List.of(), 0, new Rendered());
     }
 
-    /** The same revision without any instance or departure. */
+    /** Returns an empty snapshot at the same revision. */
     public Snapshot empty() {
         return empty(serviceName, revision);
     }
 
-    /** The same instances at revision 0. */
+    /** Returns a copy of this snapshot at revision 0. */
     public Snapshot stale() {
         return new Snapshot(serviceName, 0, instances, suspects, departures, size, new Rendered());
     }

@@ -1,8 +1,8 @@
 package io.rollcall.mock.internal.store;
 
-/** The result of a heartbeat or a removal. */
+/** The result of a heartbeat or deregistration. */
 public enum UpdateResult {
-    /** Done. */
+    /** The update succeeded. */
     DONE,
     /** The instance is not registered, its lease has expired, or the sender's generation is not registered yet. */
     UNKNOWN,

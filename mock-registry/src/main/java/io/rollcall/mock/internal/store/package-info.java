@@ -1,4 +1,7 @@
-/** The registered services with their leases, revisions and snapshots, independent of HTTP. */
+/**
+ * Stores the registered instances with their leases, revisions and snapshots. This package does not depend on HTTP or
+ * JSON. Start with {@code InstanceStore}.
+ */
 @NullMarked
 package io.rollcall.mock.internal.store;
 

@@ -122,7 +122,7 @@ class DialectsTest {
         Client.Answer answer = client.get(path);
 
         assertThat(answer.status()).isEqualTo(501);
-        assertThat(answer.at("/detail")).contains("leaves out");
+        assertThat(answer.at("/detail")).contains("does not support");
         assertThat(client.get("/v1beta").status()).isEqualTo(404);
     }
 

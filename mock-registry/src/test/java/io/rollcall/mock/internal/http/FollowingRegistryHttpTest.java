@@ -48,7 +48,7 @@ class FollowingRegistryHttpTest {
     void listIsNotEmptyBeforeItIsKnownToBe() {
         Api.Answer early = api.get(LIST);
         assertThat(early.status()).isEqualTo(202);
-        assertThat(early.problem("detail")).contains("Nothing is known of users yet");
+        assertThat(early.problem("detail")).contains("The instances of users are not known yet");
 
         registry.hold("users", List.of());
 

@@ -76,7 +76,7 @@ class RegistrationHttpTest {
         assertThat(answer.status()).isEqualTo(409);
         assertThat(answer.problem("type")).isEqualTo("urn:rollcall:problem:older-generation");
         assertThat(answer.problem("detail")).isEqualTo("generation: 1 (expected: at least 2)");
-        assertThat(answer.problem("action")).endsWith("its lease ends in 30 s: register again then.");
+        assertThat(answer.problem("action")).endsWith("register again when its lease expires in 30 s.");
         assertThat(registry.instances("orders")).singleElement().matches(instance -> instance.port() == 8080);
     }
 

@@ -175,7 +175,7 @@ class PageBrowserTest {
                     assertThat(browser.texts("td.status small")).hasSize(4).containsOnly("suspect"));
             assertThat(browser.texts("summary")).first().asString().contains("4 instances: 4 up, 4 suspect");
             assertThat(browser.texts("#log li"))
-                    .anyMatch(line -> line.endsWith("became suspect: no heartbeat arrives"))
+                    .anyMatch(line -> line.endsWith("became suspect: heartbeats are missing"))
                     .noneMatch(line -> line.contains("metadata"));
             browser.find("#find").sendKeys("suspect");
             eventually(() ->
@@ -183,7 +183,7 @@ class PageBrowserTest {
 
             hasty.register(instance("orders", "o-1").build());
             eventually(() -> assertThat(browser.texts("#log li"))
-                    .anyMatch(line -> line.endsWith("orders: o-1 heard from again")));
+                    .anyMatch(line -> line.endsWith("orders: o-1 resumed its heartbeats")));
             assertThat(browser.accessibilityFaults()).isEmpty();
         }
     }
@@ -288,9 +288,9 @@ class PageBrowserTest {
         browser.find("#order").click();
 
         browser.find("#operation [value=HEARTBEAT]").click();
-        assertThat(effects()).contains("lose the lease").doesNotContain("list nobody");
+        assertThat(effects()).contains("lose the lease").doesNotContain("return an empty list");
         browser.find("#operation [value=INSTANCES]").click();
-        assertThat(effects()).contains("list nobody").doesNotContain("lose the lease");
+        assertThat(effects()).contains("return an empty list").doesNotContain("lose the lease");
     }
 
     private static String effects() {

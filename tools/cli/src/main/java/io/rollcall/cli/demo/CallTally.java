@@ -7,9 +7,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The results of calls.
+ * Collects the results of the demo's calls.
  *
- * <p><em>Concurrency:</em> threadsafe; all under this object's monitor.
+ * <p><em>Concurrency:</em> thread-safe. This object's monitor guards all state.
  */
 final class CallTally {
     private final Map<String, Integer> byInstance = new TreeMap<>();
@@ -60,7 +60,7 @@ final class CallTally {
         return byInstance.getOrDefault(instance, 0);
     }
 
-    /** All results so far, beside what happened to instances and the other caller's failures. */
+    /** Builds a report from the results so far, the event timeline and the baseline caller's failure count. */
     synchronized DemoReport report(EventTimeline timeline, int failedWithRoundRobin) {
         return new DemoReport(
                 calls(),
@@ -74,7 +74,7 @@ final class CallTally {
                 failedWithRoundRobin);
     }
 
-    /** The latency that {@code share} of the answered calls kept to, in microseconds; 0 if there are none. */
+    /** Returns a latency percentile of the successful calls in microseconds, or 0 if no call succeeded. */
     private long micros(double share) {
         long[] sorted = Arrays.copyOf(micros, Math.min(answered, micros.length));
         Arrays.sort(sorted);

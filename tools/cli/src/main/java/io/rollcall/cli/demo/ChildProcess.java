@@ -7,9 +7,9 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The process of the instance that is killed. */
+/** The separate process for the instance that the demo kills. */
 record ChildProcess(Process process) implements AutoCloseable {
-    /** Starts {@link DemoInstanceCommand} with the Java and the class path of this process. */
+    /** Starts {@link DemoInstanceCommand} with the same Java executable and class path as this process. */
     static ChildProcess start(String registry) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         List<String> command = List.of(
@@ -35,7 +35,7 @@ record ChildProcess(Process process) implements AutoCloseable {
         }
     }
 
-    /** Ends the process without any preparation: {@code kill -9} where there is such a thing. */
+    /** Kills the process forcibly, like {@code kill -9}. */
     void kill() {
         process.destroyForcibly();
     }

@@ -13,19 +13,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The script: six instances are registered, two callers start, and at fixed times one instance is killed, one is
- * drained and one joins.
+ * Runs the demo scenario with six instances and two callers. At fixed times, one instance is killed, a second instance
+ * drains, and a new instance joins.
  *
  * <p><em>Concurrency:</em> a scheduler triggers the events while the command's thread waits for the calls.
  */
 final class Demo implements AutoCloseable {
     private static final Duration SHORTEST = Duration.ofSeconds(6);
     private static final int MOST_PER_SECOND = 1_000;
-    /** An Eureka server shows a change after up to 30 s. */
+    /** A Eureka server can take up to 30 seconds to show a change. */
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
 
     private static final int LAST_OBSERVATION_SECONDS = 60;
-    /** How often the other caller fetches its list, as Eureka's client does. */
+    /** The interval at which the baseline caller fetches its instance list. Eureka's client has the same default. */
     private static final int FETCH_SECONDS = 30;
 
     private static final double KILL_AT = 0.2;
@@ -55,9 +55,9 @@ final class Demo implements AutoCloseable {
     }
 
     /**
-     * Runs the script.
+     * Runs the scenario.
      *
-     * @return the result, or null if the user interrupted it
+     * @return the report, or null if the user interrupted the demo
      */
     @Nullable
     DemoReport run(PrintWriter out, boolean live, Termination termination) {
@@ -80,7 +80,7 @@ final class Demo implements AutoCloseable {
         } catch (InterruptedException e) {
             return null;
         } catch (ExecutionException e) {
-            throw new IllegalStateException("The script failed: " + e.getCause(), e);
+            throw new IllegalStateException("The demo failed: " + e.getCause(), e);
         }
         return tally.report(timeline, other.failed());
     }
@@ -92,7 +92,7 @@ final class Demo implements AutoCloseable {
         fleet.close();
     }
 
-    /** Once by each caller. */
+    /** Sends one request from each caller. */
     private void call() {
         caller.call();
         other.call();

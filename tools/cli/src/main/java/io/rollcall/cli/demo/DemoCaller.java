@@ -18,10 +18,10 @@ import okhttp3.Request;
 import okhttp3.Response;
 
 /**
- * The caller of the demo's service, with a policy of its own or that of a file. One user of twenty is a tester, whose
- * requests have {@code x-canary: true}.
+ * The demo's Rollcall client, which uses either the built-in policy or a rule file. The client sends {@code x-canary:
+ * true} for 5% of the users.
  *
- * <p><em>Concurrency:</em> threadsafe; the counts are in the {@link CallTally}.
+ * <p><em>Concurrency:</em> thread-safe. The {@link CallTally} holds the counts.
  */
 final class DemoCaller implements RollcallListener, AutoCloseable {
     private static final int USERS = 1_000;
@@ -49,7 +49,7 @@ final class DemoCaller implements RollcallListener, AutoCloseable {
         service.onChange(this::changed);
     }
 
-    /** The service as the caller knows it. */
+    /** Returns this caller's view of the service. */
     DiscoveredService service() {
         return service;
     }
@@ -86,13 +86,13 @@ final class DemoCaller implements RollcallListener, AutoCloseable {
         }
     }
 
-    /** The balancer has ejected an instance because calls to it failed. */
+    /** Records that the caller detected the killed instance through failed calls. */
     @Override
     public void onEjected(InstanceEjectedEvent event) {
         timeline.observe(EventTimeline.KILLED, event.instance().id(), "failed calls");
     }
 
-    /** With polling, a draining instance may be gone before the next poll. */
+    /** Records observed changes. A removal also counts as a drain, because polling can miss the DRAINING status. */
     private void changed(ServiceChangedEvent change) {
         String how = change.after().source().name().toLowerCase(Locale.ROOT);
         change.removed().forEach(instance -> {

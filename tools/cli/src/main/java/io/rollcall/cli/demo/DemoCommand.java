@@ -23,9 +23,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "demo",
         description = {
-            "Six instances of user-service register, and a caller sends 90 of 100 requests to 1.x and 10 to 2.x, all in"
-                    + " env prod. Meanwhile one instance is killed, one drains and one joins.",
-            "A second caller shows what happens without Rollcall: round robin over a list fetched every 30 s, no retries.",
+            "Starts six instances of user-service, and sends 90%% of the requests to version 1.x and 10%% to 2.x, in"
+                    + " env prod only. During the run, one instance is killed, a second drains, and a new instance joins.",
+            "For comparison, a second caller uses round robin without retries, and fetches its list every 30 s.",
             "Exits with 1 if a request of the first caller failed or went to a forbidden instance."
         },
         sortOptions = false)
@@ -46,14 +46,14 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--registry",
             paramLabel = "URL",
-            description = "The registry to use. Default: one in this process.")
+            description = "The registry URL. Default: an embedded registry.")
     private @Nullable String registry;
 
     @Option(
             names = "--rules",
             paramLabel = "FILE",
-            description = "Policies in Rollcall's own format or Istio's, instead of env prod and 90/10; one user of"
-                    + " twenty sends x-canary: true.")
+            description = "A rule file in Rollcall or Istio format that replaces the default 90/10 policy."
+                    + " The demo sends x-canary: true for 5%% of the users.")
     private @Nullable Path rules;
 
     @Mixin
@@ -98,7 +98,7 @@ public final class DemoCommand implements Callable<Integer> {
         }
     }
 
-    /** Fails here, in one line, instead of once per instance. */
+    /** Checks the registry first, so that an outage causes one error message instead of one per instance. */
     private static void requireReachable(String url) {
         try (Rollcall rollcall = Rollcall.connect(url)) {
             rollcall.services();

@@ -4,9 +4,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * The instances of the demo: one in a process of its own, which is killed, the others in this process.
+ * The demo's instances. The instance that gets killed runs in a child process, and all other instances run in this
+ * process.
  *
- * <p><em>Concurrency:</em> threadsafe; an instance is closed by the thread that removed it from the list.
+ * <p><em>Concurrency:</em> thread-safe. The thread that removes an instance from the list also closes it.
  */
 final class DemoFleet implements AutoCloseable {
     private final String registry;
@@ -20,7 +21,7 @@ final class DemoFleet implements AutoCloseable {
         this.killed = killed;
     }
 
-    /** Starts the first instances, which register in the background. */
+    /** Starts the initial instances, which register in the background. */
     static DemoFleet start(String registry, EventTimeline timeline) {
         DemoFleet fleet = new DemoFleet(registry, timeline, ChildProcess.start(registry));
         DemoMember.FIRST.stream()
@@ -48,7 +49,7 @@ final class DemoFleet implements AutoCloseable {
         running.add(UserService.start(DemoMember.JOINING, registry));
     }
 
-    /** Closes all instances concurrently, each in good order. */
+    /** Shuts down the instances gracefully and in parallel. */
     @Override
     public void close() {
         killed.close();

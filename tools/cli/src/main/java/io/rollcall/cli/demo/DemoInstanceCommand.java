@@ -6,13 +6,13 @@ import java.io.OutputStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The instance that the demo kills, in a process of its own. */
-@Command(name = "demo-instance", hidden = true, description = "One instance of the demo, in a process of its own.")
+/** Runs the instance that the demo kills. The demo starts this command in a child process. */
+@Command(name = "demo-instance", hidden = true, description = "Runs one instance of the demo in a separate process.")
 public final class DemoInstanceCommand implements Runnable {
     @Option(names = "--registry", required = true)
     private String registry = "";
 
-    /** Serves until it is killed or terminated, or the demo has ended. */
+    /** Serves requests until this process is terminated or the demo exits. */
     @Override
     public void run() {
         try (Termination termination = Termination.expected()) {
@@ -25,12 +25,12 @@ public final class DemoInstanceCommand implements Runnable {
         }
     }
 
-    /** The demo holds the other end of standard input. */
+    /** Exits when standard input closes, which happens when the demo's process exits. */
     private static void endWithDemo() {
         try {
             System.in.transferTo(OutputStream.nullOutputStream());
         } catch (IOException e) {
-            // It has ended all the same.
+            // A read error also means that the demo has exited.
         }
         System.exit(0);
     }

@@ -4,20 +4,20 @@ import io.rollcall.model.ServiceInstance;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** One instance in the demo's script. */
+/** The definition of one instance in the demo scenario. */
 record DemoMember(String id, String version, String env, String zone, int weight) {
     static final String SERVICE = "user-service";
     static final String HOST = "127.0.0.1";
 
-    /** Killed while the demo runs. */
+    /** The instance that the demo kills. */
     static final DemoMember KILLED = new DemoMember("u-2", "1.4.0", "prod", "eu-1b", 100);
-    /** Drained while the demo runs. */
+    /** The instance that the demo drains. */
     static final DemoMember DRAINED = new DemoMember("u-3", "1.4.0", "prod", "eu-1a", 50);
-    /** Joins while the demo runs. */
+    /** The instance that joins during the demo. */
     static final DemoMember JOINING = new DemoMember("u-7", "2.0.0", "prod", "eu-1a", 50);
-    /** Not to be called by a caller of env prod. */
+    /** A staging instance, which a production caller must never call. */
     static final DemoMember STAGING = new DemoMember("u-6-staging", "2.0.0", "staging", "eu-1a", 100);
-    /** Registered from the start. */
+    /** The instances that register when the demo starts. */
     static final List<DemoMember> FIRST = List.of(
             new DemoMember("u-1", "1.4.0", "prod", "eu-1a", 200),
             KILLED,
@@ -26,11 +26,11 @@ record DemoMember(String id, String version, String env, String zone, int weight
             new DemoMember("u-5", "2.0.0", "prod", "eu-1b", 100),
             STAGING);
 
-    /** With the one that joins. */
+    /** All instances, including the instance that joins later. */
     static final List<DemoMember> ALL =
             Stream.concat(FIRST.stream(), Stream.of(JOINING)).toList();
 
-    /** The instance to register when it listens on {@code port}. */
+    /** Returns the instance to register for the given port. */
     ServiceInstance at(int port) {
         return ServiceInstance.named(SERVICE)
                 .id(id)

@@ -9,17 +9,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The demo's result. Its components are the keys of {@code --json}.
+ * The result of the demo. The record components are the keys in {@code --json} output.
  *
- * @param requests completed calls
- * @param failed calls without a successful response
+ * @param requests the number of completed calls
+ * @param failed the number of calls without a successful response
  * @param firstFailure the cause of the first failure, or null
- * @param retried attempts on another instance after one that failed
- * @param byVersion responses by version
- * @param byInstance responses by instance
- * @param latencyMicros of successful calls, including retries
- * @param events what happened to instances, and when the caller observed it
- * @param failedWithRoundRobin failed calls of the {@link RoundRobinCaller}, which made as many
+ * @param retried the number of retries on another instance
+ * @param byVersion the number of responses per version
+ * @param byInstance the number of responses per instance
+ * @param latencyMicros the latency of successful calls, including retries
+ * @param events the instance events, and when the caller observed each event
+ * @param failedWithRoundRobin the failed calls of the {@link RoundRobinCaller}, which made the same number of calls
  */
 record DemoReport(
         int requests,
@@ -32,13 +32,13 @@ record DemoReport(
         List<Observation> events,
         int failedWithRoundRobin) {
 
-    /** Percentiles in microseconds. */
+    /** Latency percentiles, in microseconds. */
     record Latency(long p50, long p99) {}
 
     /**
-     * What went wrong; empty if nothing did.
+     * Returns the problems found in this run, or an empty list if the run succeeded.
      *
-     * @param prodOnly whether only instances in env prod may have been called
+     * @param prodOnly whether a call to an instance outside env prod counts as a problem
      */
     List<String> problems(boolean prodOnly) {
         List<String> problems = new ArrayList<>();
@@ -46,25 +46,25 @@ record DemoReport(
             problems.add(failed + " of " + requests + " requests failed, the first with: " + firstFailure);
         }
         if (prodOnly && byInstance.getOrDefault(DemoMember.STAGING.id(), 0) > 0) {
-            problems.add(DemoMember.STAGING.id() + " was called, which is not in env prod");
+            problems.add(DemoMember.STAGING.id() + " was called, although it is not in env prod");
         }
         events.stream()
                 .filter(event -> !event.seen())
                 .forEach(event ->
-                        problems.add("the caller never knew that " + event.instance() + " was " + event.what()));
+                        problems.add("the caller never detected that " + event.instance() + " was " + event.what()));
         return problems;
     }
 
-    /** As text. */
+    /** Formats the report for the terminal. */
     @Override
     public String toString() {
-        Table observations = new Table("EVENT", "INSTANCE", "CALLER KNEW AFTER", "THROUGH");
+        Table observations = new Table("EVENT", "INSTANCE", "DETECTED AFTER", "DETECTED BY");
         events.forEach(event -> observations.row(event.what(), event.instance(), event.after(), event.through()));
         return String.format(
                 Locale.ROOT,
                 "%d requests, %d failed, %d retried elsewhere; p50 %.1f ms, p99 %.1f ms%n"
-                        + "%d of as many failed with round robin over a list fetched every 30 s, without retries.%n"
-                        + "Spring Cloud LoadBalancer with Eureka's client calls in this way until you add retries.%n%n"
+                        + "For comparison, %d failed with round robin, no retries and a list fetched every 30 s.%n"
+                        + "Spring Cloud LoadBalancer with Eureka's client behaves this way until you add retries.%n%n"
                         + "%s%n%n%s%n%n%s",
                 requests,
                 failed,
@@ -78,7 +78,7 @@ record DemoReport(
     }
 
     private Table shares(String what, Map<String, Integer> answers) {
-        Table table = new Table(what, "ANSWERS", "SHARE");
+        Table table = new Table(what, "RESPONSES", "SHARE");
         answers.forEach((name, count) -> table.row(name, count, percent(count)));
         return table;
     }

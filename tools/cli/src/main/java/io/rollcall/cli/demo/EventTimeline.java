@@ -8,10 +8,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happened to instances, and when the caller observed it.
+ * Records when each instance event happened and when the caller first observed it.
  *
- * <p><em>Concurrency:</em> everything is guarded by this object's monitor; only the first observation of an event
- * counts.
+ * <p><em>Concurrency:</em> this object's monitor guards all state.
  */
 final class EventTimeline {
     static final String KILLED = "killed";
@@ -32,7 +31,7 @@ final class EventTimeline {
         events.add(new Event(new Observation(what, instance, null, null), time.nanoTime()));
     }
 
-    /** The caller observes an event now. Ignored if there was none, or it was observed before. */
+    /** Records that the caller has observed an event. Unknown and already observed events are ignored. */
     synchronized void observe(String what, String instance, String how) {
         events.replaceAll(event -> {
             if (event.observation.seen() || !event.observation.isOf(what, instance)) {
@@ -44,28 +43,28 @@ final class EventTimeline {
         });
     }
 
-    /** Whether the caller knows that {@code instance} was killed. */
+    /** Returns whether the caller has detected that {@code instance} was killed. */
     synchronized boolean isSeenDead(String instance) {
         return events.stream().map(Event::observation).anyMatch(event -> event.seen() && event.isOf(KILLED, instance));
     }
 
-    /** Waits until all events were observed, at most {@code seconds}. */
+    /** Waits up to {@code seconds} until the caller has observed all events. */
     void await(int seconds) throws InterruptedException {
         all.await(seconds, TimeUnit.SECONDS);
     }
 
-    /** The events in the order in which they happened. */
+    /** Returns the events in chronological order. */
     synchronized List<Observation> list() {
         return events.stream().map(Event::observation).toList();
     }
 
     /**
-     * One event.
+     * An instance event and how the caller detected it.
      *
-     * @param what happened
-     * @param instance the instance's id
-     * @param seenAfterMillis the time until the caller observed it, or null if it never did
-     * @param seenBy how it was observed: by a push, or by failed calls
+     * @param what the type of event
+     * @param instance the instance ID
+     * @param seenAfterMillis the detection delay, or null if the caller never observed the event
+     * @param seenBy the detection mechanism, such as a push or failed calls
      */
     record Observation(
             String what,

@@ -9,10 +9,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Makes calls at a constant rate, whether or not earlier ones have completed, so that a slow response does not hide the
- * latency of the calls after it.
+ * Generates calls at a constant rate without waiting for earlier calls, which avoids coordinated omission.
  *
- * <p><em>Concurrency:</em> one thread keeps the rate, several make the calls; a latch counts completed calls.
+ * <p><em>Concurrency:</em> one thread schedules the calls and a pool executes them. A latch counts the completed calls.
  */
 final class Load implements AutoCloseable {
     private static final int WORKERS = 16;
@@ -37,7 +36,7 @@ final class Load implements AutoCloseable {
         pacer.scheduleAtFixedRate(this::next, 0, Math.max(1, span.toNanos() / calls), TimeUnit.NANOSECONDS);
     }
 
-    /** Whether all calls ended within {@code millis}. */
+    /** Waits up to {@code millis}, and returns whether all calls have completed. */
     boolean await(long millis) throws InterruptedException {
         return left.await(millis, TimeUnit.MILLISECONDS);
     }

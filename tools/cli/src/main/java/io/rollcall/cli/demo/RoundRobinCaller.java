@@ -8,7 +8,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 
-/** The caller to compare with: round robin over a list that it fetches now and then, without retries. Threadsafe. */
+/**
+ * The demo's baseline caller, which uses round robin over a periodically fetched list and never retries. Thread-safe.
+ */
 final class RoundRobinCaller {
     private final OkHttpClient http = new OkHttpClient();
     private final AtomicInteger calls = new AtomicInteger();

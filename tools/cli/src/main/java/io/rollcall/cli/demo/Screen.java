@@ -14,9 +14,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Shows a running demo: a table that is redrawn in a terminal, a line per second elsewhere.
+ * Displays the demo's progress. A terminal shows a live table, and other outputs get one line per second.
  *
- * <p><em>Concurrency:</em> one thread of its own draws; closing waits for the last frame.
+ * <p><em>Concurrency:</em> a dedicated thread draws the frames. Closing the screen waits for the last frame.
  */
 final class Screen implements AutoCloseable {
     private static final long FRAME_MILLIS = 200;
@@ -79,7 +79,7 @@ final class Screen implements AutoCloseable {
 
     private List<String> frame() {
         ServiceSnapshot snapshot = service.snapshot();
-        Table table = new Table("INSTANCE", "VERSION", "ENV", "ZONE", "WEIGHT", "STATUS", "ANSWERS", "SHARE");
+        Table table = new Table("INSTANCE", "VERSION", "ENV", "ZONE", "WEIGHT", "STATUS", "RESPONSES", "SHARE");
         int answered = Math.max(1, tally.calls() - tally.failed());
         for (DemoMember m : DemoMember.ALL) {
             int answers = tally.answersOf(m.id());
@@ -98,16 +98,16 @@ final class Screen implements AutoCloseable {
         return tally.calls() + " of " + calls + " requests, " + tally.failed() + " failed";
     }
 
-    /** Only observed events: lines never change once they are shown. */
+    /** Lists only events that the caller has observed, so that a printed line never has to change. */
     private List<String> events() {
         return timeline.list().stream()
                 .filter(Observation::seen)
-                .map(e -> e.instance() + " " + e.what() + ": the caller knew after " + e.after() + ", through "
+                .map(e -> e.instance() + " " + e.what() + ": detected after " + e.after() + " by "
                         + e.through())
                 .toList();
     }
 
-    /** The status that the caller knows; an ejected instance is still registered. */
+    /** Returns the instance's status from the caller's perspective. An ejected instance is still registered. */
     private String status(DemoMember member, ServiceSnapshot snapshot) {
         return snapshot.instances().stream()
                 .filter(instance -> instance.id().equals(member.id()))

@@ -8,8 +8,8 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 
 /**
- * An instance of the demo's service: an HTTP server on a free port, registered through the SDK. Closing it shuts it
- * down in good order: it drains, deregisters, and only then stops listening.
+ * An HTTP server on a free port that registers through the SDK as an instance of the demo service. On close, the
+ * instance drains, deregisters, and then stops its server.
  */
 final class UserService implements AutoCloseable {
     private static final Duration DRAIN = Duration.ofMillis(500);
@@ -25,7 +25,7 @@ final class UserService implements AutoCloseable {
         rollcall.register(member.at(port(server)));
     }
 
-    /** Listens, and registers in the background. */
+    /** Starts the server and registers it in the background. */
     static UserService start(DemoMember member, String registry) {
         Undertow server = Undertow.builder()
                 .addHttpListener(0, DemoMember.HOST)

@@ -1,4 +1,4 @@
-/** The demo: a registry, six instances and a caller on real sockets; one instance is killed, one drains, one joins. */
+/** The {@code rollcall demo} command, which shows failover and draining over real sockets. Start with {@code Demo}. */
 @NullMarked
 package io.rollcall.cli.demo;
 

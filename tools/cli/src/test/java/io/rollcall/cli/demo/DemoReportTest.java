@@ -20,7 +20,7 @@ class DemoReportTest {
                 .hasSize(3)
                 .anyMatch(problem -> problem.contains("1 of 100 requests failed, the first with: status 500"))
                 .anyMatch(problem -> problem.contains("u-6-staging was called"))
-                .anyMatch(problem -> problem.contains("never knew that u-2 was killed"));
+                .anyMatch(problem -> problem.contains("never detected that u-2 was killed"));
     }
 
     private static DemoReport report(int failed, int byStaging, @Nullable Double seenAfter) {

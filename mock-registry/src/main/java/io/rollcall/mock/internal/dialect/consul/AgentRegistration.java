@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A client's registration at an agent. Immutable.
+ * A service registration in the format of the Consul agent API. Immutable.
  *
- * @param id Consul's id, unique at the agent
- * @param replacesChecks whether checks that are not in the definition are removed
+ * @param id the Consul service ID, which is unique per agent
+ * @param replacesChecks whether to remove existing checks that this registration omits
  */
 record AgentRegistration(String name, String id, List<Check> checks, boolean replacesChecks, JsonNode json) {
     private static final Pattern META_KEY = Pattern.compile("[A-Za-z0-9_-]{1,128}");
@@ -42,12 +42,12 @@ record AgentRegistration(String name, String id, List<Check> checks, boolean rep
         return new AgentRegistration(name, serviceId, List.copyOf(checks), replacesChecks, json);
     }
 
-    /** The id that the instance has here. */
+    /** Converts the Consul service ID to a valid instance ID. */
     String idHere() {
         return InstanceValidator.legalId(id);
     }
 
-    /** @param existing the instance that is registered with this id; its checks keep their statuses */
+    /** @param existing the registered instance with the same ID, whose check statuses are preserved */
     RegistrationRequest request(@Nullable RegisteredInstance existing) {
         String address = json.path("Address").asString("");
         JsonNode meta = json.path("Meta");

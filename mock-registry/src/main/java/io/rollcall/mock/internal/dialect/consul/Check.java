@@ -13,13 +13,13 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A check of a service. Only TTL checks and maintenance mode work here; checks that Consul would have to run count as
- * healthy. Immutable.
+ * A Consul health check. The mock registry implements only TTL checks and maintenance mode. Checks that Consul would
+ * execute, such as HTTP checks, pass by default. Immutable.
  *
  * @param status {@code passing}, {@code warning} or {@code critical}
- * @param type {@code ttl}, {@code maintenance}, or of what Consul would call
- * @param ttl milliseconds; 0 if it is no TTL check
- * @param removal for how many milliseconds the check may be critical until the service is removed; 0 for ever
+ * @param type the check type, such as {@code ttl}, {@code maintenance} or {@code http}
+ * @param ttl the TTL in milliseconds, or 0 for other check types
+ * @param removal how many milliseconds the check may stay critical before the service is removed, or 0 for no limit
  */
 record Check(String id, String name, String status, String notes, String output, String type, long ttl, long removal) {
     static final String PASSING = "passing";
@@ -30,11 +30,11 @@ record Check(String id, String name, String status, String notes, String output,
     private static final Set<String> STATUSES = Set.of(PASSING, WARNING, CRITICAL);
     private static final Duration MIN_REMOVAL = Duration.ofMinutes(1);
     private static final int MAX_OUTPUT = 200;
-    /** What the types of some checks are called, by the field that makes them such. */
+    /** Maps a field in a check definition to the check type that the field implies. */
     private static final Map<String, String> TYPES =
             Map.of("ScriptArgs", "script", "Args", "script", "AliasService", "alias");
 
-    /** @throws RefusedException unless it is a status of Consul */
+    /** @throws RefusedException if the string is not a Consul check status */
     static String status(String status) {
         if (!STATUSES.contains(status)) {
             throw RefusedException.invalid("Status", status, "passing, warning or critical");
@@ -42,7 +42,9 @@ record Check(String id, String name, String status, String notes, String output,
         return status;
     }
 
-    /** A check in a service's definition; {@code id} and {@code service} give the defaults of its id and name. */
+    /**
+     * Parses a check definition. The arguments {@code id} and {@code service} provide the default check ID and name.
+     */
     static Check read(JsonNode definition, String id, String service) {
         String type = type(definition);
         long ttl = milliseconds(definition, "TTL");
@@ -66,7 +68,10 @@ record Check(String id, String name, String status, String notes, String output,
         return text.isEmpty() ? otherwise : text;
     }
 
-    /** A duration, rounded up; 0 if it is missing. A number is in nanoseconds. */
+    /**
+     * Reads a duration field as milliseconds, rounded up, or 0 if the field is absent. Numeric values are in
+     * nanoseconds.
+     */
     private static long milliseconds(JsonNode definition, String field) {
         JsonNode value = definition.path(field);
         Duration duration =
@@ -109,7 +114,7 @@ record Check(String id, String name, String status, String notes, String output,
         return new Check(id, name, newStatus, notes, shown.replaceAll("\\p{Cntrl}", " "), type, ttl, removal);
     }
 
-    /** As text, for the instance's metadata. */
+    /** Serializes this check for storage in the instance's metadata. */
     String text() {
         return DialectJson.object()
                 .put("id", id)
@@ -123,7 +128,7 @@ record Check(String id, String name, String status, String notes, String output,
                 .toString();
     }
 
-    /** The check that was written so; null if it is none. */
+    /** Parses a check that {@link #text()} serialized. Returns null if the string is not a valid check. */
     static @Nullable Check of(String text) {
         try {
             JsonNode json = DialectJson.object(text.getBytes(StandardCharsets.UTF_8));
@@ -145,7 +150,7 @@ record Check(String id, String name, String status, String notes, String output,
         return json(instance.id(), instance.name(), instance.tags(), instance.index());
     }
 
-    /** The check of a service, or of the node if its texts are empty. */
+    /** Renders this check as JSON. For a node check, the service ID and name are empty. */
     ObjectNode json(String serviceId, String serviceName, List<String> tags, long index) {
         ObjectNode json = DialectJson.object()
                 .put("Node", ConsulNode.NAME)

@@ -38,9 +38,9 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The HTTP API of a Consul agent, the only one in its datacenter. Threadsafe. */
+/** Emulates the HTTP API of a Consul agent in a single-node datacenter. Thread-safe. */
 public final class ConsulDialect implements Dialect {
-    /** An id at the end of a path, which may have slashes. */
+    /** The name of the wildcard path parameter. The parameter holds an ID, which may contain slashes. */
     private static final String REST = "*";
 
     private static final Set<String> TRUE = Set.of("true", "t", "1");
@@ -130,13 +130,13 @@ public final class ConsulDialect implements Dialect {
         return self.toString();
     }
 
-    /** Created on demand, because most registries have no clients of Consul. */
+    /** Builds the JSON lazily, because most registries never serve a Consul client. */
     private static DialectRoute.Reader constant(Supplier<String> json) {
         return request -> Action.ofAll(access ->
                 Reply.json(200, json.get().getBytes(StandardCharsets.UTF_8)).with(headers(access.revision())));
     }
 
-    /** An index is at least 1, so it is one more than the revision. */
+    /** Consul indexes start at 1, whereas revisions start at 0. */
     private static long index(long revision) {
         return revision + 1;
     }
@@ -152,11 +152,11 @@ public final class ConsulDialect implements Dialect {
     private Action register(DialectRequest request) {
         AgentRegistration definition =
                 AgentRegistration.read(DialectJson.object(request.body()), request.flag("replace-existing-checks"));
-        // Refused now if a value is illegal, before any fault.
+        // Validate now, so that an invalid request is rejected before a fault is injected.
         definition.request(null);
         String id = definition.idHere();
         return Action.of(definition.name(), id, access -> {
-            // An id that moves to another service leaves its old one.
+            // If the ID now belongs to a different service, remove the instance from its previous service.
             byId.remembered(definition.id())
                     .filter(known -> !known.serviceName().equals(definition.name()))
                     .ifPresent(known -> access.deregister(known.serviceName(), known.id()));
@@ -266,7 +266,7 @@ public final class ConsulDialect implements Dialect {
                 unknownCheck(request));
     }
 
-    /** Changes the checks of an instance, and with them its status. */
+    /** Updates the checks of an instance and recomputes its status. */
     private static UpdateResult change(
             StoreAccess access, RegisteredInstance instance, UnaryOperator<List<Check>> change) {
         return access.update(instance.serviceName(), instance.id(), present -> ConsulInstance.with(present, change));
@@ -280,7 +280,7 @@ public final class ConsulDialect implements Dialect {
                         .toList();
     }
 
-    /** Does something with an instance that was found. */
+    /** An operation on an existing instance. */
     private interface Step {
         Reply perform(StoreAccess access, RegisteredInstance instance);
     }
@@ -306,7 +306,7 @@ public final class ConsulDialect implements Dialect {
                 Reply.text(404, "unknown service ID: " + request.shown(REST)));
     }
 
-    /** Parts of all instances as an object, each under its {@code id}. */
+    /** Renders a JSON object that covers all instances, keyed by the field named {@code id}. */
     private static Action agent(String id, Function<ConsulInstance, List<? extends JsonNode>> parts) {
         return Action.ofAll(access -> DialectJson.list(json -> {
             json.writeStartObject();
@@ -327,7 +327,7 @@ public final class ConsulDialect implements Dialect {
                 .map(instance -> new ConsulInstance(instance, service.isSuspect(instance), index(service.revision())));
     }
 
-    /** A list of what is known of a service's instances, once it differs from what the client has. */
+    /** Lists the instances of a service. A blocking query first waits until the service changes. */
     private Action list(DialectRequest request, Function<ConsulInstance, Stream<? extends JsonNode>> json) {
         String name = request.path("service");
         Action leftOut = Queries.refusal(request);

@@ -19,10 +19,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * An instance as Consul describes it: a service of an agent, with its checks. Immutable.
+ * A view of an instance as a Consul service with health checks. Immutable.
  *
- * @param isOverdue whether its lease is over, and it is kept for its grace
- * @param index of the service's last change
+ * @param isOverdue whether the lease has expired and the instance is in its grace period
+ * @param index the Consul index of the service's last change
  */
 record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long index) {
     static final KeptFields KEPT = new KeptFields("consul.");
@@ -30,14 +30,14 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
     static final String TAGS = "tags";
     static final String WEIGHTS = "weights";
     private static final String CHECK = "check.";
-    /** What a weight of 1 is here. */
+    /** The Rollcall weight that corresponds to a Consul weight of 1. */
     static final int WEIGHT = 100;
 
     String name() {
         return registered.serviceName();
     }
 
-    /** Unique at an agent, if it was registered at one. */
+    /** Returns the Consul service ID, or the instance ID if the instance registered through another protocol. */
     String id() {
         return KEPT.get(registered, ID, registered.id());
     }
@@ -52,7 +52,10 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
         return tags;
     }
 
-    /** The checks that were registered; for an instance of another protocol one that says what its status does. */
+    /**
+     * Returns the registered checks. An instance from another protocol gets one synthetic check that reflects its
+     * status.
+     */
     List<Check> checks() {
         if (isForeign(registered)) {
             return List.of(statusCheck());
@@ -82,7 +85,7 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
                 0);
     }
 
-    /** Whether it was registered through another protocol. */
+    /** Returns whether the instance registered through a protocol other than Consul's. */
     private static boolean isForeign(RegisteredInstance instance) {
         return !instance.metadata().containsKey(KEPT.key(ID));
     }
@@ -98,12 +101,14 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
         return checks;
     }
 
-    /** The check whose renewal is the instance's heartbeat: that of the shortest TTL. */
+    /** Returns the check with the shortest TTL. Updates to that check act as the instance's heartbeat. */
     private static Optional<Check> lease(List<Check> checks) {
         return checks.stream().filter(Check::isTtl).min(Comparator.comparingLong(Check::ttl));
     }
 
-    /** Whether it has a check of this id. Looked for in all instances, so most are not parsed. */
+    /**
+     * Returns whether the instance has the given check. A substring test avoids parsing the checks of most instances.
+     */
     boolean hasCheck(String checkId) {
         boolean mayHave = isForeign(registered)
                 || checkId.indexOf('"') >= 0
@@ -112,7 +117,7 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
         return mayHave && checks().stream().anyMatch(check -> check.id().equals(checkId));
     }
 
-    /** Whether a renewal of the check is the instance's heartbeat. */
+    /** Returns whether an update to the check acts as the instance's heartbeat. */
     boolean isLease(Check check) {
         return isForeign(registered)
                 || lease(kept(registered))
@@ -120,7 +125,7 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
                         .isPresent();
     }
 
-    /** The metadata with these checks instead of the present ones, and with the lease that they make. */
+    /** Replaces the checks in the metadata, and derives the lease duration from the new checks. */
     static void put(Map<String, String> metadata, List<Check> checks) {
         metadata.keySet().removeIf(key -> key.startsWith(KEPT.key(CHECK)));
         for (int i = 0; i < checks.size(); i++) {
@@ -134,7 +139,7 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
                         .orElse(Duration.ZERO)));
     }
 
-    /** What checks say of an instance. */
+    /** Derives the instance status from the checks. */
     static RegisteredStatus status(List<Check> checks) {
         if (checks.stream().anyMatch(check -> check.isCritical() && !check.isMaintenance())) {
             return RegisteredStatus.DOWN;
@@ -142,11 +147,11 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
         return checks.stream().anyMatch(Check::isMaintenance) ? RegisteredStatus.DRAINING : RegisteredStatus.UP;
     }
 
-    /** An instance with other checks. */
+    /** Returns a copy of the instance with modified checks. */
     static RegisteredInstance with(RegisteredInstance instance, UnaryOperator<List<Check>> change) {
         List<Check> checks = change.apply(kept(instance));
         if (isForeign(instance)) {
-            // It has another protocol's lease; only its status is changed.
+            // Another protocol manages this lease, so change only the status.
             return instance.withStatus(status(checks));
         }
         return KeptFields.changed(instance, status(checks), metadata -> put(metadata, checks));
@@ -168,7 +173,7 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
                 .orElse(Check.PASSING);
     }
 
-    /** The HTTP status with which an agent says how healthy the service is. */
+    /** Returns the HTTP status that a Consul agent uses to report the service's health. */
     int healthCode() {
         return switch (aggregatedStatus()) {
             case Check.PASSING -> 200;
@@ -177,7 +182,7 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
         };
     }
 
-    /** As {@code /v1/agent/health/service/id} describes it. */
+    /** Renders the instance for {@code /v1/agent/health/service/id}. */
     ObjectNode agentHealth() {
         ObjectNode json = DialectJson.object().put("AggregatedStatus", aggregatedStatus());
         json.set("Service", service());
@@ -205,7 +210,7 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
         }
     }
 
-    /** As the agent lists it. */
+    /** Renders the instance for {@code /v1/agent/services}. */
     ObjectNode service() {
         ObjectNode json = DialectJson.object().put("ID", id()).put("Service", name());
         tags().forEach(json.putArray("Tags")::add);
@@ -214,7 +219,7 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
         return json.put("EnableTagOverride", false);
     }
 
-    /** As {@code /v1/health/service} lists it. */
+    /** Renders the instance for {@code /v1/health/service}. */
     ObjectNode health() {
         ObjectNode json = DialectJson.object();
         json.set("Node", ConsulNode.json());
@@ -227,7 +232,7 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
         return checks().stream().map(check -> (JsonNode) check.json(this)).toList();
     }
 
-    /** As {@code /v1/catalog/service} lists it. */
+    /** Renders the instance for {@code /v1/catalog/service}. */
     ObjectNode catalog() {
         ObjectNode json = ConsulNode.json();
         json.set("NodeMeta", json.remove("Meta"));

@@ -4,7 +4,7 @@ import io.rollcall.mock.internal.dialect.DialectJson;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The one node of the one datacenter that there is. */
+/** The only node in the emulated Consul datacenter. */
 final class ConsulNode {
     static final String NAME = "rollcall";
     static final String DATACENTER = "dc1";
@@ -24,7 +24,7 @@ final class ConsulNode {
         return json.put("CreateIndex", 1).put("ModifyIndex", 1);
     }
 
-    /** That the node is alive. */
+    /** Returns the node's Serf health check, which always passes. */
     static ObjectNode check() {
         return new Check("serfHealth", "Serf Health Status", Check.PASSING, "", "Agent alive and reachable", "", 0, 0)
                 .json("", "", List.of(), 1);

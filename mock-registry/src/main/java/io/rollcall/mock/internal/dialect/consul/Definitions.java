@@ -11,14 +11,14 @@ import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
 
 /**
- * The definitions that an agent reads, as Consul 1.8 does: field names in any case, values of exactly their type. A
- * field that it does not know is refused.
+ * Parses request bodies like Consul 1.8. Field names are case-insensitive, value types must match exactly, and unknown
+ * fields are rejected.
  *
- * <p>Each definition is an example, with a value of its type for each field; null stands for any type, and {@code *}
- * for any name.
+ * <p>Each schema is a sample JSON document with a value of the expected type in each field. In a schema, null matches
+ * any type and {@code *} matches any field name.
  */
 final class Definitions {
-    /** Older names of fields, which it also reads. */
+    /** Legacy field names that Consul still accepts. */
     private static final Set<String> SNAKE_CASE = Set.of(
             "enable_tag_override",
             "tagged_addresses",
@@ -30,7 +30,7 @@ final class Definitions {
 
     private static final String ANY_NAME = "*";
 
-    /** A duration is a text such as 10s, or nanoseconds. Consul ignores other types. */
+    /** A duration is a string such as 10s or a number of nanoseconds. Consul ignores values of other types. */
     private static final String CHECK = """
             {"CheckID": "", "Name": "", "Status": "", "Notes": "", "HTTP": "", "Method": "", "Body": "", "TCP": "",
              "DockerContainerID": "", "Shell": "", "GRPC": "", "AliasNode": "", "AliasService": "", "ServiceID": "",
@@ -39,13 +39,13 @@ final class Definitions {
              "OutputMaxSize": 0, "SuccessBeforePassing": 0, "FailuresBeforeCritical": 0,
              "Interval": null, "Timeout": null, "TTL": null, "DeregisterCriticalServiceAfter": null}""";
 
-    /** The body of a registration. */
+    /** The schema of a service registration. */
     private static final JsonNode SERVICE = example("""
             {"Kind": "", "ID": "", "Name": "", "Address": "", "Port": 0, "Token": "", "EnableTagOverride": true,
              "Tags": [""], "Meta": {"*": ""}, "TaggedAddresses": {"*": null}, "Proxy": null, "Connect": null,
              "Weights": {"Passing": 0, "Warning": 0}, "Check": %1$s, "Checks": [%1$s]}""".formatted(CHECK));
 
-    /** The body of a check's update. */
+    /** The schema of a check update. */
     private static final JsonNode UPDATE = example("{\"Status\": \"\", \"Output\": \"\"}");
 
     private Definitions() {}
@@ -54,20 +54,20 @@ final class Definitions {
         return DialectJson.object(json.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** @throws RefusedException if it is no registration */
+    /** @throws RefusedException if the body is not a valid service registration */
     static JsonNode service(JsonNode body) {
         return read(SERVICE, "body", body);
     }
 
-    /** @throws RefusedException if it is no update of a check */
+    /** @throws RefusedException if the body is not a valid check update */
     static JsonNode update(JsonNode body) {
         return read(UPDATE, "body", body);
     }
 
-    /** The value with the names of its fields as Consul writes them, and without those that are null. */
+    /** Validates a value, converts its field names to Consul's spelling, and drops null fields. */
     private static JsonNode read(JsonNode example, String field, JsonNode value) {
         return switch (example.getNodeType()) {
-            case STRING -> checked(value.isString(), field, value, "a text");
+            case STRING -> checked(value.isString(), field, value, "a string");
             case BOOLEAN -> checked(value.isBoolean(), field, value, "true or false");
             case NUMBER -> checked(value.canConvertToLong(), field, value, "a whole number");
             case ARRAY -> list(example.path(0), field, checked(value.isArray(), field, value, "a list"));

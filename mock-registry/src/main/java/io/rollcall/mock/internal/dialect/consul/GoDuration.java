@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Durations as Consul writes them, such as {@code 1m30s} or {@code 500ms}. */
+/** Parses Consul's Go-style durations, such as {@code 1m30s} or {@code 500ms}. */
 final class GoDuration {
     private static final int MAX_LENGTH = 32;
     private static final Pattern PART = Pattern.compile("([0-9]{1,12})(?:\\.([0-9]{1,9}))?(ns|us|µs|ms|s|m|h)");
@@ -15,7 +15,7 @@ final class GoDuration {
 
     private GoDuration() {}
 
-    /** @throws RefusedException if the text is no duration */
+    /** @throws RefusedException if the string is not a valid duration */
     static Duration of(String field, String text) {
         Matcher parts = PART.matcher(text);
         double seconds = 0;

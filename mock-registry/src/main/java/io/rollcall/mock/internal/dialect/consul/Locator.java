@@ -9,15 +9,15 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 
 /**
- * Finds instances by a name that is unique at an agent, where this registry has one for each service. It remembers
- * where it has found them, and otherwise looks at all. Threadsafe.
+ * Finds an instance by Consul service ID or check ID. Consul requests omit the service name, so this class scans all
+ * services and caches the result. Thread-safe.
  */
 final class Locator {
     private static final int MAX_REMEMBERED = 100_000;
 
     private final InstanceQueries store;
     private final BiPredicate<RegisteredInstance, String> hasName;
-    /** Guarded by itself. */
+    /** An LRU cache, guarded by its own monitor. */
     private final Map<String, Place> places = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, Place> eldest) {
@@ -37,7 +37,7 @@ final class Locator {
         return remembered.isPresent() ? remembered : search(name);
     }
 
-    /** The instance, if it is where one of this name was last. */
+    /** Looks up the instance in the cache only, without scanning. */
     Optional<RegisteredInstance> remembered(String name) {
         Place place;
         synchronized (places) {

@@ -8,22 +8,22 @@ import io.rollcall.mock.internal.dialect.Reply;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** The parameters that many requests for lists have. */
+/** Handles the query parameters that Consul's list endpoints share. */
 final class Queries {
     private static final Duration DEFAULT_WAIT = Duration.ofMinutes(5);
     private static final Duration MAX_WAIT = Duration.ofMinutes(10);
 
     private Queries() {}
 
-    /** Refuses filter expressions, which only a complete Consul has. */
+    /** Wraps a parser to reject filter expressions, which the mock registry does not support. */
     static DialectRoute.Reader unfiltered(DialectRoute.Reader reader) {
         return request -> request.query("filter", "").isEmpty()
                 ? reader.read(request)
                 : Action.ofAll(access -> Reply.text(
-                        501, "filter: this registry leaves filter expressions out. Next: ask for the whole list."));
+                        501, "filter: this registry does not support filter expressions. Next: request the full list."));
     }
 
-    /** The response for another datacenter; null for this one. */
+    /** Returns an error response if the request names another datacenter, or null otherwise. */
     static @Nullable Action refusal(DialectRequest request) {
         String datacenter = request.query("dc", ConsulNode.DATACENTER);
         return datacenter.equals(ConsulNode.DATACENTER)
@@ -31,7 +31,7 @@ final class Queries {
                 : Action.ofAll(access -> Reply.text(500, "No path to datacenter"));
     }
 
-    /** The change that a blocking query waits for; null if it does not wait. */
+    /** Returns the change that a blocking query waits for, or null if the query is not blocking. */
     static Action.@Nullable Change change(DialectRequest request, @Nullable String service) {
         String wait = request.query("wait", "");
         Duration longest = wait.isEmpty() ? DEFAULT_WAIT : GoDuration.of("wait", wait);

@@ -1,4 +1,4 @@
-/** The HTTP API of a Consul agent: services, their checks and blocking queries. */
+/** Emulates Consul's services, health checks and blocking queries. Start with {@code ConsulDialect}. */
 @NullMarked
 package io.rollcall.mock.internal.dialect.consul;
 

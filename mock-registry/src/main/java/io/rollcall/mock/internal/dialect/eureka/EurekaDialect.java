@@ -31,8 +31,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Eureka's REST protocol: below {@code /eureka/}, as Spring's server has it, and below {@code /eureka/v2/}, as Netflix'
- * does. Threadsafe.
+ * Emulates Eureka's REST API under both {@code /eureka/} (Spring Cloud) and {@code /eureka/v2/} (Netflix). Thread-safe.
  */
 public final class EurekaDialect implements Dialect {
     private static final String ROOT = "/eureka";
@@ -42,7 +41,7 @@ public final class EurekaDialect implements Dialect {
     private final EurekaDocuments json;
     private final EurekaDocuments xml;
 
-    /** @param leases of instances that were not registered through Eureka's protocol */
+    /** @param leases the lease settings for instances that registered through another protocol */
     public EurekaDialect(InstanceStore store, RegistryClock clock, LeaseConfig leases) {
         InstanceInfos infos = new InstanceInfos(leases);
         this.store = store;
@@ -99,7 +98,7 @@ public final class EurekaDialect implements Dialect {
             InstanceInfos.checkJson(info);
         }
         String id = InstanceValidator.legalId(registration.id());
-        // Refused now if a value is illegal, before any fault.
+        // Validate now, so that an invalid request is rejected before a fault is injected.
         registration.request(null);
         return Action.of(registration.service(), id, access -> {
             RegisteredInstance existing = store.find(registration.service(), id).orElse(null);
@@ -112,7 +111,9 @@ public final class EurekaDialect implements Dialect {
         });
     }
 
-    /** A renewal of something newer than what is registered is refused, so that the client registers again. */
+    /**
+     * Renews a lease. If the client has newer data than the registry, a 404 response makes the client register again.
+     */
     private Action renew(DialectRequest request) {
         return ofInstance(request, (access, service, id) -> {
             Optional<RegisteredInstance> registered = store.find(service, id);
@@ -139,7 +140,7 @@ public final class EurekaDialect implements Dialect {
         String value = request.query("value", "");
         EurekaStatus status = EurekaStatus.of(value);
         if (status == EurekaStatus.UNKNOWN && !value.equals(status.name())) {
-            throw RefusedException.invalid("value", value, "a status of Eureka's");
+            throw RefusedException.invalid("value", value, "a Eureka status");
         }
         return changeStatus(request, status, status);
     }
@@ -176,7 +177,7 @@ public final class EurekaDialect implements Dialect {
                                                 metadata.put(key, String.valueOf(values.peekFirst()))))));
     }
 
-    /** Changes an instance; 404 if there is none. */
+    /** An update to one instance. The route responds with status 404 if the instance is unknown. */
     private interface Change {
         UpdateResult apply(StoreAccess access, String service, String id);
     }
@@ -188,7 +189,7 @@ public final class EurekaDialect implements Dialect {
                 service, id, access -> Reply.empty(change.apply(access, service, id) == UpdateResult.DONE ? 200 : 404));
     }
 
-    /** The service that has an instance, of those whose name is the application's in whatever case. */
+    /** Finds the service that contains the instance, matching the application name case-insensitively. */
     private String serviceOf(String app, String id) {
         String usual = app.toLowerCase(Locale.ROOT);
         return store.find(usual, id).isPresent()

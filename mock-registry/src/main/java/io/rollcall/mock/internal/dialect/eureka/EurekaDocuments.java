@@ -4,7 +4,7 @@ import io.rollcall.mock.internal.dialect.Reply;
 import java.util.List;
 import java.util.Map;
 
-/** The documents that clients read, in one format. Threadsafe. */
+/** Renders Eureka responses in either JSON or XML. Thread-safe. */
 interface EurekaDocuments {
 
     Reply instance(Listed instance);
@@ -12,10 +12,10 @@ interface EurekaDocuments {
     Reply application(String name, List<Listed> instances);
 
     /**
-     * Several applications.
+     * Renders a list of applications.
      *
-     * @param version {@code 1}, or {@code -1} for a part that has no changes of its own
-     * @param hash of all that is registered; clients compare it with what they know
+     * @param version {@code 1}, or {@code -1} for a partial list that does not support deltas
+     * @param hash the hash of all instances, which clients compare with the hash of their local copy
      */
     Reply applications(String version, String hash, Map<String, List<Listed>> applications);
 }

@@ -4,15 +4,14 @@ import io.rollcall.mock.instance.RegisteredStatus;
 import java.util.Arrays;
 import java.util.function.Predicate;
 
-/** The statuses of Eureka, each with its equivalent in this registry. */
+/** The Eureka statuses and their Rollcall equivalents. */
 enum EurekaStatus {
     UP(RegisteredStatus.UP),
     DOWN(RegisteredStatus.DOWN),
     STARTING(RegisteredStatus.STARTING),
     OUT_OF_SERVICE(RegisteredStatus.DRAINING),
     /**
-     * Also stands for unknown texts from clients; stored in addition to the status, because no other status is
-     * equivalent.
+     * Also used for unrecognized strings. Rollcall has no equivalent status, so this value is stored in the metadata.
      */
     UNKNOWN(RegisteredStatus.DOWN);
 
@@ -38,12 +37,15 @@ enum EurekaStatus {
         return Arrays.stream(values()).filter(condition).findFirst().orElse(UNKNOWN);
     }
 
-    /** Whether it is one of the two between which only operators change an instance. */
+    /** Returns whether this status is UP or OUT_OF_SERVICE. Only an operator can switch between those statuses. */
     boolean isOperators() {
         return this == UP || this == OUT_OF_SERVICE;
     }
 
-    /** Whether overrides do not apply to an instance with this status, because it reports that it cannot serve. */
+    /**
+     * Returns whether this status takes precedence over an operator's override, because the instance cannot serve
+     * requests.
+     */
     boolean isOwnWord() {
         return this == DOWN || this == STARTING;
     }

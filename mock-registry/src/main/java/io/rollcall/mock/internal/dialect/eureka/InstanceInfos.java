@@ -22,10 +22,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Instances as Eureka describes them, in JSON; {@link XmlText} turns that into XML and back. Fields that this registry
- * does not have are stored in {@link #KEPT}. Immutable.
+ * Converts between registered instances and Eureka's InstanceInfo JSON. {@link XmlText} converts that JSON to and from
+ * XML. Eureka-specific fields are stored through {@link #KEPT}. Immutable.
  *
- * @param leases the default leases of instances
+ * @param leases the default lease settings
  */
 record InstanceInfos(LeaseConfig leases) {
     static final KeptFields KEPT = new KeptFields("eureka.");
@@ -47,18 +47,18 @@ record InstanceInfos(LeaseConfig leases) {
             "{\"@class\":\"com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo\",\"name\":\"MyOwn\"}";
     private static final int DEFAULT_DURATION = 90;
     private static final int DEFAULT_RENEWAL = 30;
-    /** The classes of data centers that Netflix' client knows; others cannot be read. */
+    /** Matches the data center classes that the Netflix client can deserialize. */
     private static final Pattern DATA_CENTER_CLASS = Pattern.compile("com\\.netflix\\.appinfo\\.[A-Za-z$]+");
 
     private static final Set<String> DATA_CENTERS = Set.of("MyOwn", "Netflix", "Amazon");
 
-    /** Refuses JSON that Eureka could not read. Its XML is read in another way. */
+    /** Rejects JSON that a real Eureka server could not parse. These checks do not apply to XML. */
     static void checkJson(JsonNode info) {
         JsonNode dataCenter = info.path(DATA_CENTER);
         if (!DATA_CENTER_CLASS.matcher(dataCenter.path("@class").asString("")).matches()
                 || !DATA_CENTERS.contains(dataCenter.path("name").asString(""))
                 || !Set.of("@class", "name", "metadata").containsAll(dataCenter.propertyNames())) {
-            throw RefusedException.invalid(DATA_CENTER, dataCenter, "an object with a @class and a name of Eureka's");
+            throw RefusedException.invalid(DATA_CENTER, dataCenter, "an object with a @class and a name that Eureka knows");
         }
         JsonNode metadata = info.path("metadata");
         if (!metadata.isObject() && !metadata.isMissingNode() && !metadata.isNull()) {
@@ -67,7 +67,7 @@ record InstanceInfos(LeaseConfig leases) {
         DialectJson.integer(info, "countryId", 1);
     }
 
-    /** The registration in {@code info}, which is of this application. */
+    /** Parses a registration and checks that it belongs to the application {@code app}. */
     static Registration read(String app, JsonNode info) {
         String host = required(info, "hostName");
         String address = required(info, ADDRESS);
@@ -79,7 +79,7 @@ record InstanceInfos(LeaseConfig leases) {
             throw RefusedException.invalid(DATA_CENTER, null, "an object with a name");
         }
         String vip = DialectJson.text(info, VIP, "");
-        // Eureka knows applications in upper case; the address by which they are called has the name as it was given.
+        // Eureka upper-cases application names, but the VIP address preserves the original case.
         String service = vip.equalsIgnoreCase(named) ? vip : named.toLowerCase(Locale.ROOT);
         return new Registration(service, DialectJson.text(info, ID, host), host, address, Ports.read(info), info);
     }
@@ -87,14 +87,14 @@ record InstanceInfos(LeaseConfig leases) {
     private static String required(JsonNode info, String field) {
         String value = DialectJson.text(info, field, "");
         if (value.isEmpty()) {
-            throw RefusedException.invalid(field, null, "a text that is not empty");
+            throw RefusedException.invalid(field, null, "a non-empty string");
         }
         return value;
     }
 
     record Registration(String service, String id, String host, String address, Ports ports, JsonNode info) {
 
-        /** @param existing the instance that is registered with this id, whose overridden status remains */
+        /** @param existing the registered instance with the same ID, whose status override is preserved */
         RegistrationRequest request(@Nullable RegisteredInstance existing) {
             RegistrationRequest.Builder builder = RegistrationRequest.of(
                             service, host, InstanceValidator.port(ports.used()))
@@ -116,7 +116,7 @@ record InstanceInfos(LeaseConfig leases) {
 
         private void addMetadata(RegistrationRequest.Builder builder) {
             for (Map.Entry<String, JsonNode> entry : info.path("metadata").properties()) {
-                // The class of an empty map is not an entry.
+                // Skip Jackson's @class marker, which is not a metadata entry.
                 if (!entry.getKey().startsWith("@") && entry.getValue().isValueNode()) {
                     KEPT.addMetadata(builder, entry.getKey(), entry.getValue().asString("null"));
                 }
@@ -138,7 +138,7 @@ record InstanceInfos(LeaseConfig leases) {
             EurekaStatus status = reported.isOwnWord()
                     ? reported
                     : override == EurekaStatus.UNKNOWN ? known(existing).orElse(reported) : override;
-            // Rollcall's Eureka backend drains as DOWN with this mark.
+            // Rollcall's Eureka backend reports draining as DOWN plus this metadata entry.
             boolean drains = status == EurekaStatus.DOWN
                     && info.path("metadata").path("rollcall.draining").asBoolean(false);
             RegisteredStatus here = drains ? RegisteredStatus.DRAINING : status.status();
@@ -147,18 +147,24 @@ record InstanceInfos(LeaseConfig leases) {
             KEPT.keep(builder, STATUS, status.name(), EurekaStatus.of(here).name());
         }
 
-        /** Between UP and OUT_OF_SERVICE, only operators change a status: a server keeps what it knows. */
+        /**
+         * Like Eureka, keeps a stored UP or OUT_OF_SERVICE status, because only an operator can switch between those
+         * statuses.
+         */
         private static Optional<EurekaStatus> known(@Nullable RegisteredInstance existing) {
             return Optional.ofNullable(existing).map(InstanceInfos::status).filter(EurekaStatus::isOperators);
         }
 
-        /** Empty if it was not sent; 0 if it is no number. */
+        /** Returns the client's lastDirtyTimestamp, an empty string if it is absent, or 0 if it is not a number. */
         private String dirtyTimestamp() {
             String sent = DialectJson.text(info, DIRTY, "");
             return sent.isEmpty() || sent.matches("[0-9]{1,18}") ? sent : "0";
         }
 
-        /** Whether {@code existing} was changed later, as its client says: Eureka then keeps it. */
+        /**
+         * Returns whether {@code existing} has a newer lastDirtyTimestamp. In that case, Eureka keeps the existing
+         * instance.
+         */
         boolean isOlderThan(RegisteredInstance existing) {
             String own = dirtyTimestamp();
             String known = KEPT.get(existing, DIRTY, "");
@@ -176,12 +182,14 @@ record InstanceInfos(LeaseConfig leases) {
                 KEPT.get(instance, STATUS, EurekaStatus.of(instance.status()).name()));
     }
 
-    /** Whether an operator has set its status. */
+    /** Returns whether an operator has overridden the instance's status. */
     static boolean isOverridden(RegisteredInstance instance) {
         return !KEPT.get(instance, OVERRIDE, "").isEmpty();
     }
 
-    /** An instance with another status, and another override; {@link EurekaStatus#UNKNOWN} is none. */
+    /**
+     * Returns a copy of the instance with a new status and override. {@link EurekaStatus#UNKNOWN} removes the override.
+     */
     static RegisteredInstance with(
             RegisteredInstance instance, EurekaStatus status, EurekaStatus override, @Nullable String dirtyTimestamp) {
         RegisteredStatus here = status.status();
@@ -200,18 +208,21 @@ record InstanceInfos(LeaseConfig leases) {
         });
     }
 
-    /** Whether clients that ask for this virtual address get the instance. */
+    /** Returns whether the instance has the given VIP address. */
     static boolean hasAddress(RegisteredInstance instance, String address, boolean secure) {
         String all = echoed(instance, secure ? SECURE_VIP : VIP, instance.serviceName());
         return List.of(all.split(",", -1)).contains(address);
     }
 
-    /** What its client sent; {@code otherwise} if the instance was registered through another protocol. */
+    /**
+     * Returns a field that the Eureka client sent, or {@code otherwise} if the instance registered through another
+     * protocol.
+     */
     private static String echoed(RegisteredInstance instance, String field, String otherwise) {
         return KEPT.get(instance, field, instance.metadata().containsKey(KEPT.key(ID)) ? "" : otherwise);
     }
 
-    /** An instance as Eureka's clients read it. */
+    /** Renders an instance as Eureka's InstanceInfo JSON. */
     ObjectNode info(Listed listed) {
         RegisteredInstance instance = listed.instance();
         String scheme = instance.secure() ? "https" : "http";
@@ -225,7 +236,7 @@ record InstanceInfos(LeaseConfig leases) {
                 .put(ADDRESS, KEPT.get(instance, ADDRESS, instance.ip()))
                 .put(STATUS, status(instance).name());
         String override = KEPT.get(instance, OVERRIDE, EurekaStatus.UNKNOWN.name());
-        // Eureka's own clients disagree on the name.
+        // Eureka's clients disagree on the spelling of this field, so write both spellings.
         info.put(OVERRIDE, override).put("overriddenstatus", override);
         Ports.of(KEPT.get(instance, PORTS, ""), instance).write(info);
         info.put("countryId", 1).set(DATA_CENTER, dataCenter(instance));
@@ -267,7 +278,7 @@ record InstanceInfos(LeaseConfig leases) {
                 .put("serviceUpTimestamp", instance.timestamp());
     }
 
-    /** Eureka's own clients refuse the whole list if this is no int. */
+    /** Eureka's clients reject the whole list if this value overflows an int. */
     private static long seconds(Duration ttl) {
         return Math.min(Integer.MAX_VALUE, Math.max(1, ttl.toSeconds()));
     }

@@ -3,13 +3,13 @@ package io.rollcall.mock.internal.dialect.eureka;
 import io.rollcall.mock.instance.RegisteredInstance;
 
 /**
- * An instance in a list.
+ * An entry in Eureka's full list or delta list.
  *
- * @param action what has last happened to it
+ * @param action the most recent change to the instance
  */
 record Listed(RegisteredInstance instance, Action action) {
 
-    /** What can happen to an instance, as Eureka calls it. */
+    /** Eureka's action types. */
     enum Action {
         ADDED,
         MODIFIED,

@@ -17,11 +17,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The list of all instances, and what has changed within the last three minutes. Changes are found by comparing what is
- * registered now with what was when a list was last asked for, so they cost nothing in a registry without Eureka's
- * clients. A client that has missed a change notices a different hash, and reads the whole list.
+ * Builds Eureka's full instance list and its delta list, which covers the last three minutes. The delta is computed on
+ * demand by comparing the store with its state at the previous request. A client that misses a change detects a hash
+ * mismatch and fetches the full list.
  *
- * <p>Threadsafe; guarded by its monitor. All clients poll, and most responses reuse the previous bytes.
+ * <p>Thread-safe: all state is guarded by this object's monitor. The rendered full list is cached until the next
+ * change.
  */
 final class Listing {
     private static final long RETENTION = Duration.ofMinutes(3).toNanos();
@@ -30,9 +31,9 @@ final class Listing {
     private final InstanceQueries store;
     private final RegistryClock clock;
     private final Map<String, Snapshot> known = new HashMap<>();
-    /** By service and instance, the newest last. */
+    /** The latest change to each instance, oldest first. */
     private final Map<String, Change> changes = new LinkedHashMap<>();
-    /** The whole list in each format, until the next change. */
+    /** The rendered full list in each format. Any change clears this cache. */
     private final Map<EurekaDocuments, Reply> full = new HashMap<>();
 
     private record Change(Listed listed, long at) {}
@@ -42,7 +43,7 @@ final class Listing {
         this.clock = clock;
     }
 
-    /** All applications. */
+    /** Returns the full list of applications. */
     synchronized Reply full(EurekaDocuments documents) {
         refresh();
         return full.computeIfAbsent(
@@ -51,7 +52,7 @@ final class Listing {
                         .written());
     }
 
-    /** The recent changes. */
+    /** Returns the changes of the last three minutes. */
     synchronized Reply delta(EurekaDocuments documents) {
         refresh();
         Map<String, List<Listed>> applications = new TreeMap<>();
@@ -59,7 +60,7 @@ final class Listing {
         return documents.applications("1", hash(known.values()), applications);
     }
 
-    /** The instances of these services by application, whose name is the service's in upper case. */
+    /** Groups instances by Eureka application name, which is the service name in upper case. */
     static Map<String, List<Listed>> applications(Iterable<Snapshot> services) {
         Map<String, List<Listed>> applications = new TreeMap<>();
         services.forEach(service -> service.instances().forEach(instance -> add(applications, Listed.added(instance))));
@@ -71,7 +72,7 @@ final class Listing {
         applications.computeIfAbsent(name, application -> new ArrayList<>()).add(listed);
     }
 
-    /** How many instances have each status, such as {@code DOWN_1_UP_3_}. */
+    /** Computes Eureka's hash code, which counts the instances per status, as in {@code DOWN_1_UP_3_}. */
     static String hash(Iterable<Snapshot> services) {
         Map<String, Integer> counts = new TreeMap<>();
         services.forEach(service -> service.instances()

@@ -9,14 +9,14 @@ import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The two ports of an instance, of which only enabled ones are used. Immutable. */
+/** The plain and secure ports of a Eureka instance. Each port can be disabled. Immutable. */
 record Ports(Port plain, Port secure) {
     private static final int DEFAULT_PLAIN = 7001;
     private static final int DEFAULT_SECURE = 7002;
     private static final int HTTPS = 443;
     private static final Pattern TEXT = Pattern.compile("(-?[0-9]{1,10})/(true|false) (-?[0-9]{1,10})/(true|false)");
 
-    /** @param number as the client sent it; not always one that exists */
+    /** @param number the port number as the client sent it, which may be out of range */
     record Port(int number, boolean enabled) {
         private static Port read(JsonNode info, String field, int otherwise) {
             JsonNode port = info.path(field);
@@ -42,12 +42,12 @@ record Ports(Port plain, Port secure) {
         }
     }
 
-    /** @throws RefusedException if Eureka could not read them */
+    /** @throws RefusedException if a real Eureka server could not parse the ports */
     static Ports read(JsonNode info) {
         return new Ports(Port.read(info, "port", DEFAULT_PLAIN), Port.read(info, "securePort", DEFAULT_SECURE));
     }
 
-    /** @param text as {@link #text()} returned it; otherwise the ports are those of {@code instance} */
+    /** @param text the result of {@link #text()}; for any other string, the ports are derived from {@code instance} */
     static Ports of(String text, RegisteredInstance instance) {
         Matcher ports = TEXT.matcher(text);
         return ports.matches()
@@ -67,7 +67,7 @@ record Ports(Port plain, Port secure) {
         return secure.enabled;
     }
 
-    /** The port that clients call. */
+    /** Returns the port that clients call. */
     int used() {
         return (isSecure() ? secure : plain).number;
     }

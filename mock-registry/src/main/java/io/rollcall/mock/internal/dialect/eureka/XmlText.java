@@ -22,12 +22,12 @@ import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
 
 /**
- * Reads and writes XML as the JSON that Eureka has for the same: {@code @name} is an attribute and {@code $} the text
- * beside attributes. Documents with a DTD or an entity of their own are refused. For one thread.
+ * Converts between Eureka's XML and JSON formats. In the JSON format, {@code @name} is an attribute and {@code $} is
+ * the element's text. Documents with a DTD or custom entities are rejected. Not thread-safe.
  */
 final class XmlText {
     private static final int MAX_DEPTH = 16;
-    /** What is an element's name for every parser. */
+    /** Matches element names that every XML parser accepts. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9._-]*");
 
     private static final XMLInputFactory READERS = readers();
@@ -51,13 +51,13 @@ final class XmlText {
     }
 
     /**
-     * The content of a document's root element.
+     * Parses an XML document and returns the content of its root element.
      *
-     * @throws RefusedException if it is no such document
+     * @throws RefusedException if the document is malformed
      */
     static ObjectNode object(byte[] body) {
         try {
-            // As text: the JDK's parser prints what it finds wrong with bytes.
+            // Decode first, because the JDK's parser prints encoding errors to standard error.
             XMLStreamReader reader = READERS.createXMLStreamReader(new StringReader(ClientText.decoded(body)));
             while (reader.next() != XMLStreamConstants.START_ELEMENT) {
                 if (reader.getEventType() == XMLStreamConstants.DTD) {
@@ -76,7 +76,7 @@ final class XmlText {
 
     private static RefusedException refused() {
         return RefusedException.invalid(
-                "body", "another text", "one XML element without a DTD, at most " + MAX_DEPTH + " levels deep");
+                "body", "malformed", "one XML element without a DTD, at most " + MAX_DEPTH + " levels deep");
     }
 
     private static JsonNode read(XMLStreamReader reader, int depth) throws XMLStreamException {
@@ -109,7 +109,7 @@ final class XmlText {
 
     static void write(OutputStream to, Consumer<XmlText> content) {
         run(() -> {
-            // The JDK's writer writes single bytes.
+            // Buffer the output, because the JDK's XML writer writes one byte at a time.
             XMLStreamWriter writer =
                     WRITERS.createXMLStreamWriter(new BufferedOutputStream(to), StandardCharsets.UTF_8.name());
             content.accept(new XmlText(writer));
@@ -139,7 +139,7 @@ final class XmlText {
         return text.replace('\uFFFE', '\uFFFD').replace('\uFFFF', '\uFFFD');
     }
 
-    /** An element; what has a name that no element can have is left out. */
+    /** Writes an element, or skips it if the name is not a valid XML name. */
     void element(String name, JsonNode content) {
         if (!NAME.matcher(name).matches()) {
             return;

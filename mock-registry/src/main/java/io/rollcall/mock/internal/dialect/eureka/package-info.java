@@ -1,4 +1,4 @@
-/** Eureka's REST protocol, version 2, in JSON and XML. */
+/** Emulates Eureka's REST API, version 2, in JSON and XML. Start with {@code EurekaDialect}. */
 @NullMarked
 package io.rollcall.mock.internal.dialect.eureka;
 

@@ -29,18 +29,18 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The HTTP API of Nacos for services, for its client 1.x and plain HTTP clients. Clients from 2.0 on use gRPC, which is
- * not supported. Threadsafe.
+ * Emulates the Nacos naming API over HTTP, for Nacos 1.x clients and plain HTTP clients. Nacos 2.0 and later clients
+ * use gRPC, which is not supported. Thread-safe.
  *
- * @param store what is registered
- * @param clock the registry's
+ * @param store the registered instances
+ * @param clock the registry's clock
  */
 public record NacosDialect(InstanceStore store, RegistryClock clock) implements Dialect {
     private static final int BEAT_DONE = 10_200;
     private static final int BEAT_UNKNOWN = 20_404;
     private static final int NOT_FOUND = 20_004;
     private static final int HEARTBEAT_UNKNOWN = 21_003;
-    /** How often clients are to ask for a list, in milliseconds: often, since nothing is pushed to them. */
+    /** The polling interval for clients, in milliseconds. The interval is short because this emulation has no push. */
     private static final int CACHE_MILLIS = 1_000;
 
     private static final int MAX_PAGE = 10_000;
@@ -93,7 +93,7 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
         return result(0, "success", "ok");
     }
 
-    /** From version 2 on every response is a result with a code. */
+    /** API versions 2 and 3 wrap every response in an envelope with a result code. */
     private static Reply result(int code, String message, @Nullable Object data) {
         ObjectNode result = DialectJson.object().put("code", code).put("message", message);
         if (data instanceof ObjectNode object) {
@@ -108,7 +108,7 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
         return asResult ? result(0, "success", json) : Reply.json(200, DialectJson.bytes(json));
     }
 
-    /** Returns the password as the token for later requests, which then check it. */
+    /** Returns the password as the access token. The registry validates the token on later requests. */
     private static Action login(Parameters parameters) {
         String password = parameters.get("password", "any");
         return Action.ofAll(access -> reply(
@@ -159,7 +159,7 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
         Parameters parameters = sent.withFieldsOf("beat");
         return of(parameters, (access, service, id) -> {
             boolean done = access.renew(service, id) == UpdateResult.DONE;
-            if (!done && !parameters.get("beat", "").isEmpty()) { // It describes the whole instance.
+            if (!done && !parameters.get("beat", "").isEmpty()) { // A full beat can register the instance.
                 access.register(NacosInstances.read(Place.of(parameters), parameters));
                 done = true;
             }
@@ -174,7 +174,7 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
         });
     }
 
-    /** Does something with the instance that a request is about, if it is registered. */
+    /** An operation on the instance that a request identifies. */
     private interface Step {
         Reply perform(StoreAccess access, String service, String id);
     }
@@ -185,7 +185,7 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
         return Action.of(place.service(), id, access -> step.perform(access, place.service(), id));
     }
 
-    /** Clients know an instance by its address; here it may have another id if another protocol has registered it. */
+    /** Finds the instance ID for an address. An instance that registered through another protocol may have any ID. */
     private String idOf(Place place, Parameters parameters) {
         String ip = parameters.required("ip");
         int port = NacosInstances.port(parameters);
@@ -255,7 +255,7 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
                 }));
     }
 
-    /** The list of version 3, which is nothing but the instances, and of one cluster unless others are named. */
+    /** Lists instances for API version 3, which returns a plain array and defaults to the DEFAULT cluster. */
     private Action hosts(Parameters parameters) {
         Place place = Place.of(parameters);
         String clusters = parameters.get("clusterName", Place.DEFAULT_CLUSTER);
@@ -275,9 +275,9 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
     }
 
     /**
-     * Disabled instances are in no list.
+     * Renders the matching instances, skipping disabled instances.
      *
-     * @param clusters their names with commas; those of all clusters if there is no name
+     * @param clusters comma-separated cluster names, or an empty string for all clusters
      */
     private static Stream<ObjectNode> hosts(Place place, Snapshot service, String clusters, boolean healthyOnly) {
         List<String> wanted =

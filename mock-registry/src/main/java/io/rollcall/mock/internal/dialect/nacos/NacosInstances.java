@@ -13,15 +13,15 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Instances as Nacos describes them. */
+/** Converts between registered instances and the Nacos instance format. */
 final class NacosInstances {
     private static final String EPHEMERAL = "ephemeral";
-    /** What a weight of 1 is here. */
+    /** The Rollcall weight that corresponds to a Nacos weight of 1. */
     private static final int WEIGHT = 100;
 
     private static final int MAX_WEIGHT = 10_000;
     private static final String GIVEN_WEIGHT = "givenWeight";
-    /** After which time without a heartbeat an instance is unhealthy, and after which it is removed. */
+    /** The metadata key for the time without a heartbeat after which Nacos marks an instance as unhealthy. */
     private static final String UNHEALTHY_AFTER = "preserved.heart.beat.timeout";
 
     private static final String REMOVED_AFTER = "preserved.ip.delete.timeout";
@@ -63,7 +63,7 @@ final class NacosInstances {
         return parameters.flag("healthy", true) ? RegisteredStatus.UP : RegisteredStatus.DOWN;
     }
 
-    /** Either JSON or {@code key=value,key=value}. */
+    /** Parses metadata given as either JSON or {@code key=value,key=value}. */
     private static JsonNode metadata(String text) {
         if (text.startsWith("{")) {
             return DialectJson.object(text.getBytes(StandardCharsets.UTF_8));
@@ -90,12 +90,12 @@ final class NacosInstances {
         }
     }
 
-    /** Here weights are whole numbers. One above 0 stays so. */
+    /** Converts a Nacos weight to an integer Rollcall weight. Rounding up keeps a small positive weight above 0. */
     private static long weightHere(String text) {
         return Math.min(InstanceValidator.MAX_WEIGHT, (long) Math.ceil(WEIGHT * Double.parseDouble(text)));
     }
 
-    /** As the client gave it, unless it was changed through another protocol since. */
+    /** Returns the weight that the Nacos client sent, unless another protocol has changed the weight since. */
     private static double weight(RegisteredInstance instance) {
         String weight = instance.metadata().getOrDefault("weight", Integer.toString(WEIGHT));
         String given = Place.KEPT.get(instance, GIVEN_WEIGHT, "");
@@ -109,13 +109,13 @@ final class NacosInstances {
         return Duration.ofMillis(millis.matches("[1-9][0-9]{0,9}") ? Long.parseLong(millis) : otherwise);
     }
 
-    /** How often the client is to send heartbeats, in milliseconds. */
+    /** Returns the instance's heartbeat interval, in milliseconds. */
     static long heartbeat(RegisteredInstance instance) {
         String millis = instance.metadata().getOrDefault(HEARTBEAT, "");
         return millis.matches("[1-9][0-9]{0,9}") ? Long.parseLong(millis) : 5_000;
     }
 
-    /** Whether calls may go to an instance. */
+    /** Returns whether Nacos would report the instance as healthy. */
     static boolean isHealthy(RegisteredInstance instance, boolean isOverdue) {
         boolean serves = instance.status() == RegisteredStatus.UP || instance.status() == RegisteredStatus.DRAINING;
         return serves && !isOverdue;

@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/** The parameters of a request: those of its query, and those of its form, which may be in the body. Immutable. */
+/** The combined query and form parameters of a Nacos request. Immutable. */
 record Parameters(DialectRequest request, Map<String, String> form) {
     private static final int MAX_FIELDS = 100;
 
@@ -29,7 +29,7 @@ record Parameters(DialectRequest request, Map<String, String> form) {
         return fields;
     }
 
-    /** These, and behind them the fields of the JSON object in the parameter {@code name}, if there is one. */
+    /** Adds the fields of the JSON object in the parameter {@code name}. Existing parameters take precedence. */
     Parameters withFieldsOf(String name) {
         Map<String, String> all = new HashMap<>(form);
         DialectJson.object(get(name, "{}").getBytes(StandardCharsets.UTF_8))
@@ -49,13 +49,13 @@ record Parameters(DialectRequest request, Map<String, String> form) {
         }
     }
 
-    /** A parameter; {@code otherwise} if it is missing or empty. */
+    /** Returns a parameter, or {@code otherwise} if the parameter is absent or empty. */
     String get(String name, String otherwise) {
         String value = request.query(name, form.getOrDefault(name, ""));
         return value.isEmpty() ? otherwise : value;
     }
 
-    /** @throws RefusedException if it is missing or empty */
+    /** @throws RefusedException if the parameter is absent or empty */
     String required(String name) {
         String value = get(name, "");
         if (value.isEmpty()) {

@@ -8,10 +8,10 @@ import io.rollcall.mock.internal.dialect.KeptFields;
 import java.util.regex.Pattern;
 
 /**
- * Where a service is. Here a service has one list for all groups and namespaces; what was not registered through Nacos'
- * protocol is in the default ones.
+ * Identifies a Nacos service by name, group and namespace. The store keeps one instance list for all groups and
+ * namespaces of a service. Instances from other protocols belong to the default group and namespace.
  *
- * @param service its name, without the group
+ * @param service the service name without the group prefix
  */
 record Place(String service, String group, String namespace) {
     static final KeptFields KEPT = new KeptFields("nacos.");
@@ -24,7 +24,7 @@ record Place(String service, String group, String namespace) {
     private static final String DEFAULT_NAMESPACE = "public";
     static final String DEFAULT_CLUSTER = "DEFAULT";
 
-    /** From a service's name, which may begin with the group. */
+    /** Parses the {@code serviceName} parameter, which may have a group prefix. */
     static Place of(Parameters parameters) {
         String name = parameters.required("serviceName");
         int separator = name.indexOf(SEPARATOR);
@@ -42,7 +42,7 @@ record Place(String service, String group, String namespace) {
         return name;
     }
 
-    /** The place of all services of a group. */
+    /** Parses only the group and namespace, for requests that list services. */
     static Place ofGroup(Parameters parameters) {
         return new Place("", parameters.get(GROUP, DEFAULT_GROUP), parameters.get(NAMESPACE, DEFAULT_NAMESPACE));
     }
@@ -55,7 +55,7 @@ record Place(String service, String group, String namespace) {
         return KEPT.get(instance, CLUSTER, DEFAULT_CLUSTER);
     }
 
-    /** The name as clients know it. */
+    /** Returns the name in the Nacos format, {@code group@@service}. */
     String fullName() {
         return group + SEPARATOR + service;
     }
@@ -65,7 +65,7 @@ record Place(String service, String group, String namespace) {
                 && KEPT.get(instance, NAMESPACE, DEFAULT_NAMESPACE).equals(namespace);
     }
 
-    /** The id that an instance has here: without further words the one that every protocol gives it. */
+    /** Derives the instance ID. In the default group, namespace and cluster, the ID equals Rollcall's default ID. */
     String idHere(String ip, int port, String cluster) {
         String id = service + "-" + ip + "-" + port;
         boolean isDefault =

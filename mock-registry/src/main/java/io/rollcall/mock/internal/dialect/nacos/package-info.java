@@ -1,4 +1,6 @@
-/** Nacos' HTTP APIs for services: versions 1 and 2, and that of version 3 for clients. */
+/**
+ * Emulates the Nacos naming API, versions 1 and 2, and the client API of version 3. Start with {@code NacosDialect}.
+ */
 @NullMarked
 package io.rollcall.mock.internal.dialect.nacos;
 
