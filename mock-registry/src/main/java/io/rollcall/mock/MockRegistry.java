@@ -12,9 +12,9 @@ import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.internal.data.DataDirectory;
 import io.rollcall.mock.internal.data.RegistryData;
 import io.rollcall.mock.internal.fault.FaultPlan;
-import io.rollcall.mock.internal.http.RegistryConfig;
+import io.rollcall.mock.internal.routes.RegistryConfig;
 import io.rollcall.mock.internal.journal.RequestJournal;
-import io.rollcall.mock.internal.store.DrainOrders;
+import io.rollcall.mock.internal.store.DrainedInstances;
 import io.rollcall.mock.internal.store.InstanceStore;
 import io.rollcall.mock.internal.store.Origin;
 import io.rollcall.mock.internal.store.UpdateResult;
@@ -283,7 +283,7 @@ public final class MockRegistry implements AutoCloseable {
      * @return false if the instance is not registered
      */
     public boolean drain(String service, String instanceId, boolean now) {
-        DrainOrders drains = current.store().drains();
+        DrainedInstances drains = current.store().drains();
         RegisteredStatus status = now ? RegisteredStatus.DRAINING : RegisteredStatus.UP;
         boolean found = added.setStatus(current.store(), service, instanceId, status)
                 || (now ? drains.drain(service, instanceId) : drains.resume(service, instanceId));

@@ -4,8 +4,8 @@ import io.rollcall.mock.clock.RegistryClock;
 import io.rollcall.mock.instance.InstanceSource;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.internal.check.Require;
-import io.rollcall.mock.internal.http.RegistryConfig;
-import io.rollcall.mock.internal.http.ServerIdentity;
+import io.rollcall.mock.internal.routes.RegistryConfig;
+import io.rollcall.mock.internal.server.ServerIdentity;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -145,8 +145,8 @@ public final class MockRegistryBuilder {
      * Sets how long a subscriber may stop reading before the registry closes its connection. The registry checks this
      * timeout each time a keep-alive comment is due. The default is 30 seconds.
      */
-    public MockRegistryBuilder streamPatience(Duration duration) {
-        config.streamPatience = positive("streamPatience", duration);
+    public MockRegistryBuilder streamStallTimeout(Duration duration) {
+        config.streamStallTimeout = positive("streamStallTimeout", duration);
         return this;
     }
 
@@ -188,7 +188,7 @@ public final class MockRegistryBuilder {
     /**
      * Sets the timeout for receiving a request's headers, and separately for receiving its body. If sending a response
      * takes longer than this timeout, the client must read at least 64 KiB per second. The registry closes connections
-     * that are too slow. Event streams use {@link #streamPatience} instead. The default is 30 seconds.
+     * that are too slow. Event streams use {@link #streamStallTimeout} instead. The default is 30 seconds.
      *
      * @throws IllegalArgumentException if the timeout is shorter than 1 millisecond or longer than 1 hour
      */

@@ -2,7 +2,7 @@ package io.rollcall.mock;
 
 import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.instance.RegistrationRequest;
-import io.rollcall.mock.internal.http.HttpListener;
+import io.rollcall.mock.internal.server.HttpListener;
 import io.rollcall.mock.upstream.UpstreamInstance;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Headers;

@@ -56,8 +56,12 @@ class ArchitectureTest {
             .consideringOnlyDependenciesInLayers()
             .layer("registry")
             .definedBy("io.rollcall.mock")
+            .layer("routes")
+            .definedBy("io.rollcall.mock.internal.routes")
             .layer("http")
             .definedBy("io.rollcall.mock.internal.http")
+            .layer("server")
+            .definedBy("io.rollcall.mock.internal.server")
             .layer("dialect")
             .definedBy("io.rollcall.mock.internal.dialect..")
             .layer("push")
@@ -68,20 +72,26 @@ class ArchitectureTest {
             .definedBy("io.rollcall.mock.instance")
             .layer("clock")
             .definedBy("io.rollcall.mock.clock")
-            .whereLayer("http")
+            .whereLayer("registry")
+            .mayNotBeAccessedByAnyLayer()
+            .whereLayer("routes")
             .mayOnlyBeAccessedByLayers("registry")
+            .whereLayer("http")
+            .mayOnlyBeAccessedByLayers("routes")
+            .whereLayer("server")
+            .mayOnlyBeAccessedByLayers("registry", "routes", "http")
             .whereLayer("dialect")
-            .mayOnlyBeAccessedByLayers("registry", "http")
+            .mayOnlyBeAccessedByLayers("registry", "routes", "http")
             .whereLayer("push")
-            .mayOnlyBeAccessedByLayers("registry", "http")
+            .mayOnlyBeAccessedByLayers("registry", "routes", "http")
             .whereLayer("store")
-            .mayOnlyBeAccessedByLayers("registry", "http", "dialect", "push");
+            .mayOnlyBeAccessedByLayers("registry", "routes", "http", "dialect", "push");
 
     @ArchTest
     static final ArchRule packagesHaveNoCycles =
-            slices().matching("io.rollcall.mock.(**)").should().beFreeOfCycles();
+            slices().matching("io.rollcall.(**)").should().beFreeOfCycles();
 
-    /** The largest package has an order, too. Nested classes belong to that around them. */
+    /** The classes in the three HTTP packages have no cycles either. A nested class counts as its enclosing class. */
     @ArchTest
     static final ArchRule classesOfHttpPointOneWay =
             slices().assignedFrom(new ClassesOfHttp()).should().beFreeOfCycles();
@@ -111,7 +121,7 @@ class ArchitectureTest {
     private static final class ClassesOfHttp implements SliceAssignment {
         @Override
         public SliceIdentifier getIdentifierOf(JavaClass type) {
-            return type.getPackageName().equals("io.rollcall.mock.internal.http")
+            return type.getPackageName().matches("io\\.rollcall\\.mock\\.internal\\.(server|http|routes)")
                     ? SliceIdentifier.of(type.getName().replaceFirst("\\$.*", ""))
                     : SliceIdentifier.ignore();
         }
@@ -123,7 +133,7 @@ class ArchitectureTest {
     }
 
     /**
-     * What a user of the class can see: its supertypes, and its public and protected fields, constructors and methods.
+     * Checks the supertypes of a class and the signatures of its public and protected members.
      */
     private static final class NameNoInternalType extends ArchCondition<JavaClass> {
         NameNoInternalType() {

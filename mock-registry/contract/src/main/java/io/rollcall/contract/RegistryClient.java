@@ -26,7 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** An HTTP client that validates each response against the OpenAPI contract. Immutable. */
 record RegistryClient(URI registry, Map<String, String> headers) {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final RegistryContract CONTRACT = new RegistryContract();
@@ -89,7 +89,7 @@ record RegistryClient(URI registry, Map<String, String> headers) {
 
     private Answer send(String method, String path, String body, String... further) {
         HttpRequest.Builder request = request(path, further)
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .method(method, body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
         if (!body.isEmpty()) {
             request.header("Content-Type", "application/json");

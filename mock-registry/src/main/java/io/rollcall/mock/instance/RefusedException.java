@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @since 0.1
  */
 public final class RefusedException extends RuntimeException {
-    private static final int SHOWN = 64;
+    private static final int MAX_DISPLAY_LENGTH = 64;
 
     private final Reason reason;
     private final @Nullable String field;
@@ -118,7 +118,7 @@ public final class RefusedException extends RuntimeException {
         if (value == null) {
             return "missing";
         }
-        String printable = ClientText.shown(value.toString(), SHOWN);
+        String printable = ClientText.shown(value.toString(), MAX_DISPLAY_LENGTH);
         return printable.isBlank() ? "'" + printable + "'" : printable;
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.cli;
 
+import io.rollcall.cli.terminal.Table;
 import io.rollcall.Rollcall;
 import io.rollcall.RollcallBuilder;
 import io.rollcall.model.InstanceStatus;
@@ -20,7 +21,7 @@ import picocli.CommandLine.Parameters;
         sortOptions = false)
 final class CompareCommand extends ReadingCommand implements Callable<Integer> {
     /** Consul lists its own servers under this service name. They are not part of a migration. */
-    private static final String CONSULS_OWN = "consul";
+    private static final String CONSUL_SERVICE = "consul";
 
     @Parameters(paramLabel = "URL", description = "The URL of the second registry, including any credentials.")
     private String other = "";
@@ -58,7 +59,7 @@ final class CompareCommand extends ReadingCommand implements Callable<Integer> {
                 return new Fleet(
                         rollcall.discoversFrom().get(0),
                         rollcall.services().stream()
-                                .filter(name -> !name.equals(CONSULS_OWN))
+                                .filter(name -> !name.equals(CONSUL_SERVICE))
                                 .flatMap(name -> rollcall.service(name).instances().stream())
                                 .filter(instance -> instance.status() == InstanceStatus.UP)
                                 .toList());

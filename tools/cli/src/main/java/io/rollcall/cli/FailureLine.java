@@ -1,5 +1,6 @@
 package io.rollcall.cli;
 
+import io.rollcall.cli.terminal.CommandFailedException;
 import io.rollcall.loadbalancer.NoInstanceException;
 import io.rollcall.mock.PortUnavailableException;
 import io.rollcall.registry.RegistryException;

@@ -1,5 +1,9 @@
 package io.rollcall.cli;
 
+import io.rollcall.cli.terminal.Output;
+import io.rollcall.cli.terminal.LiveDisplay;
+import io.rollcall.cli.terminal.Table;
+import io.rollcall.cli.terminal.Termination;
 import io.rollcall.gossip.FleetMembers;
 import io.rollcall.gossip.FleetMembers.Row;
 import java.io.IOException;
@@ -26,7 +30,7 @@ import picocli.CommandLine.Option;
 final class GossipCommand implements Callable<Integer> {
     private static final long PERIOD_MILLIS = 500;
     /** A table that is taller than the terminal cannot be redrawn in place. */
-    private static final int MOST_ROWS = 30;
+    private static final int MAX_ROWS = 30;
 
     @Option(
             names = "--join",
@@ -48,21 +52,21 @@ final class GossipCommand implements Callable<Integer> {
         URI fleet = URI.create("gossip://" + (join.matches("[^?]+.*") ? join : "/" + join));
         try (Termination termination = Termination.expected();
                 FleetMembers members = FleetMembers.join(fleet)) {
-            Picture picture = new Picture(output.out());
+            LiveDisplay display = new LiveDisplay(output.out());
             boolean isLive = Ansi.AUTO.enabled() && !output.json();
             do {
                 List<Row> rows = members.rows();
                 if (isLive) {
-                    picture.draw(lines(rows));
+                    display.draw(lines(rows));
                 } else {
-                    printNews(rows);
+                    printIfChanged(rows);
                 }
             } while (!output.isBroken() && !termination.await(PERIOD_MILLIS));
         }
         return 0;
     }
 
-    private void printNews(List<Row> rows) {
+    private void printIfChanged(List<Row> rows) {
         List<String> now = rows.stream()
                 .map(row -> row.name() + row.status() + row.services())
                 .toList();
@@ -75,7 +79,7 @@ final class GossipCommand implements Callable<Integer> {
     private static List<String> lines(List<Row> rows) {
         Table members = new Table("MEMBER", "ADDRESS", "STATUS", "FOR", "SERVICES");
         rows.stream()
-                .limit(MOST_ROWS)
+                .limit(MAX_ROWS)
                 .forEach(row -> members.row(
                         row.name(),
                         row.address(),
@@ -86,8 +90,8 @@ final class GossipCommand implements Callable<Integer> {
                 .flatMap(row -> row.services().stream())
                 .collect(Collectors.groupingBy(service -> service, TreeMap::new, Collectors.counting()));
         List<String> lines = new ArrayList<>(members.lines());
-        if (rows.size() > MOST_ROWS) {
-            lines.add("… " + (rows.size() - MOST_ROWS) + " more");
+        if (rows.size() > MAX_ROWS) {
+            lines.add("… " + (rows.size() - MAX_ROWS) + " more");
         }
         lines.add("");
         lines.add(rows.size() + " members; "

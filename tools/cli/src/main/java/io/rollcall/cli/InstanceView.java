@@ -1,5 +1,6 @@
 package io.rollcall.cli;
 
+import io.rollcall.cli.terminal.Table;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.model.ServiceSnapshot;
@@ -49,7 +50,7 @@ record InstanceView(
             table.row(
                     i.id(),
                     (i.secure() ? "https://" : "") + i.authority(),
-                    i.status() + onTrust(snapshot.unconfirmed(), i.id()),
+                    i.status() + unconfirmedSuffix(snapshot.unconfirmed(), i.id()),
                     orDash(i.version()),
                     orDash(i.env()),
                     orDash(i.zone()),
@@ -60,7 +61,7 @@ record InstanceView(
         return table;
     }
 
-    private static String onTrust(UnconfirmedInstances unconfirmed, String id) {
+    private static String unconfirmedSuffix(UnconfirmedInstances unconfirmed, String id) {
         if (unconfirmed.suspects().contains(id)) {
             return " (suspect)";
         }

@@ -2,6 +2,7 @@ package io.rollcall.cli;
 
 import static java.util.stream.Collectors.groupingBy;
 
+import io.rollcall.cli.terminal.Table;
 import io.rollcall.Rollcall;
 import io.rollcall.model.Metadata;
 import java.util.List;

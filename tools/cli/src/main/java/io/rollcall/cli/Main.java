@@ -2,6 +2,7 @@ package io.rollcall.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rollcall.cli.terminal.LogLevel;
 import io.rollcall.cli.demo.DemoCommand;
 import io.rollcall.cli.demo.DemoInstanceCommand;
 import java.io.PrintWriter;

@@ -1,5 +1,6 @@
 package io.rollcall.cli;
 
+import io.rollcall.cli.terminal.Output;
 import picocli.CommandLine.Mixin;
 
 /** The base class for commands that read from a registry. */

@@ -1,5 +1,7 @@
 package io.rollcall.cli;
 
+import io.rollcall.cli.terminal.Output;
+import io.rollcall.cli.terminal.Termination;
 import io.rollcall.Rollcall;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration;

@@ -1,5 +1,9 @@
 package io.rollcall.cli;
 
+import io.rollcall.cli.terminal.Output;
+import io.rollcall.cli.terminal.LogLevel;
+import io.rollcall.cli.terminal.Termination;
+import io.rollcall.cli.terminal.CommandFailedException;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.MockRegistryBuilder;
 import java.io.BufferedOutputStream;

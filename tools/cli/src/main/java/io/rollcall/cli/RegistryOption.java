@@ -1,5 +1,6 @@
 package io.rollcall.cli;
 
+import io.rollcall.cli.terminal.CommandFailedException;
 import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
 import io.rollcall.RollcallBuilder;
@@ -48,8 +49,8 @@ final class RegistryOption {
 
     /** Connects with long timeouts, because the first TLS request in a new JVM can take several seconds. */
     Rollcall connect() {
-        Duration patience = Duration.ofSeconds(20);
-        return builder().requestTimeout(patience).lookupTimeout(patience).build();
+        Duration timeout = Duration.ofSeconds(20);
+        return builder().requestTimeout(timeout).lookupTimeout(timeout).build();
     }
 
     /**

@@ -1,5 +1,8 @@
 package io.rollcall.cli;
 
+import io.rollcall.cli.terminal.Output;
+import io.rollcall.cli.terminal.LogLevel;
+import io.rollcall.cli.terminal.Termination;
 import io.rollcall.Rollcall;
 import io.rollcall.RollcallBuilder;
 import io.rollcall.relay.Relay;

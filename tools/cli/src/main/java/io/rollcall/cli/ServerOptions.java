@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 
 /** The network and lease options that the {@code registry} and {@code relay} commands share. */
 final class ServerOptions {
-    private static final Duration LAST_RESPONSES = Duration.ofSeconds(10);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     @Option(names = "--port", defaultValue = "8848", description = "The port to listen on, or 0 for a free port. Default: 8848.")
     private int port;
@@ -65,7 +65,7 @@ final class ServerOptions {
                 .ttl(ttl)
                 .heartbeat(heartbeat)
                 .preservation(Duration.ofMinutes(5))
-                .stopTimeout(LAST_RESPONSES);
+                .stopTimeout(STOP_TIMEOUT);
         return tls.isEmpty() ? builder : builder.tls(tls.get(0), tls.get(1));
     }
 }

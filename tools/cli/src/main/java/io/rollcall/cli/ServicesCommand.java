@@ -1,5 +1,6 @@
 package io.rollcall.cli;
 
+import io.rollcall.cli.terminal.Table;
 import io.rollcall.Rollcall;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceSnapshot;

@@ -1,5 +1,6 @@
 package io.rollcall.cli;
 
+import io.rollcall.cli.terminal.Output;
 import io.rollcall.wasm.ModuleCheck;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.rollcall.cli;
 
+import io.rollcall.cli.terminal.Termination;
 import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
 import io.rollcall.event.ServiceChangedEvent;

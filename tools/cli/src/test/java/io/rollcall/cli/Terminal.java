@@ -16,7 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Runs commands as a terminal would, and keeps what they print. */
 public final class Terminal {
     private static final JsonMapper JSON = JsonMapper.builder().build();
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -61,14 +61,14 @@ public final class Terminal {
     }
 
     void awaitOut(String text) {
-        Awaitility.await("output " + text).atMost(PATIENCE).until(() -> out().contains(text));
+        Awaitility.await("output " + text).atMost(TIMEOUT).until(() -> out().contains(text));
     }
 
     /** A command that runs; closing it is Ctrl-C. */
     record Running(Thread thread, CompletableFuture<Integer> code) implements AutoCloseable {
         int end() {
             thread.interrupt();
-            return code.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+            return code.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
         }
 
         @Override

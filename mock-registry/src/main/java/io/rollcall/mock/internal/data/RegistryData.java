@@ -1,7 +1,7 @@
 package io.rollcall.mock.internal.data;
 
 import io.rollcall.mock.instance.RegisteredInstance;
-import io.rollcall.mock.internal.store.DrainOrders;
+import io.rollcall.mock.internal.store.DrainedInstances;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param instances the instances that have a lease
  * @param drained the instances that an operator is draining; older files omit this field
  */
-public record RegistryData(int format, List<RegisteredInstance> instances, Set<DrainOrders.Instance> drained) {
+public record RegistryData(int format, List<RegisteredInstance> instances, Set<DrainedInstances.Instance> drained) {
     private static final int FORMAT = 1;
 
-    public RegistryData(int format, List<RegisteredInstance> instances, @Nullable Set<DrainOrders.Instance> drained) {
+    public RegistryData(int format, List<RegisteredInstance> instances, @Nullable Set<DrainedInstances.Instance> drained) {
         if (format != FORMAT) {
             throw new IllegalArgumentException("format: " + format + " (expected: " + FORMAT + ")");
         }
@@ -26,7 +26,7 @@ public record RegistryData(int format, List<RegisteredInstance> instances, Set<D
     }
 
     /** Creates the data in the current file format. */
-    public static RegistryData of(List<RegisteredInstance> instances, Set<DrainOrders.Instance> drained) {
+    public static RegistryData of(List<RegisteredInstance> instances, Set<DrainedInstances.Instance> drained) {
         return new RegistryData(FORMAT, instances, drained);
     }
 

@@ -20,7 +20,7 @@ public record DialectRequest(
         Map<String, Deque<String>> query,
         UnaryOperator<@Nullable String> headers,
         byte[] body) {
-    private static final int SHOWN = 100;
+    private static final int MAX_DISPLAY_LENGTH = 100;
 
     /** Returns a path parameter. This method decodes slashes, which Undertow leaves encoded. */
     public String path(String name) {
@@ -29,7 +29,7 @@ public record DialectRequest(
 
     /** Returns a path parameter, truncated and sanitized for use in a message. */
     public String shown(String name) {
-        return ClientText.shown(path(name), SHOWN);
+        return ClientText.shown(path(name), MAX_DISPLAY_LENGTH);
     }
 
     /** Returns the first value of a query parameter, or null if the parameter is absent. */

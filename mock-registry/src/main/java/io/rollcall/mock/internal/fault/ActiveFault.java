@@ -61,7 +61,7 @@ public final class ActiveFault implements Fault {
     }
 
     /** Removes a hanging request after the client has closed its connection. */
-    public void hangsNoMore(Runnable close) {
+    public void removeHanging(Runnable close) {
         hanging.remove(close);
     }
 

@@ -6,13 +6,13 @@ import io.undertow.util.Headers;
 import io.undertow.util.QValueParser;
 
 /** Negotiates gzip compression for responses. */
-final class Compression {
+public final class Compression {
     private static final String GZIP = "gzip";
 
     private Compression() {}
 
     /** Returns whether the client accepts gzip, and adds a {@code Vary} header to the response. */
-    static boolean isAccepted(HttpServerExchange exchange) {
+    public static boolean isAccepted(HttpServerExchange exchange) {
         exchange.getResponseHeaders().put(Headers.VARY, Headers.ACCEPT_ENCODING_STRING);
         HeaderValues accepted = exchange.getRequestHeaders().get(Headers.ACCEPT_ENCODING);
         return accepted != null
@@ -22,7 +22,7 @@ final class Compression {
     }
 
     /** Sets the response's {@code Content-Encoding} to gzip. */
-    static void announce(HttpServerExchange exchange) {
+    public static void announce(HttpServerExchange exchange) {
         exchange.getResponseHeaders().put(Headers.CONTENT_ENCODING, GZIP);
     }
 }

@@ -8,14 +8,14 @@ import java.lang.System.Logger.Level;
 import org.xnio.IoUtils;
 
 /** Converts any exception from a handler into an RFC 9457 problem response. Immutable. */
-record ErrorHandler(Responder responder) {
+public record ErrorHandler(Responder responder) {
     private static final Logger LOG = System.getLogger(ErrorHandler.class.getName());
 
-    interface Step {
+    public interface Step {
         void run() throws Exception;
     }
 
-    void run(HttpServerExchange exchange, Step step) {
+    public void run(HttpServerExchange exchange, Step step) {
         try {
             step.run();
         } catch (ProblemException expected) {

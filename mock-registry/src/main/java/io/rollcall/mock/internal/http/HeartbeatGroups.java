@@ -12,27 +12,27 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Concurrency.</b> All state is guarded by this object's monitor.
  */
-final class HeartbeatGroups {
+public final class HeartbeatGroups {
     /** The estimated memory of one group or member, in bytes. */
     private static final int BYTES = 400;
     /** The maximum number of groups plus members. The cache uses at most 5% of the heap. */
-    private static final long MOST = Math.min(100_000, Runtime.getRuntime().maxMemory() / 20 / BYTES);
+    private static final long MAX_ENTRIES = Math.min(100_000, Runtime.getRuntime().maxMemory() / 20 / BYTES);
 
     private final Map<String, List<Member>> groups = new LinkedHashMap<>(16, 0.75f, true);
     private int size;
 
     /** An instance whose lease the group renews. */
-    record Member(String serviceName, String id, long generation) {}
+    public record Member(String serviceName, String id, long generation) {}
 
-    synchronized @Nullable List<Member> get(String group) {
+    public synchronized @Nullable List<Member> get(String group) {
         return groups.get(group);
     }
 
-    synchronized void put(String group, List<Member> listed) {
+    public synchronized void put(String group, List<Member> listed) {
         List<Member> before = groups.put(group, listed);
         size += before == null ? 1 + listed.size() : listed.size() - before.size();
         Iterator<List<Member>> longestUnused = groups.values().iterator();
-        while (size > MOST) {
+        while (size > MAX_ENTRIES) {
             size -= 1 + longestUnused.next().size();
             longestUnused.remove();
         }

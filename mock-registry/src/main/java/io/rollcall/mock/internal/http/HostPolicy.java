@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * to the registry's address, so requests carry the attacker's domain in {@code Host}. This policy allows only IP
  * addresses, {@code localhost}, the listening host and configured names. Immutable.
  */
-final class HostPolicy {
+public final class HostPolicy {
     /** The wildcard that allows every host name. */
     static final String ANY = "*";
 
@@ -31,12 +31,12 @@ final class HostPolicy {
      *
      * @param names host names without ports, or {@link #ANY} to allow every name
      */
-    HostPolicy(Collection<String> names) {
+    public HostPolicy(Collection<String> names) {
         this.names = names.stream().map(HostPolicy::normalized).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** @throws ProblemException if the request names a host that is not allowed */
-    void check(HttpServerExchange exchange) {
+    public void check(HttpServerExchange exchange) {
         HeaderValues hosts = exchange.getRequestHeaders().get(Headers.HOST);
         // Only HTTP/1.0 requests can omit Host, and browsers do not use HTTP/1.0.
         if (hosts == null || hosts.size() == 1 && isAllowed(hosts.getFirst())) {

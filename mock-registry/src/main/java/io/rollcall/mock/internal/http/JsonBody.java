@@ -1,5 +1,9 @@
 package io.rollcall.mock.internal.http;
 
+import io.rollcall.mock.internal.server.RequestLimits;
+import io.rollcall.mock.internal.server.Deadlines;
+import io.rollcall.mock.internal.server.BodyTooLargeException;
+import io.rollcall.mock.internal.server.ConnectionGate;
 import io.rollcall.mock.internal.http.ProblemDetail.Kind;
 import io.undertow.connector.PooledByteBuffer;
 import io.undertow.server.Connectors;
@@ -17,13 +21,13 @@ import org.xnio.channels.StreamSourceChannel;
  *
  * @param errors the handler for exceptions from callbacks
  */
-record JsonBody(ErrorHandler errors, ConnectionGate gate, Deadlines deadlines) {
+public record JsonBody(ErrorHandler errors, ConnectionGate gate, Deadlines deadlines) {
     /** Handles a request whose body has been received. */
     interface BodyHandler {
         void handle(HttpServerExchange exchange, byte[] body) throws Exception;
     }
 
-    void receive(HttpServerExchange exchange, BodyHandler handler) throws Exception {
+    public void receive(HttpServerExchange exchange, BodyHandler handler) throws Exception {
         receiveAny(exchange, (received, bytes) -> {
             checkType(received, bytes);
             handler.handle(received, bytes);
@@ -31,7 +35,7 @@ record JsonBody(ErrorHandler errors, ConnectionGate gate, Deadlines deadlines) {
     }
 
     /** Reads a body without checking its content type. */
-    void receiveAny(HttpServerExchange exchange, BodyHandler handler) throws Exception {
+    public void receiveAny(HttpServerExchange exchange, BodyHandler handler) throws Exception {
         if (exchange.getRequestContentLength() > RequestLimits.MAX_BODY) {
             throw tooLarge();
         }

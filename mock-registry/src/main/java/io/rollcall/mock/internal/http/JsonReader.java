@@ -23,9 +23,9 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
 
 /** Parses JSON request bodies. Unknown fields are ignored, and fields of the wrong type are rejected. Immutable. */
-final class JsonReader {
+public final class JsonReader {
     private static final int MAX_DEPTH = 16;
-    private static final int SHOWN = 200;
+    private static final int MAX_DISPLAY_LENGTH = 200;
 
     private final JsonFactory factory = JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
@@ -41,11 +41,11 @@ final class JsonReader {
      * @param status the reported status, or null if absent
      * @param generation the reported generation, or {@link InstanceStore#ANY_GENERATION} if absent
      */
-    record Heartbeat(@Nullable RegisteredStatus status, long generation) {
+    public record Heartbeat(@Nullable RegisteredStatus status, long generation) {
         static final Heartbeat EMPTY = new Heartbeat(null, InstanceStore.ANY_GENERATION);
     }
 
-    RegistrationRequest registration(byte[] body) {
+    public RegistrationRequest registration(byte[] body) {
         JsonNode json = object(body);
         RegistrationRequest.Builder builder = RegistrationRequest.of(
                         required(json, "serviceName"), required(json, "ip"), port(json))
@@ -64,7 +64,7 @@ final class JsonReader {
         return builder.build();
     }
 
-    Heartbeat heartbeat(byte[] body) {
+    public Heartbeat heartbeat(byte[] body) {
         if (body.length == 0) {
             return Heartbeat.EMPTY;
         }
@@ -76,7 +76,7 @@ final class JsonReader {
     }
 
     /** Parses the instances in a batched heartbeat. */
-    List<HeartbeatGroups.Member> heartbeats(byte[] body) {
+    public List<HeartbeatGroups.Member> heartbeats(byte[] body) {
         JsonNode listed = object(body).path("heartbeats");
         if (!listed.isArray()) {
             throw RefusedException.invalid("heartbeats", listed.isMissingNode() ? null : listed, "an array");
@@ -93,7 +93,7 @@ final class JsonReader {
     }
 
     /** Parses a status name. Returns null if the name is null. */
-    static @Nullable RegisteredStatus status(@Nullable String name) {
+    public static @Nullable RegisteredStatus status(@Nullable String name) {
         if (name == null) {
             return null;
         }
@@ -133,7 +133,7 @@ final class JsonReader {
 
     private static String shortened(@Nullable String message) {
         String line = String.valueOf(message).replaceAll("[\\p{Cntrl}\\p{Cs}]+", " ");
-        return line.length() <= SHOWN ? line : line.substring(0, SHOWN) + "…";
+        return line.length() <= MAX_DISPLAY_LENGTH ? line : line.substring(0, MAX_DISPLAY_LENGTH) + "…";
     }
 
     private static String required(JsonNode json, String field) {

@@ -29,13 +29,13 @@ import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
 /** Writes the JSON bodies of responses and events. Immutable. */
-record JsonWriter(String incarnation) {
+public record JsonWriter(String incarnation) {
     private static final JsonFactory FACTORY = new JsonFactory();
     /** The blank line that terminates a server-sent event. */
     private static final byte[] END = {'\n', '\n'};
 
     /** Renders a service's state as a server-sent event. All subscribers share the result. */
-    byte[] event(ServiceState state) {
+    public byte[] event(ServiceState state) {
         return state.rendered().event().get(() -> {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             bytes.writeBytes(head(state));
@@ -59,15 +59,15 @@ record JsonWriter(String incarnation) {
     }
 
     /** Returns the snapshot as JSON, reusing the bytes of the rendered event. */
-    ByteBuffer snapshot(Snapshot snapshot) {
+    public ByteBuffer snapshot(Snapshot snapshot) {
         byte[] event = event(snapshot);
         int start = head(snapshot).length;
         return ByteBuffer.wrap(event, start, event.length - END.length - start);
     }
 
     /** Returns the snapshot as gzip-compressed JSON. All clients share the result. */
-    ByteBuffer gzip(Snapshot snapshot) {
-        return ByteBuffer.wrap(snapshot.rendered().packedList().get(() -> {
+    public ByteBuffer gzip(Snapshot snapshot) {
+        return ByteBuffer.wrap(snapshot.rendered().gzipList().get(() -> {
             ByteBuffer json = snapshot(snapshot);
             ByteArrayOutputStream packed = new ByteArrayOutputStream();
             try (OutputStream gzip = new FastGzip(packed)) {
@@ -87,7 +87,7 @@ record JsonWriter(String incarnation) {
     }
 
     /** @param instances the instances of the snapshot that match the client's filter */
-    Consumer<OutputStream> instances(Snapshot snapshot, List<RegisteredInstance> instances) {
+    public Consumer<OutputStream> instances(Snapshot snapshot, List<RegisteredInstance> instances) {
         return object(json -> instances(json, snapshot, instances));
     }
 
@@ -126,7 +126,7 @@ record JsonWriter(String incarnation) {
         }
     }
 
-    Consumer<OutputStream> services(long revision, List<RegisteredService> services) {
+    public Consumer<OutputStream> services(long revision, List<RegisteredService> services) {
         return object(json -> {
             json.writeNumberProperty("revision", revision);
             json.writeStringProperty("incarnation", incarnation);
@@ -138,7 +138,7 @@ record JsonWriter(String incarnation) {
         });
     }
 
-    Consumer<OutputStream> lease(RegisteredInstance instance, LeaseConfig config) {
+    public Consumer<OutputStream> lease(RegisteredInstance instance, LeaseConfig config) {
         return object(json -> {
             json.writeStringProperty("instanceId", instance.id());
             json.writeNumberProperty("ttlMillis", config.ttl().toMillis());
@@ -149,7 +149,7 @@ record JsonWriter(String incarnation) {
     }
 
     /** @param leases the leases, keyed by service name */
-    Consumer<OutputStream> leases(Map<String, List<LeaseInfo>> leases, LeaseConfig config) {
+    public Consumer<OutputStream> leases(Map<String, List<LeaseInfo>> leases, LeaseConfig config) {
         return object(json -> {
             json.writeStringProperty("incarnation", incarnation);
             json.writeNumberProperty("ttlMillis", config.ttl().toMillis());
@@ -166,7 +166,7 @@ record JsonWriter(String incarnation) {
     }
 
     /** Renders the instances whose leases a batched heartbeat failed to renew. */
-    Consumer<OutputStream> refused(List<HeartbeatGroups.Member> members) {
+    public Consumer<OutputStream> refused(List<HeartbeatGroups.Member> members) {
         return object(json -> objects(json, "refused", members, member -> {
             json.writeStringProperty("serviceName", member.serviceName());
             json.writeStringProperty("instanceId", member.id());

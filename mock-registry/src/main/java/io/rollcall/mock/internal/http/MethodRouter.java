@@ -14,18 +14,18 @@ import java.util.stream.Collectors;
  * Dispatches requests for one path by HTTP method, and responds to other methods with status 405. Do not modify a
  * router after it starts serving requests.
  */
-final class MethodRouter implements HttpHandler {
+public final class MethodRouter implements HttpHandler {
     private final Map<HttpString, HttpHandler> handlers = new LinkedHashMap<>();
 
-    static MethodRouter get(HttpHandler handler) {
+    public static MethodRouter get(HttpHandler handler) {
         return new MethodRouter().and(Methods.GET, handler).and(Methods.HEAD, handler);
     }
 
-    static MethodRouter only(HttpString method, HttpHandler handler) {
+    public static MethodRouter only(HttpString method, HttpHandler handler) {
         return new MethodRouter().and(method, handler);
     }
 
-    MethodRouter and(HttpString method, HttpHandler handler) {
+    public MethodRouter and(HttpString method, HttpHandler handler) {
         handlers.put(method, handler);
         return this;
     }

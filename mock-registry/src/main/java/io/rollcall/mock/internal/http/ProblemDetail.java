@@ -14,17 +14,17 @@ import org.jspecify.annotations.Nullable;
  * @param action advice on how the client can resolve the error
  * @param holder the process that owns the instance ID, for generation conflicts
  */
-record ProblemDetail(
+public record ProblemDetail(
         Kind kind,
         String detail,
         @Nullable String field,
         @Nullable String rule,
         String action,
         RefusedException.@Nullable Holder holder) {
-    private static final int SHOWN = 100;
+    private static final int MAX_DISPLAY_LENGTH = 100;
 
     /** The error types of the contract. The problem's type URN ends with the constant's name in kebab case. */
-    enum Kind {
+    public enum Kind {
         NOT_KNOWN_YET(202, "The upstream registry has not reported this service yet"),
         INVALID_VALUE(400, "A value is invalid"),
         MALFORMED_JSON(400, "The body is not the expected JSON"),
@@ -75,15 +75,15 @@ record ProblemDetail(
     }
 
     /** Truncates and sanitizes a client's string for use in an error response. */
-    static String shown(String value) {
-        return ClientText.shown(value, SHOWN);
+    public static String shown(String value) {
+        return ClientText.shown(value, MAX_DISPLAY_LENGTH);
     }
 
-    static ProblemDetail of(Kind kind, String detail, String action) {
+    public static ProblemDetail of(Kind kind, String detail, String action) {
         return new ProblemDetail(kind, detail, null, null, action);
     }
 
-    static ProblemDetail of(RefusedException refused) {
+    public static ProblemDetail of(RefusedException refused) {
         Kind kind = switch (refused.reason()) {
             case INVALID -> Kind.INVALID_VALUE;
             case OLDER_GENERATION -> Kind.OLDER_GENERATION;

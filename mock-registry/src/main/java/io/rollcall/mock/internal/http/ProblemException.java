@@ -5,16 +5,16 @@ import io.rollcall.mock.internal.http.ProblemDetail.Kind;
 /**
  * Carries an error response to the error handler. The exception has no stack trace because it does not indicate a bug.
  */
-final class ProblemException extends RuntimeException {
+public final class ProblemException extends RuntimeException {
     private final transient ProblemDetail problem;
     private final boolean closing;
 
-    ProblemException(Kind kind, String detail, String action) {
+    public ProblemException(Kind kind, String detail, String action) {
         this(ProblemDetail.of(kind, detail, action), false);
     }
 
     /** Creates an exception for an invalid field or header. */
-    ProblemException(Kind kind, String field, String value, String rule, String action) {
+    public ProblemException(Kind kind, String field, String value, String rule, String action) {
         this(new ProblemDetail(kind, field + ": " + value + " (expected: " + rule + ")", field, rule, action), false);
     }
 

@@ -9,13 +9,13 @@ import io.undertow.util.Headers;
  * Rejects requests with an unsupported transfer encoding. Undertow already rejects conflicting lengths, but treats
  * every transfer encoding as chunked.
  */
-final class RequestFraming {
+public final class RequestFraming {
     private static final String CHUNKED = "chunked";
 
     private RequestFraming() {}
 
     /** @throws ProblemException if the request has a transfer encoding other than HTTP/1.1 {@code chunked} */
-    static void check(HttpServerExchange exchange) {
+    public static void check(HttpServerExchange exchange) {
         HeaderValues encodings = exchange.getRequestHeaders().get(Headers.TRANSFER_ENCODING);
         if (encodings == null
                 || exchange.isHttp11()

@@ -30,7 +30,7 @@ import org.xnio.IoUtils;
  * <p>Each route calls {@link #handle} after it has parsed the service names. A request that is rejected before that
  * call is recorded without service names.
  */
-record RequestInterceptor(
+public record RequestInterceptor(
         FaultPlan faults,
         RequestJournal journal,
         ErrorHandler errors,
@@ -50,7 +50,7 @@ record RequestInterceptor(
             "id: 1\nevent: snapshot\ndata: {\"instances\":[{]\n\n".getBytes(StandardCharsets.US_ASCII);
 
     /** Wraps a handler to tag its requests with the given operation. */
-    static HttpHandler operation(Operation operation, HttpHandler next) {
+    public static HttpHandler operation(Operation operation, HttpHandler next) {
         return exchange -> {
             exchange.putAttachment(OPERATION, operation);
             next.handleRequest(exchange);
@@ -58,7 +58,7 @@ record RequestInterceptor(
     }
 
     /** If the request comes from a relay, marks the request and strips the relay prefix from its path. */
-    static void markRelayed(HttpServerExchange exchange) {
+    public static void markRelayed(HttpServerExchange exchange) {
         String path = exchange.getRelativePath();
         if (path.startsWith(RELAYED_PATH + "/")) {
             exchange.putAttachment(RELAYED, true);
@@ -78,7 +78,7 @@ record RequestInterceptor(
      * @param services the services named in the request
      * @param instanceId the instance named in the request, or an empty string
      */
-    void handle(HttpServerExchange exchange, List<String> services, String instanceId, Handling handling)
+    public void handle(HttpServerExchange exchange, List<String> services, String instanceId, Handling handling)
             throws Exception {
         Operation operation = exchange.getAttachment(OPERATION);
         if (source == null || (operation != Operation.INSTANCES && operation != Operation.EVENTS)) {
@@ -148,7 +148,7 @@ record RequestInterceptor(
     }
 
     /** Handles a batched heartbeat without injecting a fault. See {@link #mayAffect}. */
-    void handleTogether(HttpServerExchange exchange, List<String> services, List<String> instances, Handling handling)
+    public void handleTogether(HttpServerExchange exchange, List<String> services, List<String> instances, Handling handling)
             throws Exception {
         recorded(exchange, request(exchange, services, instances));
         handling.run(access(exchange, null));
@@ -158,7 +158,7 @@ record RequestInterceptor(
      * Returns whether a fault could affect an instance in a batched heartbeat. If so, the client must renew that
      * instance separately.
      */
-    boolean mayAffect(HttpServerExchange exchange, String service, String instance) {
+    public boolean mayAffect(HttpServerExchange exchange, String service, String instance) {
         return !faults.isEmpty() && faults.mayAffect(request(exchange, List.of(service), List.of(instance)));
     }
 
@@ -168,14 +168,14 @@ record RequestInterceptor(
     }
 
     /** Records the status of a long-running response that has just started. */
-    void responding(HttpServerExchange exchange) {
+    public void responding(HttpServerExchange exchange) {
         RequestJournal.Entry entry = exchange.getAttachment(ENTRY);
         if (entry != null) {
             entry.responding(exchange.getStatusCode());
         }
     }
 
-    void ended(HttpServerExchange exchange) {
+    public void ended(HttpServerExchange exchange) {
         Operation operation = exchange.getAttachment(OPERATION);
         if (operation != null) {
             // Remove the entry, because the connection retains its last exchange.
@@ -228,7 +228,7 @@ record RequestInterceptor(
     private static void hang(HttpServerExchange exchange, InjectedFault fault) {
         ServerConnection connection = exchange.getConnection();
         Runnable close = () -> IoUtils.safeClose(connection);
-        connection.addCloseListener(closed -> fault.fault().hangsNoMore(close));
+        connection.addCloseListener(closed -> fault.fault().removeHanging(close));
         dispatched(exchange, () -> fault.fault().hang(close));
     }
 

@@ -7,24 +7,24 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the path and query parameters of a request. */
-final class RequestParameters {
+public final class RequestParameters {
     private RequestParameters() {}
 
-    static String service(HttpServerExchange exchange) {
+    public static String service(HttpServerExchange exchange) {
         return InstanceValidator.service("service", parameter(exchange, "service"));
     }
 
-    static String instanceId(HttpServerExchange exchange) {
+    public static String instanceId(HttpServerExchange exchange) {
         return InstanceValidator.id("id", parameter(exchange, "id"));
     }
 
-    static String parameter(HttpServerExchange exchange, String name) {
+    public static String parameter(HttpServerExchange exchange, String name) {
         PathTemplateMatch match = exchange.getAttachment(PathTemplateMatch.ATTACHMENT_KEY);
         return match.getParameters().getOrDefault(name, "");
     }
 
     /** Returns the first value of a query parameter, or null if the parameter is absent. */
-    static @Nullable String query(HttpServerExchange exchange, String name) {
+    public static @Nullable String query(HttpServerExchange exchange, String name) {
         Deque<String> values = exchange.getQueryParameters().get(name);
         return values == null ? null : values.peek();
     }

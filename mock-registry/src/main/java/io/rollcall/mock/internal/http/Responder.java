@@ -1,5 +1,8 @@
 package io.rollcall.mock.internal.http;
 
+import io.rollcall.mock.internal.server.AdmittedConnection;
+import io.rollcall.mock.internal.server.Deadlines;
+import io.rollcall.mock.internal.server.ConnectionGate;
 import io.rollcall.mock.internal.dialect.BoundedOutput;
 import io.rollcall.mock.internal.http.ProblemDetail.Kind;
 import io.rollcall.mock.internal.push.UnsentBytes;
@@ -19,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.xnio.IoUtils;
 
 /** Sends non-streaming responses, and enforces their memory limit and deadline. Immutable. */
-record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent, ConnectionGate gate) {
-    static final String JSON = "application/json";
+public record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent, ConnectionGate gate) {
+    public static final String JSON = "application/json";
     static final String PROBLEM = "application/problem+json";
 
     private static final int LARGE = 16 * 1024;
@@ -30,19 +33,19 @@ record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent, Conne
     private static final AttachmentKey<Boolean> TRUNCATED = AttachmentKey.create(Boolean.class);
 
     /** Renders and sends a JSON response. */
-    void json(HttpServerExchange exchange, int status, Consumer<OutputStream> body) {
+    public void json(HttpServerExchange exchange, int status, Consumer<OutputStream> body) {
         write(exchange, status, JSON, body);
     }
 
     /** Renders and sends a body that is not shared. Memory is reserved before the buffer grows. */
-    void write(HttpServerExchange exchange, int status, String type, Consumer<OutputStream> body) {
+    public void write(HttpServerExchange exchange, int status, String type, Consumer<OutputStream> body) {
         BoundedOutput bytes = new BoundedOutput(size -> hold(exchange, exchange, size));
         body.accept(bytes);
         send(exchange, status, type, bytes.written());
     }
 
     /** Sends an existing byte array, which other responses may share. */
-    void bytes(HttpServerExchange exchange, int status, String type, byte[] body) {
+    public void bytes(HttpServerExchange exchange, int status, String type, byte[] body) {
         hold(exchange, body, body.length);
         send(exchange, status, type, ByteBuffer.wrap(body));
     }
@@ -54,7 +57,7 @@ record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent, Conne
      * @param size an upper bound on the body size, in bytes
      * @param body renders the body or returns the cached bytes
      */
-    void json(HttpServerExchange exchange, SharedBytes shared, long size, Supplier<ByteBuffer> body) {
+    public void json(HttpServerExchange exchange, SharedBytes shared, long size, Supplier<ByteBuffer> body) {
         hold(exchange, shared, size);
         send(exchange, 200, JSON, body.get());
     }
@@ -94,7 +97,7 @@ record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent, Conne
                 && exchange.getConnection().isOpen();
     }
 
-    void empty(HttpServerExchange exchange, int status) {
+    public void empty(HttpServerExchange exchange, int status) {
         exchange.setStatusCode(status);
         // Undertow discards the unread rest of the request after sending the response.
         awaited(exchange, () -> exchange.getResponseSender().close(IoCallback.END_EXCHANGE));
@@ -187,7 +190,7 @@ record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent, Conne
     }
 
     /** Releases the memory reservation after the response is sent or the client disconnects. */
-    static void sent(HttpServerExchange exchange) {
+    public static void sent(HttpServerExchange exchange) {
         Unsent current = exchange.getConnection().getAttachment(UNSENT);
         if (current != null) {
             current.release();

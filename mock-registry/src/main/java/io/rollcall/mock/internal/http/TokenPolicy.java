@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Authenticates requests with the registry's token. Accepts a bearer token, a basic authentication password, or the
  * token formats of Consul and Nacos. Immutable.
  */
-final class TokenPolicy {
+public final class TokenPolicy {
     /** These paths need no token because they reveal no registrations. The web UI prompts for the token. */
     private static final Set<String> OPEN = Set.of("/", "/openapi.yaml", "/healthz", "/readyz");
 
@@ -27,12 +27,12 @@ final class TokenPolicy {
     private final byte @Nullable [] token;
 
     /** @param token the required token, or null to allow every request */
-    TokenPolicy(@Nullable String token) {
+    public TokenPolicy(@Nullable String token) {
         this.token = token == null ? null : token.getBytes(StandardCharsets.UTF_8);
     }
 
     /** @throws ProblemException if the required token is missing or wrong */
-    void check(HttpServerExchange exchange) {
+    public void check(HttpServerExchange exchange) {
         if (token == null || isOpen(exchange.getRequestPath()) || hasToken(exchange)) {
             return;
         }

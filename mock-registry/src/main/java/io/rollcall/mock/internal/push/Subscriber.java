@@ -44,7 +44,7 @@ public final class Subscriber implements Waiters.Waiter {
     private final EventCursor cursor;
     private final Function<ServiceState, byte[]> renderer;
     private final RegistryClock clock;
-    private final long patienceNanos;
+    private final long stallTimeoutNanos;
     private final HttpServerExchange exchange;
     private final StreamSinkChannel channel;
     private final XnioIoThread thread;
@@ -72,9 +72,9 @@ public final class Subscriber implements Waiters.Waiter {
      * @param since the last revision that the client received, or -1 for none
      * @param withChanges whether the client accepts incremental changes instead of snapshots
      * @param renderer renders a state as an event that all streams share
-     * @param isPacked whether the stream is compressed with gzip
+     * @param isCompressed whether the stream is compressed with gzip
      * @param unsent limits the memory of events that clients have not read
-     * @param patience how long the client may stop reading before its connection is closed
+     * @param stallTimeout how long the client may stop reading before its connection is closed
      */
     public Subscriber(
             HttpServerExchange exchange,
@@ -84,21 +84,21 @@ public final class Subscriber implements Waiters.Waiter {
             boolean withChanges,
             InstanceQueries store,
             Function<ServiceState, byte[]> renderer,
-            boolean isPacked,
+            boolean isCompressed,
             UnsentBytes unsent,
             RegistryClock clock,
-            Duration patience) {
+            Duration stallTimeout) {
         this.services = List.copyOf(services);
         this.memory = memory;
         this.cursor = new EventCursor(store, this.services, since, withChanges);
         this.renderer = renderer;
         this.unsent = unsent;
         this.clock = clock;
-        this.patienceNanos = patience.toNanos();
+        this.stallTimeoutNanos = stallTimeout.toNanos();
         this.exchange = exchange;
         this.channel = exchange.getResponseChannel();
         this.thread = exchange.getIoThread();
-        this.gzip = isPacked ? new SharedGzip() : null;
+        this.gzip = isCompressed ? new SharedGzip() : null;
         this.pending = ByteBuffer.wrap(gzip == null ? FIRST_COMMENT : gzip.first(FIRST_COMMENT));
         this.lastProgress = clock.nanos();
     }
@@ -156,7 +156,7 @@ public final class Subscriber implements Waiters.Waiter {
         onIoThread(() -> {
             if (pending == null) {
                 write(gzip == null ? KEEP_ALIVE : gzip.stored(KEEP_ALIVE));
-            } else if (clock.nanos() - lastProgress >= patienceNanos) {
+            } else if (clock.nanos() - lastProgress >= stallTimeoutNanos) {
                 abort();
             }
         });
@@ -215,7 +215,7 @@ public final class Subscriber implements Waiters.Waiter {
 
     private void send(ServiceState state) {
         SharedBytes shared =
-                gzip == null ? state.rendered().event() : state.rendered().packedEvent();
+                gzip == null ? state.rendered().event() : state.rendered().gzipEvent();
         UnsentBytes.Hold held = unsent.hold(shared, state.size(), () -> onIoThread(this::abort));
         if (held == null) {
             cursor.repeat();

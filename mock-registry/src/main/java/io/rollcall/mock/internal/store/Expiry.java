@@ -92,7 +92,7 @@ final class Expiry {
     }
 
     /** Returns whether a renewal rescued a lease that was in its grace period. */
-    static boolean isForgiven(ServiceEntry entry, Lease lease) {
+    static boolean isRenewedInGrace(ServiceEntry entry, Lease lease) {
         return lease.hasGrace() && entry.isSuspect(lease.instance().id());
     }
 

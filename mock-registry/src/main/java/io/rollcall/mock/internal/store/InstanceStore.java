@@ -34,7 +34,7 @@ public final class InstanceStore extends InstanceQueries {
     private final AtomicInteger changed = new AtomicInteger();
     private final RegistryClock clock;
     private final ChangeListener listener;
-    private final DrainOrders drains = new DrainOrders(this);
+    private final DrainedInstances drains = new DrainedInstances(this);
 
     /**
      * Creates an empty store.
@@ -88,8 +88,8 @@ public final class InstanceStore extends InstanceQueries {
         }
     }
 
-    /** @param isNews whether to publish a new revision even if the instances are unchanged */
-    private void replaceHeld(ServiceEntry entry, Collection<RegisteredInstance> instances, boolean isNews) {
+    /** @param isChange whether to publish a new revision even if the instances are unchanged */
+    private void replaceHeld(ServiceEntry entry, Collection<RegisteredInstance> instances, boolean isChange) {
         Map<String, RegisteredInstance> wanted = new LinkedHashMap<>();
         instances.forEach(instance -> wanted.put(instance.id(), instance));
         List<Lease> ended = entry.leases().stream()
@@ -97,7 +97,7 @@ public final class InstanceStore extends InstanceQueries {
                         lease.isHeld() && !wanted.containsKey(lease.instance().id()))
                 .toList();
         ended.forEach(lease -> remove(entry, lease, Departure.Reason.DEREGISTERED));
-        boolean changed = isNews || !ended.isEmpty();
+        boolean changed = isChange || !ended.isEmpty();
         try {
             for (RegisteredInstance instance : wanted.values()) {
                 changed |= holdIn(entry, instance);
@@ -138,7 +138,7 @@ public final class InstanceStore extends InstanceQueries {
     }
 
     /** Returns the tracker for instances that an operator is draining. */
-    public DrainOrders drains() {
+    public DrainedInstances drains() {
         return drains;
     }
 
@@ -197,7 +197,7 @@ public final class InstanceStore extends InstanceQueries {
                 return changeStatus(service, id, status, generation, origin);
             }
             if (lease.renew(time, expiry.isSuspended(entry))) {
-                if (Expiry.isForgiven(entry, lease)) {
+                if (Expiry.isRenewedInGrace(entry, lease)) {
                     expiry.updateSuspects(entry);
                 }
                 return UpdateResult.DONE;
@@ -211,9 +211,9 @@ public final class InstanceStore extends InstanceQueries {
 
     /** Records a direct heartbeat. Notifies the listener if the instance has just moved here from another relay. */
     private void heardHere(ServiceEntry entry, Lease lease) {
-        boolean isNews = !lease.isHeardHere(time);
+        boolean isChange = !lease.isHeardHere(time);
         lease.heard(time);
-        if (isNews) {
+        if (isChange) {
             listener.changed(entry.name());
         }
     }
@@ -325,14 +325,14 @@ public final class InstanceStore extends InstanceQueries {
             if (origin == Origin.CLIENT) {
                 existing.heard(time);
             }
-            if (Expiry.isForgiven(entry, existing)) {
+            if (Expiry.isRenewedInGrace(entry, existing)) {
                 expiry.publishSuspects(entry);
             }
             return existing.instance();
         }
         capacity.take(entry, size, existing);
         entry.put(instance, size, time, origin);
-        if (existing != null && Expiry.isForgiven(entry, existing)) {
+        if (existing != null && Expiry.isRenewedInGrace(entry, existing)) {
             entry.updateSuspects(time, expiry.isSuspended(entry));
         }
         revisions.publish(entry);

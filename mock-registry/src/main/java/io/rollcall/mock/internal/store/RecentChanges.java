@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecentChanges {
     /** The maximum number of logged changes per service. */
-    static final int MOST = 512;
+    static final int MAX_PER_SERVICE = 512;
 
     /** The estimated memory of one logged change, in bytes. */
     private static final int BYTES = 250;
     /** The maximum number of logged changes across all services. The logs use at most 5% of the heap. */
-    static final long MOST_OF_ALL = Math.min(200_000, Runtime.getRuntime().maxMemory() / 20 / BYTES);
+    static final long MAX_TOTAL = Math.min(200_000, Runtime.getRuntime().maxMemory() / 20 / BYTES);
 
     private final AtomicInteger all;
     private final Deque<Change> changes = new ArrayDeque<>(0);
@@ -47,7 +47,7 @@ final class RecentChanges {
         unpublished.forEach(id -> changes.addLast(new Change(revision, id)));
         all.addAndGet(unpublished.size());
         unpublished.clear();
-        while (changes.size() > MOST || all.get() > MOST_OF_ALL && !changes.isEmpty()) {
+        while (changes.size() > MAX_PER_SERVICE || all.get() > MAX_TOTAL && !changes.isEmpty()) {
             forgetOldest();
         }
     }

@@ -33,10 +33,10 @@ public sealed interface ServiceState permits Snapshot, ServiceChanges {
      * The serialized forms of a state. Each form is rendered on first use.
      *
      * @param event the state as a server-sent event
-     * @param packedEvent the compressed event
-     * @param packedList the compressed JSON instance list, used only for snapshots
+     * @param gzipEvent the compressed event
+     * @param gzipList the compressed JSON instance list, used only for snapshots
      */
-    record Rendered(SharedBytes event, SharedBytes packedEvent, SharedBytes packedList) {
+    record Rendered(SharedBytes event, SharedBytes gzipEvent, SharedBytes gzipList) {
         Rendered() {
             this(new SharedBytes(), new SharedBytes(), new SharedBytes());
         }

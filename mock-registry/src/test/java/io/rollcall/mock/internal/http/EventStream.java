@@ -19,7 +19,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Reads a registry's event stream on the test's own thread, and holds each event against the contract. */
 public final class EventStream implements AutoCloseable {
-    private static final int PATIENCE_MILLIS = 60_000;
+    private static final int TIMEOUT_MILLIS = 60_000;
     private static final Contract CONTRACT = new Contract();
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -56,7 +56,7 @@ public final class EventStream implements AutoCloseable {
     public static EventStream open(URI registry, String query, String... headers) throws IOException {
         URI uri = registry.resolve("/services/events?" + query);
         HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();
-        connection.setReadTimeout(PATIENCE_MILLIS);
+        connection.setReadTimeout(TIMEOUT_MILLIS);
         for (int i = 0; i < headers.length; i += 2) {
             connection.setRequestProperty(headers[i], headers[i + 1]);
         }

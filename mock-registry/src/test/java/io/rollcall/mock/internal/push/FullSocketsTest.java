@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.mock.clock.VirtualClock;
 import io.rollcall.mock.instance.RegistrationRequest;
-import io.rollcall.mock.internal.http.HttpListener;
+import io.rollcall.mock.internal.server.HttpListener;
 import io.rollcall.mock.internal.store.InstanceStore;
 import io.rollcall.mock.internal.store.LeaseConfig;
 import io.rollcall.mock.internal.store.StoreLimits;

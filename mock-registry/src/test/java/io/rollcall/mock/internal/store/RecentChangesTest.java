@@ -17,13 +17,13 @@ class RecentChangesTest {
     @DisplayName("F38 the changes of many services are bounded together, and a forgotten one gives its room back")
     void allServicesShareTheRoom() {
         List<RecentChanges> services = new ArrayList<>();
-        for (long room = RecentChanges.MOST_OF_ALL; room >= 0; room -= EACH) {
+        for (long room = RecentChanges.MAX_TOTAL; room >= 0; room -= EACH) {
             services.add(changed());
         }
 
         assertThat(services.get(0).since(0)).hasSize(EACH);
         assertThat(services.get(services.size() - 1).since(0)).isNull();
-        assertThat(all.get()).isLessThanOrEqualTo((int) RecentChanges.MOST_OF_ALL);
+        assertThat(all.get()).isLessThanOrEqualTo((int) RecentChanges.MAX_TOTAL);
 
         services.get(0).forget();
         assertThat(services.get(0).since(0)).isNull();

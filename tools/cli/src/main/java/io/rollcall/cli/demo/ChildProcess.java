@@ -1,7 +1,6 @@
 package io.rollcall.cli.demo;
 
-import io.rollcall.cli.CommandFailedException;
-import io.rollcall.cli.Main;
+import io.rollcall.cli.terminal.CommandFailedException;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
@@ -9,6 +8,9 @@ import java.util.List;
 
 /** The separate process for the instance that the demo kills. */
 record ChildProcess(Process process) implements AutoCloseable {
+    /** The entry point is referenced by name, because its package depends on this package. */
+    private static final String MAIN_CLASS = "io.rollcall.cli.Main";
+
     /** Starts {@link DemoInstanceCommand} with the same Java executable and class path as this process. */
     static ChildProcess start(String registry) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
@@ -18,7 +20,7 @@ record ChildProcess(Process process) implements AutoCloseable {
                 "-XX:+UseSerialGC",
                 "-cp",
                 System.getProperty("java.class.path"),
-                Main.class.getName(),
+                MAIN_CLASS,
                 "demo-instance",
                 "--registry",
                 registry);

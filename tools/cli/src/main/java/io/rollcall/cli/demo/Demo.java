@@ -1,6 +1,6 @@
 package io.rollcall.cli.demo;
 
-import io.rollcall.cli.Termination;
+import io.rollcall.cli.terminal.Termination;
 import io.rollcall.time.TimeSource;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Demo implements AutoCloseable {
     private static final Duration SHORTEST = Duration.ofSeconds(6);
-    private static final int MOST_PER_SECOND = 1_000;
+    private static final int MAX_CALLS_PER_SECOND = 1_000;
     /** A Eureka server can take up to 30 seconds to show a change. */
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
 
@@ -45,7 +45,7 @@ final class Demo implements AutoCloseable {
     /** Starts the instances and the caller. */
     Demo(String registry, int requests, DemoPolicy policy) {
         this.requests = requests;
-        Duration needed = Duration.ofMillis(1_000L * requests / MOST_PER_SECOND);
+        Duration needed = Duration.ofMillis(1_000L * requests / MAX_CALLS_PER_SECOND);
         this.span = needed.compareTo(SHORTEST) > 0 ? needed : SHORTEST;
         TimeSource time = TimeSource.system();
         this.timeline = new EventTimeline(EVENTS, time);

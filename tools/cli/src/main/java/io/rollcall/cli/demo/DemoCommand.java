@@ -1,10 +1,10 @@
 package io.rollcall.cli.demo;
 
 import io.rollcall.Rollcall;
-import io.rollcall.cli.CommandFailedException;
-import io.rollcall.cli.LogLevel;
-import io.rollcall.cli.Output;
-import io.rollcall.cli.Termination;
+import io.rollcall.cli.terminal.CommandFailedException;
+import io.rollcall.cli.terminal.LogLevel;
+import io.rollcall.cli.terminal.Output;
+import io.rollcall.cli.terminal.Termination;
 import io.rollcall.mock.MockRegistry;
 import java.io.PrintWriter;
 import java.io.Writer;

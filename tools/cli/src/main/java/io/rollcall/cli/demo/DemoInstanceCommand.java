@@ -1,6 +1,6 @@
 package io.rollcall.cli.demo;
 
-import io.rollcall.cli.Termination;
+import io.rollcall.cli.terminal.Termination;
 import java.io.IOException;
 import java.io.OutputStream;
 import picocli.CommandLine.Command;

@@ -1,6 +1,6 @@
 package io.rollcall.cli.demo;
 
-import io.rollcall.cli.Table;
+import io.rollcall.cli.terminal.Table;
 import io.rollcall.cli.demo.EventTimeline.Observation;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.rollcall.cli.demo;
 
 import io.rollcall.DiscoveredService;
-import io.rollcall.cli.Picture;
-import io.rollcall.cli.Table;
+import io.rollcall.cli.terminal.LiveDisplay;
+import io.rollcall.cli.terminal.Table;
 import io.rollcall.cli.demo.EventTimeline.Observation;
 import io.rollcall.model.ServiceSnapshot;
 import java.io.PrintWriter;
@@ -30,7 +30,7 @@ final class Screen implements AutoCloseable {
     private final EventTimeline timeline;
     private final DiscoveredService service;
     private final ScheduledExecutorService painter = Executors.newSingleThreadScheduledExecutor();
-    private final Picture picture;
+    private final LiveDisplay display;
     private int printed;
 
     Screen(
@@ -41,7 +41,7 @@ final class Screen implements AutoCloseable {
             EventTimeline timeline,
             DiscoveredService service) {
         this.out = out;
-        this.picture = new Picture(out);
+        this.display = new LiveDisplay(out);
         this.live = live;
         this.calls = calls;
         this.tally = tally;
@@ -67,7 +67,7 @@ final class Screen implements AutoCloseable {
 
     private void draw() {
         if (live) {
-            picture.draw(frame());
+            display.draw(frame());
         } else {
             List<String> events = events();
             events.subList(printed, events.size()).forEach(out::println);

@@ -43,7 +43,7 @@ record AgentRegistration(String name, String id, List<Check> checks, boolean rep
     }
 
     /** Converts the Consul service ID to a valid instance ID. */
-    String idHere() {
+    String instanceId() {
         return InstanceValidator.legalId(id);
     }
 
@@ -55,7 +55,7 @@ record AgentRegistration(String name, String id, List<Check> checks, boolean rep
                         name,
                         address.isEmpty() ? ConsulNode.ADDRESS : address,
                         InstanceValidator.port(json.path("Port").asLong(0)))
-                .id(idHere())
+                .id(instanceId())
                 .secure(meta.path("secure").asString("").equals("true"));
         meta.properties()
                 .forEach(entry ->

@@ -47,13 +47,13 @@ public final class ConsulDialect implements Dialect {
     private static final Set<String> FALSE = Set.of("false", "f", "0");
 
     private final InstanceStore store;
-    private final Locator byId;
-    private final Locator byCheck;
+    private final InstanceLocator byId;
+    private final InstanceLocator byCheck;
 
     public ConsulDialect(InstanceStore store) {
         this.store = store;
-        this.byId = new Locator(store, (instance, id) -> of(instance).id().equals(id));
-        this.byCheck = new Locator(store, (instance, id) -> of(instance).hasCheck(id));
+        this.byId = new InstanceLocator(store, (instance, id) -> of(instance).id().equals(id));
+        this.byCheck = new InstanceLocator(store, (instance, id) -> of(instance).hasCheck(id));
     }
 
     private static ConsulInstance of(RegisteredInstance instance) {
@@ -154,7 +154,7 @@ public final class ConsulDialect implements Dialect {
                 AgentRegistration.read(DialectJson.object(request.body()), request.flag("replace-existing-checks"));
         // Validate now, so that an invalid request is rejected before a fault is injected.
         definition.request(null);
-        String id = definition.idHere();
+        String id = definition.instanceId();
         return Action.of(definition.name(), id, access -> {
             // If the ID now belongs to a different service, remove the instance from its previous service.
             byId.remembered(definition.id())

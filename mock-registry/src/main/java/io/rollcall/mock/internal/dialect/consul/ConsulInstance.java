@@ -3,7 +3,7 @@ package io.rollcall.mock.internal.dialect.consul;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.internal.dialect.DialectJson;
-import io.rollcall.mock.internal.dialect.KeptFields;
+import io.rollcall.mock.internal.dialect.DialectFields;
 import io.rollcall.mock.internal.store.LeaseTerms;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -25,7 +25,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param index the Consul index of the service's last change
  */
 record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long index) {
-    static final KeptFields KEPT = new KeptFields("consul.");
+    static final DialectFields KEPT = new DialectFields("consul.");
     static final String ID = "id";
     static final String TAGS = "tags";
     static final String WEIGHTS = "weights";
@@ -154,7 +154,7 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
             // Another protocol manages this lease, so change only the status.
             return instance.withStatus(status(checks));
         }
-        return KeptFields.changed(instance, status(checks), metadata -> put(metadata, checks));
+        return DialectFields.changed(instance, status(checks), metadata -> put(metadata, checks));
     }
 
     boolean isPassing() {

@@ -14,7 +14,7 @@ import io.rollcall.mock.internal.dialect.Dialect;
 import io.rollcall.mock.internal.dialect.DialectJson;
 import io.rollcall.mock.internal.dialect.DialectRequest;
 import io.rollcall.mock.internal.dialect.DialectRoute;
-import io.rollcall.mock.internal.dialect.KeptFields;
+import io.rollcall.mock.internal.dialect.DialectFields;
 import io.rollcall.mock.internal.dialect.Reply;
 import io.rollcall.mock.internal.dialect.StoreAccess;
 import io.rollcall.mock.internal.store.InstanceStore;
@@ -169,7 +169,7 @@ public final class EurekaDialect implements Dialect {
                 (access, service, id) -> access.update(
                         service,
                         id,
-                        instance -> KeptFields.changed(
+                        instance -> DialectFields.changed(
                                 instance,
                                 instance.status(),
                                 metadata -> request.query()
@@ -215,9 +215,9 @@ public final class EurekaDialect implements Dialect {
         List<String> known = services(app).toList();
         List<String> services = known.isEmpty() ? List.of(app.toLowerCase(Locale.ROOT)) : known;
         return new Action(services, "", null, access -> {
-            List<Listed> instances = new ArrayList<>();
+            List<ListedInstance> instances = new ArrayList<>();
             services.forEach(
-                    service -> access.snapshot(service).instances().forEach(each -> instances.add(Listed.added(each))));
+                    service -> access.snapshot(service).instances().forEach(each -> instances.add(ListedInstance.added(each))));
             return instances.isEmpty()
                     ? Reply.empty(404)
                     : documents(request).application(app.toUpperCase(Locale.ROOT), instances);
@@ -243,7 +243,7 @@ public final class EurekaDialect implements Dialect {
         return access.snapshot(service).instances().stream()
                 .filter(instance -> instance.id().equals(id))
                 .findAny()
-                .map(instance -> documents(request).instance(Listed.added(instance)))
+                .map(instance -> documents(request).instance(ListedInstance.added(instance)))
                 .orElseGet(() -> Reply.empty(404));
     }
 
@@ -253,7 +253,7 @@ public final class EurekaDialect implements Dialect {
             List<Snapshot> services = access.services().stream()
                     .map(service -> access.snapshot(service.name()))
                     .toList();
-            Map<String, List<Listed>> applications = Listing.applications(services);
+            Map<String, List<ListedInstance>> applications = Listing.applications(services);
             applications
                     .values()
                     .forEach(instances -> instances.removeIf(

@@ -7,9 +7,9 @@ import java.util.Map;
 /** Renders Eureka responses in either JSON or XML. Thread-safe. */
 interface EurekaDocuments {
 
-    Reply instance(Listed instance);
+    Reply instance(ListedInstance instance);
 
-    Reply application(String name, List<Listed> instances);
+    Reply application(String name, List<ListedInstance> instances);
 
     /**
      * Renders a list of applications.
@@ -17,5 +17,5 @@ interface EurekaDocuments {
      * @param version {@code 1}, or {@code -1} for a partial list that does not support deltas
      * @param hash the hash of all instances, which clients compare with the hash of their local copy
      */
-    Reply applications(String version, String hash, Map<String, List<Listed>> applications);
+    Reply applications(String version, String hash, Map<String, List<ListedInstance>> applications);
 }

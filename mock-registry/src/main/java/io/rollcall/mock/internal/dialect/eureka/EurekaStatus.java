@@ -38,7 +38,7 @@ enum EurekaStatus {
     }
 
     /** Returns whether this status is UP or OUT_OF_SERVICE. Only an operator can switch between those statuses. */
-    boolean isOperators() {
+    boolean isOperatorControlled() {
         return this == UP || this == OUT_OF_SERVICE;
     }
 
@@ -46,7 +46,7 @@ enum EurekaStatus {
      * Returns whether this status takes precedence over an operator's override, because the instance cannot serve
      * requests.
      */
-    boolean isOwnWord() {
+    boolean ignoresOverride() {
         return this == DOWN || this == STARTING;
     }
 }

@@ -6,7 +6,7 @@ import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.internal.dialect.DialectJson;
-import io.rollcall.mock.internal.dialect.KeptFields;
+import io.rollcall.mock.internal.dialect.DialectFields;
 import io.rollcall.mock.internal.store.LeaseConfig;
 import io.rollcall.mock.internal.store.LeaseTerms;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +28,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param leases the default lease settings
  */
 record InstanceInfos(LeaseConfig leases) {
-    static final KeptFields KEPT = new KeptFields("eureka.");
+    static final DialectFields KEPT = new DialectFields("eureka.");
     static final String STATUS = "status";
     static final String OVERRIDE = "overriddenStatus";
     static final String DIRTY = "lastDirtyTimestamp";
@@ -135,7 +135,7 @@ record InstanceInfos(LeaseConfig leases) {
             String remaining = existing == null ? "" : KEPT.get(existing, OVERRIDE, "");
             EurekaStatus override = EurekaStatus.of(remaining.isEmpty() ? sent : remaining);
             EurekaStatus reported = EurekaStatus.of(DialectJson.text(info, STATUS, "UP"));
-            EurekaStatus status = reported.isOwnWord()
+            EurekaStatus status = reported.ignoresOverride()
                     ? reported
                     : override == EurekaStatus.UNKNOWN ? known(existing).orElse(reported) : override;
             // Rollcall's Eureka backend reports draining as DOWN plus this metadata entry.
@@ -152,7 +152,7 @@ record InstanceInfos(LeaseConfig leases) {
          * statuses.
          */
         private static Optional<EurekaStatus> known(@Nullable RegisteredInstance existing) {
-            return Optional.ofNullable(existing).map(InstanceInfos::status).filter(EurekaStatus::isOperators);
+            return Optional.ofNullable(existing).map(InstanceInfos::status).filter(EurekaStatus::isOperatorControlled);
         }
 
         /** Returns the client's lastDirtyTimestamp, an empty string if it is absent, or 0 if it is not a number. */
@@ -193,7 +193,7 @@ record InstanceInfos(LeaseConfig leases) {
     static RegisteredInstance with(
             RegisteredInstance instance, EurekaStatus status, EurekaStatus override, @Nullable String dirtyTimestamp) {
         RegisteredStatus here = status.status();
-        return KeptFields.changed(instance, here, metadata -> {
+        return DialectFields.changed(instance, here, metadata -> {
             metadata.remove(KEPT.key(STATUS));
             metadata.remove(KEPT.key(OVERRIDE));
             if (status != EurekaStatus.of(here)) {
@@ -223,7 +223,7 @@ record InstanceInfos(LeaseConfig leases) {
     }
 
     /** Renders an instance as Eureka's InstanceInfo JSON. */
-    ObjectNode info(Listed listed) {
+    ObjectNode info(ListedInstance listed) {
         RegisteredInstance instance = listed.instance();
         String scheme = instance.secure() ? "https" : "http";
         String host = instance.ip().indexOf(':') < 0 ? instance.ip() : "[" + instance.ip() + "]";

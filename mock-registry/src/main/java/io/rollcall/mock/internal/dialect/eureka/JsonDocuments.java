@@ -9,12 +9,12 @@ import tools.jackson.core.JsonGenerator;
 /** Renders Eureka responses as JSON. Immutable. */
 record JsonDocuments(InstanceInfos infos) implements EurekaDocuments {
     @Override
-    public Reply instance(Listed instance) {
+    public Reply instance(ListedInstance instance) {
         return Reply.json(200, DialectJson.bytes(DialectJson.object().set("instance", infos.info(instance))));
     }
 
     @Override
-    public Reply application(String name, List<Listed> instances) {
+    public Reply application(String name, List<ListedInstance> instances) {
         return DialectJson.list(json -> {
             json.writeStartObject();
             json.writeName("application");
@@ -24,7 +24,7 @@ record JsonDocuments(InstanceInfos infos) implements EurekaDocuments {
     }
 
     @Override
-    public Reply applications(String version, String hash, Map<String, List<Listed>> applications) {
+    public Reply applications(String version, String hash, Map<String, List<ListedInstance>> applications) {
         return DialectJson.list(json -> {
             json.writeStartObject();
             json.writeObjectPropertyStart("applications");
@@ -38,7 +38,7 @@ record JsonDocuments(InstanceInfos infos) implements EurekaDocuments {
         });
     }
 
-    private void write(JsonGenerator json, String name, List<Listed> instances) {
+    private void write(JsonGenerator json, String name, List<ListedInstance> instances) {
         json.writeStartObject();
         json.writeStringProperty("name", name);
         json.writeArrayPropertyStart("instance");

@@ -36,7 +36,7 @@ final class Listing {
     /** The rendered full list in each format. Any change clears this cache. */
     private final Map<EurekaDocuments, Reply> full = new HashMap<>();
 
-    private record Change(Listed listed, long at) {}
+    private record Change(ListedInstance listed, long at) {}
 
     Listing(InstanceQueries store, RegistryClock clock) {
         this.store = store;
@@ -55,19 +55,19 @@ final class Listing {
     /** Returns the changes of the last three minutes. */
     synchronized Reply delta(EurekaDocuments documents) {
         refresh();
-        Map<String, List<Listed>> applications = new TreeMap<>();
+        Map<String, List<ListedInstance>> applications = new TreeMap<>();
         changes.values().forEach(change -> add(applications, change.listed));
         return documents.applications("1", hash(known.values()), applications);
     }
 
     /** Groups instances by Eureka application name, which is the service name in upper case. */
-    static Map<String, List<Listed>> applications(Iterable<Snapshot> services) {
-        Map<String, List<Listed>> applications = new TreeMap<>();
-        services.forEach(service -> service.instances().forEach(instance -> add(applications, Listed.added(instance))));
+    static Map<String, List<ListedInstance>> applications(Iterable<Snapshot> services) {
+        Map<String, List<ListedInstance>> applications = new TreeMap<>();
+        services.forEach(service -> service.instances().forEach(instance -> add(applications, ListedInstance.added(instance))));
         return applications;
     }
 
-    private static void add(Map<String, List<Listed>> applications, Listed listed) {
+    private static void add(Map<String, List<ListedInstance>> applications, ListedInstance listed) {
         String name = listed.instance().serviceName().toUpperCase(Locale.ROOT);
         applications.computeIfAbsent(name, application -> new ArrayList<>()).add(listed);
     }
@@ -111,13 +111,13 @@ final class Listing {
         for (RegisteredInstance instance : now.instances()) {
             RegisteredInstance known = left.remove(instance.id());
             if (!instance.equals(known)) {
-                record(new Listed(instance, known == null ? Listed.Action.ADDED : Listed.Action.MODIFIED));
+                record(new ListedInstance(instance, known == null ? ListedInstance.Action.ADDED : ListedInstance.Action.MODIFIED));
             }
         }
-        left.values().forEach(instance -> record(new Listed(instance, Listed.Action.DELETED)));
+        left.values().forEach(instance -> record(new ListedInstance(instance, ListedInstance.Action.DELETED)));
     }
 
-    private void record(Listed listed) {
+    private void record(ListedInstance listed) {
         RegisteredInstance instance = listed.instance();
         String key = instance.serviceName() + "/" + instance.id();
         changes.remove(key);

@@ -7,17 +7,17 @@ import java.util.Map;
 /** Renders Eureka responses as XML. Immutable. */
 record XmlDocuments(InstanceInfos infos) implements EurekaDocuments {
     @Override
-    public Reply instance(Listed instance) {
+    public Reply instance(ListedInstance instance) {
         return reply(xml -> xml.element("instance", infos.info(instance)));
     }
 
     @Override
-    public Reply application(String name, List<Listed> instances) {
+    public Reply application(String name, List<ListedInstance> instances) {
         return reply(xml -> write(xml, name, instances));
     }
 
     @Override
-    public Reply applications(String version, String hash, Map<String, List<Listed>> applications) {
+    public Reply applications(String version, String hash, Map<String, List<ListedInstance>> applications) {
         return reply(xml -> {
             xml.start("applications");
             xml.text("versions__delta", version);
@@ -27,7 +27,7 @@ record XmlDocuments(InstanceInfos infos) implements EurekaDocuments {
         });
     }
 
-    private void write(XmlText xml, String name, List<Listed> instances) {
+    private void write(XmlText xml, String name, List<ListedInstance> instances) {
         xml.start("application");
         xml.text("name", name);
         instances.forEach(instance -> xml.element("instance", infos.info(instance)));

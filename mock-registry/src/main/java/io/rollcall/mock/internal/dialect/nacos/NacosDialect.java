@@ -129,7 +129,7 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
     }
 
     private Action register(Parameters parameters, Reply done) {
-        RegistrationRequest registration = NacosInstances.read(Place.of(parameters), parameters);
+        RegistrationRequest registration = NacosInstances.read(NacosServiceKey.of(parameters), parameters);
         RegisteredInstance instance = registration.instance();
         return Action.of(instance.serviceName(), instance.id(), access -> {
             access.register(registration);
@@ -160,7 +160,7 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
         return of(parameters, (access, service, id) -> {
             boolean done = access.renew(service, id) == UpdateResult.DONE;
             if (!done && !parameters.get("beat", "").isEmpty()) { // A full beat can register the instance.
-                access.register(NacosInstances.read(Place.of(parameters), parameters));
+                access.register(NacosInstances.read(NacosServiceKey.of(parameters), parameters));
                 done = true;
             }
             long interval =
@@ -180,31 +180,31 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
     }
 
     private Action of(Parameters parameters, Step step) {
-        Place place = Place.of(parameters);
+        NacosServiceKey place = NacosServiceKey.of(parameters);
         String id = idOf(place, parameters);
         return Action.of(place.service(), id, access -> step.perform(access, place.service(), id));
     }
 
     /** Finds the instance ID for an address. An instance that registered through another protocol may have any ID. */
-    private String idOf(Place place, Parameters parameters) {
+    private String idOf(NacosServiceKey place, Parameters parameters) {
         String ip = parameters.required("ip");
         int port = NacosInstances.port(parameters);
-        String cluster = Place.cluster(parameters);
-        String usual = place.idHere(ip, port, cluster);
+        String cluster = NacosServiceKey.cluster(parameters);
+        String usual = place.instanceId(ip, port, cluster);
         if (store.find(place.service(), usual).isPresent()) {
             return usual;
         }
         return store.snapshot(place.service()).instances().stream()
                 .filter(instance -> instance.ip().equals(ip) && instance.port() == port)
                 .filter(instance ->
-                        place.has(instance) && Place.cluster(instance).equals(cluster))
+                        place.has(instance) && NacosServiceKey.cluster(instance).equals(cluster))
                 .map(RegisteredInstance::id)
                 .findAny()
                 .orElse(usual);
     }
 
     private Action detail(Parameters parameters, boolean asResult) {
-        Place place = Place.of(parameters);
+        NacosServiceKey place = NacosServiceKey.of(parameters);
         String id = idOf(place, parameters);
         return Action.of(place.service(), id, access -> {
             Snapshot service = access.snapshot(place.service());
@@ -223,7 +223,7 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
     }
 
     private Action list(Parameters parameters, boolean asResult) {
-        Place place = Place.of(parameters);
+        NacosServiceKey place = NacosServiceKey.of(parameters);
         String clusters = parameters.get("clusters", parameters.get("clusterName", ""));
         return Action.of(
                 place.service(),
@@ -257,8 +257,8 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
 
     /** Lists instances for API version 3, which returns a plain array and defaults to the DEFAULT cluster. */
     private Action hosts(Parameters parameters) {
-        Place place = Place.of(parameters);
-        String clusters = parameters.get("clusterName", Place.DEFAULT_CLUSTER);
+        NacosServiceKey place = NacosServiceKey.of(parameters);
+        String clusters = parameters.get("clusterName", NacosServiceKey.DEFAULT_CLUSTER);
         return Action.of(
                 place.service(),
                 access -> DialectJson.list(json -> {
@@ -279,18 +279,18 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
      *
      * @param clusters comma-separated cluster names, or an empty string for all clusters
      */
-    private static Stream<ObjectNode> hosts(Place place, Snapshot service, String clusters, boolean healthyOnly) {
+    private static Stream<ObjectNode> hosts(NacosServiceKey place, Snapshot service, String clusters, boolean healthyOnly) {
         List<String> wanted =
                 Stream.of(clusters.split(",")).filter(name -> !name.isEmpty()).toList();
         return service.instances().stream()
                 .filter(instance -> place.has(instance) && NacosInstances.isEnabled(instance))
-                .filter(instance -> wanted.isEmpty() || wanted.contains(Place.cluster(instance)))
+                .filter(instance -> wanted.isEmpty() || wanted.contains(NacosServiceKey.cluster(instance)))
                 .filter(instance -> !healthyOnly || NacosInstances.isHealthy(instance, service.isSuspect(instance)))
                 .map(instance -> NacosInstances.json(place, instance, service.isSuspect(instance)));
     }
 
     private Action services(Parameters parameters, boolean asResult) {
-        Place group = Place.ofGroup(parameters);
+        NacosServiceKey group = NacosServiceKey.ofGroup(parameters);
         int page = number(parameters, "pageNo", 1);
         int size = number(parameters, "pageSize", 20);
         return Action.ofAll(access -> {

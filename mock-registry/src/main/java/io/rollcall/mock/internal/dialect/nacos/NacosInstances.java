@@ -33,21 +33,21 @@ final class NacosInstances {
         return InstanceValidator.port(parameters.required("port"));
     }
 
-    static RegistrationRequest read(Place place, Parameters parameters) {
+    static RegistrationRequest read(NacosServiceKey place, Parameters parameters) {
         String ip = parameters.required("ip");
         int port = port(parameters);
-        String cluster = Place.cluster(parameters);
+        String cluster = NacosServiceKey.cluster(parameters);
         RegistrationRequest.Builder builder = RegistrationRequest.of(place.service(), ip, port)
-                .id(place.idHere(ip, port, cluster))
+                .id(place.instanceId(ip, port, cluster))
                 .status(status(parameters));
         place.keep(builder, cluster);
         JsonNode metadata = metadata(parameters.get("metadata", "{}"));
         for (Map.Entry<String, JsonNode> entry : metadata.properties()) {
-            Place.KEPT.addMetadata(builder, entry.getKey(), entry.getValue().asString(""));
+            NacosServiceKey.KEPT.addMetadata(builder, entry.getKey(), entry.getValue().asString(""));
         }
         addWeight(builder, parameters.get("weight", "1"), metadata);
         boolean ephemeral = parameters.flag(EPHEMERAL, true);
-        Place.KEPT.keep(builder, EPHEMERAL, Boolean.toString(ephemeral), "true");
+        NacosServiceKey.KEPT.keep(builder, EPHEMERAL, Boolean.toString(ephemeral), "true");
         Duration ttl = millis(metadata, UNHEALTHY_AFTER, 15_000);
         Duration grace = millis(metadata, REMOVED_AFTER, 30_000).minus(ttl);
         LeaseTerms.entries(
@@ -83,23 +83,23 @@ final class NacosInstances {
         if (!text.matches("[0-9]{1,5}(\\.[0-9]{1,17})?") || Double.parseDouble(text) > MAX_WEIGHT) {
             throw RefusedException.invalid("weight", text, "0 to " + MAX_WEIGHT);
         }
-        long weight = weightHere(text);
+        long weight = rollcallWeight(text);
         if (weight != WEIGHT || metadata.has("weight")) {
-            Place.KEPT.addWeight(builder, weight, DialectJson.text(metadata, "weight", ""));
-            Place.KEPT.keep(builder, GIVEN_WEIGHT, text, null);
+            NacosServiceKey.KEPT.addWeight(builder, weight, DialectJson.text(metadata, "weight", ""));
+            NacosServiceKey.KEPT.keep(builder, GIVEN_WEIGHT, text, null);
         }
     }
 
     /** Converts a Nacos weight to an integer Rollcall weight. Rounding up keeps a small positive weight above 0. */
-    private static long weightHere(String text) {
+    private static long rollcallWeight(String text) {
         return Math.min(InstanceValidator.MAX_WEIGHT, (long) Math.ceil(WEIGHT * Double.parseDouble(text)));
     }
 
     /** Returns the weight that the Nacos client sent, unless another protocol has changed the weight since. */
     private static double weight(RegisteredInstance instance) {
         String weight = instance.metadata().getOrDefault("weight", Integer.toString(WEIGHT));
-        String given = Place.KEPT.get(instance, GIVEN_WEIGHT, "");
-        return !given.isEmpty() && Long.toString(weightHere(given)).equals(weight)
+        String given = NacosServiceKey.KEPT.get(instance, GIVEN_WEIGHT, "");
+        return !given.isEmpty() && Long.toString(rollcallWeight(given)).equals(weight)
                 ? Double.parseDouble(given)
                 : Double.parseDouble(weight) / WEIGHT;
     }
@@ -125,8 +125,8 @@ final class NacosInstances {
         return instance.status() != RegisteredStatus.DRAINING;
     }
 
-    static ObjectNode json(Place place, RegisteredInstance instance, boolean isOverdue) {
-        String cluster = Place.cluster(instance);
+    static ObjectNode json(NacosServiceKey place, RegisteredInstance instance, boolean isOverdue) {
+        String cluster = NacosServiceKey.cluster(instance);
         ObjectNode json = DialectJson.object()
                 .put("instanceId", instance.ip() + "#" + instance.port() + "#" + cluster + "#" + place.fullName())
                 .put("ip", instance.ip())
@@ -134,11 +134,11 @@ final class NacosInstances {
                 .put("weight", weight(instance))
                 .put("healthy", isHealthy(instance, isOverdue))
                 .put("enabled", isEnabled(instance))
-                .put(EPHEMERAL, Place.KEPT.get(instance, EPHEMERAL, "true").equals("true"))
+                .put(EPHEMERAL, NacosServiceKey.KEPT.get(instance, EPHEMERAL, "true").equals("true"))
                 .put("clusterName", cluster)
                 .put("serviceName", place.fullName());
         ObjectNode metadata = json.putObject("metadata");
-        Place.KEPT.metadata(instance).forEach(metadata::put);
+        NacosServiceKey.KEPT.metadata(instance).forEach(metadata::put);
         return json.put("instanceHeartBeatInterval", heartbeat(instance));
     }
 }

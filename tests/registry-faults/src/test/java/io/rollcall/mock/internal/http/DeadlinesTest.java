@@ -3,6 +3,8 @@ package io.rollcall.mock.internal.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.mock.internal.server.ConnectionGate;
+import io.rollcall.mock.internal.server.HttpListener;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegistrationRequest;
 import java.io.IOException;

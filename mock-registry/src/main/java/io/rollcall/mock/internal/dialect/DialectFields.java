@@ -1,0 +1,93 @@
+package io.rollcall.mock.internal.dialect;
+
+import io.rollcall.mock.instance.InstanceValidator;
+import io.rollcall.mock.instance.RegisteredInstance;
+import io.rollcall.mock.instance.RegisteredStatus;
+import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.mock.internal.store.LeaseTerms;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores Eureka, Consul or Nacos fields that Rollcall's instance model lacks. Each field becomes a metadata entry with
+ * a prefixed key, which all clients can see. Immutable.
+ *
+ * @param prefix the key prefix, such as {@code eureka.}
+ */
+public record DialectFields(String prefix) {
+    private static final String WEIGHT = "weight";
+
+    public String key(String field) {
+        return prefix + field;
+    }
+
+    /** Stores a field, unless its value is null, empty or the default. */
+    public void keep(
+            RegistrationRequest.Builder builder, String field, @Nullable String value, @Nullable String otherwise) {
+        if (value != null && !value.isEmpty() && !value.equals(otherwise)) {
+            builder.metadata(key(field), value);
+        }
+    }
+
+    /** Returns a stored field, or {@code otherwise} if the field is absent. */
+    public String get(RegisteredInstance instance, String field, String otherwise) {
+        return instance.metadata().getOrDefault(key(field), otherwise);
+    }
+
+    /**
+     * Adds a client's metadata entry. If a {@code weight} entry is not a valid Rollcall weight, it is stored under a
+     * prefixed key.
+     */
+    public void addMetadata(RegistrationRequest.Builder builder, String key, String value) {
+        boolean isText = key.equals(WEIGHT) && !InstanceValidator.isWeight(value);
+        builder.metadata(isText ? key(WEIGHT) : key, value);
+    }
+
+    /** Returns a copy of the instance with the given status and modified metadata. */
+    public static RegisteredInstance changed(
+            RegisteredInstance instance, RegisteredStatus status, Consumer<Map<String, String>> change) {
+        Map<String, String> metadata = new HashMap<>(instance.metadata());
+        change.accept(metadata);
+        return new RegisteredInstance(
+                instance.serviceName(),
+                instance.id(),
+                instance.ip(),
+                instance.port(),
+                instance.secure(),
+                status,
+                instance.generation(),
+                instance.timestamp(),
+                metadata);
+    }
+
+    /**
+     * Sets the Rollcall weight, capped at 10,000, and hides that entry from clients of the emulated API.
+     *
+     * @param other the {@code weight} metadata value that those clients see, or an empty string for none
+     */
+    public void addWeight(RegistrationRequest.Builder builder, long weight, String other) {
+        builder.metadata(WEIGHT, Long.toString(Math.min(InstanceValidator.MAX_WEIGHT, weight)));
+        builder.metadata(key(WEIGHT), other);
+    }
+
+    /** Returns the metadata that clients of the emulated API see, sorted by key. */
+    public Map<String, String> metadata(RegisteredInstance instance) {
+        Map<String, String> own = new TreeMap<>();
+        instance.metadata().forEach((key, value) -> {
+            if (!key.startsWith(prefix) && !key.equals(LeaseTerms.TTL) && !key.equals(LeaseTerms.GRACE)) {
+                own.put(key, value);
+            }
+        });
+        String weight = instance.metadata().get(key(WEIGHT));
+        if (weight != null) {
+            own.remove(WEIGHT);
+            if (!weight.isEmpty()) {
+                own.put(WEIGHT, weight);
+            }
+        }
+        return own;
+    }
+}

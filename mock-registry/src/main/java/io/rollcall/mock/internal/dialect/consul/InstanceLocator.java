@@ -1,0 +1,71 @@
+package io.rollcall.mock.internal.dialect.consul;
+
+import io.rollcall.mock.instance.RegisteredInstance;
+import io.rollcall.mock.instance.RegisteredService;
+import io.rollcall.mock.internal.store.InstanceQueries;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+
+/**
+ * Finds an instance by Consul service ID or check ID. Consul requests omit the service name, so this class scans all
+ * services and caches the result. Thread-safe.
+ */
+final class InstanceLocator {
+    private static final int MAX_REMEMBERED = 100_000;
+
+    private final InstanceQueries store;
+    private final BiPredicate<RegisteredInstance, String> hasName;
+    /** An LRU cache, guarded by its own monitor. */
+    private final Map<String, Place> places = new LinkedHashMap<>(16, 0.75f, true) {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, Place> eldest) {
+            return size() > MAX_REMEMBERED;
+        }
+    };
+
+    private record Place(String service, String id) {}
+
+    InstanceLocator(InstanceQueries store, BiPredicate<RegisteredInstance, String> hasName) {
+        this.store = store;
+        this.hasName = hasName;
+    }
+
+    Optional<RegisteredInstance> find(String name) {
+        Optional<RegisteredInstance> remembered = remembered(name);
+        return remembered.isPresent() ? remembered : search(name);
+    }
+
+    /** Looks up the instance in the cache only, without scanning. */
+    Optional<RegisteredInstance> remembered(String name) {
+        Place place;
+        synchronized (places) {
+            place = places.get(name);
+        }
+        return place == null
+                ? Optional.empty()
+                : store.find(place.service, place.id).filter(instance -> hasName.test(instance, name));
+    }
+
+    void remember(String name, String service, String id) {
+        synchronized (places) {
+            places.put(name, new Place(service, id));
+        }
+    }
+
+    private Optional<RegisteredInstance> search(String name) {
+        for (RegisteredService service : store.services()) {
+            for (RegisteredInstance instance : store.snapshot(service.name()).instances()) {
+                if (hasName.test(instance, name)) {
+                    remember(name, instance.serviceName(), instance.id());
+                    return Optional.of(instance);
+                }
+            }
+        }
+        synchronized (places) {
+            places.remove(name);
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,81 @@
+package io.rollcall.mock.internal.dialect.nacos;
+
+import io.rollcall.mock.instance.InstanceValidator;
+import io.rollcall.mock.instance.RefusedException;
+import io.rollcall.mock.instance.RegisteredInstance;
+import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.mock.internal.dialect.DialectFields;
+import java.util.regex.Pattern;
+
+/**
+ * Identifies a Nacos service by name, group and namespace. The store keeps one instance list for all groups and
+ * namespaces of a service. Instances from other protocols belong to the default group and namespace.
+ *
+ * @param service the service name without the group prefix
+ */
+record NacosServiceKey(String service, String group, String namespace) {
+    static final DialectFields KEPT = new DialectFields("nacos.");
+    private static final String SEPARATOR = "@@";
+    private static final Pattern NAME = Pattern.compile("[0-9A-Za-z_-]{1,64}");
+    private static final String GROUP = "groupName";
+    private static final String NAMESPACE = "namespaceId";
+    private static final String CLUSTER = "clusterName";
+    private static final String DEFAULT_GROUP = "DEFAULT_GROUP";
+    private static final String DEFAULT_NAMESPACE = "public";
+    static final String DEFAULT_CLUSTER = "DEFAULT";
+
+    /** Parses the {@code serviceName} parameter, which may have a group prefix. */
+    static NacosServiceKey of(Parameters parameters) {
+        String name = parameters.required("serviceName");
+        int separator = name.indexOf(SEPARATOR);
+        String group = separator > 0 ? name.substring(0, separator) : parameters.get(GROUP, DEFAULT_GROUP);
+        return new NacosServiceKey(
+                InstanceValidator.service("serviceName", separator < 0 ? name : name.substring(separator + 2)),
+                group,
+                checked(NAMESPACE, parameters.get(NAMESPACE, DEFAULT_NAMESPACE)));
+    }
+
+    private static String checked(String field, String name) {
+        if (!NAME.matcher(name).matches()) {
+            throw RefusedException.invalid(field, name, "at most 64 characters of 0-9 A-Z a-z _ -");
+        }
+        return name;
+    }
+
+    /** Parses only the group and namespace, for requests that list services. */
+    static NacosServiceKey ofGroup(Parameters parameters) {
+        return new NacosServiceKey("", parameters.get(GROUP, DEFAULT_GROUP), parameters.get(NAMESPACE, DEFAULT_NAMESPACE));
+    }
+
+    static String cluster(Parameters parameters) {
+        return checked(CLUSTER, parameters.get(CLUSTER, parameters.get("cluster", DEFAULT_CLUSTER)));
+    }
+
+    static String cluster(RegisteredInstance instance) {
+        return KEPT.get(instance, CLUSTER, DEFAULT_CLUSTER);
+    }
+
+    /** Returns the name in the Nacos format, {@code group@@service}. */
+    String fullName() {
+        return group + SEPARATOR + service;
+    }
+
+    boolean has(RegisteredInstance instance) {
+        return KEPT.get(instance, GROUP, DEFAULT_GROUP).equals(group)
+                && KEPT.get(instance, NAMESPACE, DEFAULT_NAMESPACE).equals(namespace);
+    }
+
+    /** Derives the instance ID. In the default group, namespace and cluster, the ID equals Rollcall's default ID. */
+    String instanceId(String ip, int port, String cluster) {
+        String id = service + "-" + ip + "-" + port;
+        boolean isDefault =
+                group.equals(DEFAULT_GROUP) && namespace.equals(DEFAULT_NAMESPACE) && cluster.equals(DEFAULT_CLUSTER);
+        return InstanceValidator.legalId(isDefault ? id : id + "-" + cluster + "-" + group + "-" + namespace);
+    }
+
+    void keep(RegistrationRequest.Builder builder, String cluster) {
+        KEPT.keep(builder, GROUP, group, DEFAULT_GROUP);
+        KEPT.keep(builder, NAMESPACE, namespace, DEFAULT_NAMESPACE);
+        KEPT.keep(builder, CLUSTER, cluster, DEFAULT_CLUSTER);
+    }
+}

@@ -1,0 +1,134 @@
+package io.rollcall.mock.internal.routes;
+
+import io.rollcall.mock.internal.http.HeartbeatGroups;
+import io.rollcall.mock.internal.http.JsonWriter;
+import io.rollcall.mock.internal.http.ProblemException;
+import io.rollcall.mock.internal.http.Responder;
+import io.rollcall.mock.internal.http.JsonReader;
+import io.rollcall.mock.internal.http.RequestInterceptor;
+import io.rollcall.mock.internal.http.RequestParameters;
+import io.rollcall.mock.internal.http.JsonBody;
+import io.rollcall.mock.instance.InstanceValidator;
+import io.rollcall.mock.instance.RefusedException;
+import io.rollcall.mock.instance.RegisteredInstance;
+import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.mock.internal.dialect.StoreAccess;
+import io.rollcall.mock.internal.http.ProblemDetail.Kind;
+import io.rollcall.mock.internal.store.InstanceStore;
+import io.rollcall.mock.internal.store.LeaseConfig;
+import io.rollcall.mock.internal.store.UpdateResult;
+import io.undertow.server.HttpServerExchange;
+import java.util.List;
+
+/** Serves the register, heartbeat and deregister endpoints. Immutable. */
+record InstanceRoutes(
+        LeaseConfig leases,
+        JsonWriter writer,
+        Responder responder,
+        JsonBody body,
+        RegistryMetrics metrics,
+        RequestInterceptor interceptor,
+        HeartbeatGroups groups) {
+    private static final JsonReader READER = new JsonReader();
+
+    void register(HttpServerExchange exchange) throws Exception {
+        body.receive(exchange, (received, bytes) -> {
+            RegistrationRequest request = READER.registration(bytes);
+            RegisteredInstance instance = request.instance();
+            interceptor.handle(received, List.of(instance.serviceName()), instance.id(), store -> {
+                RegisteredInstance registered = store.register(request);
+                metrics.registered();
+                responder.json(received, 201, writer.lease(registered, leases));
+            });
+        });
+    }
+
+    void heartbeat(HttpServerExchange exchange) throws Exception {
+        String service = RequestParameters.service(exchange);
+        String id = RequestParameters.instanceId(exchange);
+        body.receive(exchange, (received, bytes) -> {
+            JsonReader.Heartbeat heartbeat = READER.heartbeat(bytes);
+            interceptor.handle(received, List.of(service), id, store -> {
+                UpdateResult result = store.heartbeat(service, id, heartbeat.status(), heartbeat.generation());
+                metrics.heartbeat(result);
+                respond(received, result);
+            });
+        });
+    }
+
+    /** Renews a batch of leases. If the body is empty, this method reuses the last list that was sent for the group. */
+    void heartbeats(HttpServerExchange exchange) throws Exception {
+        String group = InstanceValidator.id("group", RequestParameters.query(exchange, "group"));
+        body.receive(exchange, (received, bytes) -> {
+            List<HeartbeatGroups.Member> members = bytes.length == 0 ? groups.get(group) : READER.heartbeats(bytes);
+            if (members == null) {
+                throw new ProblemException(
+                        Kind.UNKNOWN_INSTANCE,
+                        "group: " + group + " is unknown or was evicted",
+                        "Send the group's instances in the request body.");
+            }
+            List<String> services = members.stream()
+                    .map(HeartbeatGroups.Member::serviceName)
+                    .distinct()
+                    .toList();
+            List<String> ids = members.stream().map(HeartbeatGroups.Member::id).toList();
+            interceptor.handleTogether(received, services, ids, store -> {
+                groups.put(group, members);
+                List<HeartbeatGroups.Member> refused = members.stream()
+                        .filter(member -> interceptor.mayAffect(received, member.serviceName(), member.id())
+                                || !isRenewed(store, member))
+                        .toList();
+                if (refused.isEmpty()) {
+                    responder.empty(received, 204);
+                } else {
+                    responder.json(received, 200, writer.refused(refused));
+                }
+            });
+        });
+    }
+
+    private boolean isRenewed(StoreAccess store, HeartbeatGroups.Member member) {
+        UpdateResult result = store.heartbeat(member.serviceName(), member.id(), null, member.generation());
+        metrics.heartbeat(result);
+        return result == UpdateResult.DONE;
+    }
+
+    void deregister(HttpServerExchange exchange) throws Exception {
+        String service = RequestParameters.service(exchange);
+        String id = RequestParameters.instanceId(exchange);
+        long generation = generation(exchange);
+        interceptor.handle(
+                exchange, List.of(service), id, store -> respond(exchange, store.deregister(service, id, generation)));
+    }
+
+    private void respond(HttpServerExchange exchange, UpdateResult result) {
+        switch (result) {
+            case DONE -> responder.empty(exchange, 204);
+            case UNKNOWN ->
+                throw new ProblemException(
+                        Kind.UNKNOWN_INSTANCE,
+                        "instance: " + RequestParameters.instanceId(exchange) + " of "
+                                + RequestParameters.service(exchange) + " is not registered, or its lease has expired",
+                        "Register the instance again.");
+            case OLDER_GENERATION ->
+                throw new ProblemException(
+                        Kind.OLDER_GENERATION,
+                        "generation",
+                        "older than the one that is registered",
+                        "at least the registered one",
+                        "A newer process owns this instance id. Stop sending requests for this id.");
+        }
+    }
+
+    private static long generation(HttpServerExchange exchange) {
+        String value = RequestParameters.query(exchange, "generation");
+        if (value == null) {
+            return InstanceStore.ANY_GENERATION;
+        }
+        try {
+            return InstanceValidator.notNegative("generation", Long.parseLong(value));
+        } catch (NumberFormatException notANumber) {
+            throw RefusedException.invalid("generation", value, "a whole number, at least 0");
+        }
+    }
+}

@@ -1,0 +1,185 @@
+package io.rollcall.mock.internal.routes;
+
+import io.rollcall.mock.internal.http.JsonWriter;
+import io.rollcall.mock.instance.RegisteredService;
+import io.rollcall.mock.internal.push.UnsentBytes;
+import io.rollcall.mock.internal.store.InstanceQueries;
+import io.rollcall.mock.internal.store.LeaseInfo;
+import io.rollcall.mock.internal.store.Snapshot;
+import io.undertow.server.handlers.sse.ServerSentEventConnection;
+import io.undertow.server.handlers.sse.ServerSentEventConnection.EventCallback;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.xnio.IoUtils;
+import org.xnio.XnioExecutor;
+import org.xnio.XnioIoThread;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.util.RawValue;
+
+/**
+ * Streams the registry's state to one browser tab, once per second and shortly after each change. If the browser stops
+ * reading, the feed skips updates and later sends only the latest state. Confined to the connection's I/O thread.
+ */
+final class PageFeed implements EventCallback {
+    /** The number of services per page in the web UI. */
+    static final int SERVICES = 25;
+
+    private static final JsonMapper JSON = new JsonMapper();
+    private static final long TICK_MILLIS = 200;
+    private static final int TICKS_PER_SECOND = 5;
+    private static final int MAX_LEASES = 1_000;
+    /** The size limit for the instance lists in one event. An event always contains at least one pending list. */
+    private static final int MAX_EVENT_BYTES = 2 * 1024 * 1024;
+    /** Each list is in memory three times: as a string, inside the event string, and as encoded bytes. */
+    private static final int COPIES = 3;
+
+    private static final int LEASE_BYTES = 128;
+
+    private final InstanceQueries store;
+    private final JsonWriter writer;
+    private final Supplier<PageState.Registry> registry;
+    private final ServerSentEventConnection connection;
+    private final XnioIoThread thread;
+    private final UnsentBytes unsent;
+    private final ServiceSearch search;
+    private final int first;
+    private final Map<String, Long> sent = new HashMap<>();
+    private long revision = -1;
+    private int ticks;
+    private UnsentBytes.@Nullable Hold sending;
+
+    /**
+     * Creates a feed.
+     *
+     * @param registry supplies the state that all browser tabs share
+     * @param unsent limits the memory of data that the browser has not read
+     * @param text the search string
+     * @param number the zero-based page number
+     */
+    PageFeed(
+            InstanceQueries store,
+            JsonWriter writer,
+            Supplier<PageState.Registry> registry,
+            ServerSentEventConnection connection,
+            XnioIoThread thread,
+            UnsentBytes unsent,
+            String text,
+            int number) {
+        this.store = store;
+        this.writer = writer;
+        this.registry = registry;
+        this.connection = connection;
+        this.thread = thread;
+        this.unsent = unsent;
+        this.search = new ServiceSearch(store, text);
+        this.first = number * SERVICES;
+    }
+
+    void start() {
+        XnioExecutor.Key timer = thread.executeAtInterval(this::tick, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        connection.addCloseTask(closed -> {
+            timer.remove();
+            release();
+        });
+        tick();
+    }
+
+    private void tick() {
+        boolean due = ticks++ % TICKS_PER_SECOND == 0;
+        long now = store.revision();
+        if (sending == null && connection.isOpen() && (due || now != revision)) {
+            revision = now;
+            send();
+        }
+    }
+
+    private void release() {
+        if (sending != null) {
+            sending.release();
+            sending = null;
+        }
+    }
+
+    @Override
+    public void done(ServerSentEventConnection same, String data, String event, String id) {
+        release();
+    }
+
+    @Override
+    public void failed(ServerSentEventConnection same, String data, String event, String id, IOException pageIsGone) {
+        // The connection's close task does the cleanup.
+    }
+
+    private void send() {
+        List<RegisteredService> all = store.services();
+        List<RegisteredService> found = search.among(all);
+        List<String> names = found.stream()
+                .skip(first)
+                .limit(SERVICES)
+                .map(RegisteredService::name)
+                .toList();
+        List<Snapshot> changed = changed(names);
+        Map<String, List<LeaseInfo>> leases = leases(names);
+        long size = COPIES * changed.stream().mapToLong(Snapshot::size).sum()
+                + LEASE_BYTES * leases.values().stream().mapToLong(List::size).sum();
+        // Cap the reservation, so that a very large state can still be sent when memory is otherwise free.
+        sending = unsent.hold(this, Math.min(size, unsent.maximum() / 2), this::close);
+        if (sending != null) {
+            int instances = all.stream().mapToInt(RegisteredService::instances).sum();
+            PageState state =
+                    new PageState(registry.get(), all.size(), instances, found.size(), names, lists(changed), leases);
+            sent.keySet().retainAll(names);
+            connection.send(JSON.writeValueAsString(state), "state", null, this);
+        }
+    }
+
+    private void close() {
+        thread.execute(() -> IoUtils.safeClose(connection));
+    }
+
+    /** Returns the snapshots that the browser has not received yet, including those of services that became empty. */
+    private List<Snapshot> changed(List<String> names) {
+        Set<String> wanted = new LinkedHashSet<>(names);
+        wanted.addAll(sent.keySet());
+        List<Snapshot> changed = new ArrayList<>();
+        long bytes = 0;
+        for (String name : wanted) {
+            Snapshot snapshot = store.snapshot(name);
+            if (!Long.valueOf(snapshot.revision()).equals(sent.get(name))) {
+                bytes += snapshot.size();
+                if (bytes > MAX_EVENT_BYTES && !changed.isEmpty()) {
+                    return changed;
+                }
+                changed.add(snapshot);
+            }
+        }
+        return changed;
+    }
+
+    private List<RawValue> lists(List<Snapshot> changed) {
+        List<RawValue> lists = new ArrayList<>();
+        for (Snapshot snapshot : changed) {
+            lists.add(new RawValue(
+                    StandardCharsets.UTF_8.decode(writer.snapshot(snapshot)).toString()));
+            sent.put(snapshot.serviceName(), snapshot.revision());
+        }
+        return lists;
+    }
+
+    private Map<String, List<LeaseInfo>> leases(List<String> names) {
+        Map<String, List<LeaseInfo>> leases = new LinkedHashMap<>();
+        names.forEach(name ->
+                leases.put(name, store.leases(name).stream().limit(MAX_LEASES).toList()));
+        return leases;
+    }
+}

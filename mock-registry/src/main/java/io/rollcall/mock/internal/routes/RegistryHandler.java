@@ -1,0 +1,214 @@
+package io.rollcall.mock.internal.routes;
+
+import static io.rollcall.mock.internal.http.RequestInterceptor.operation;
+import static io.rollcall.mock.request.Operation.DEREGISTER;
+import static io.rollcall.mock.request.Operation.EVENTS;
+import static io.rollcall.mock.request.Operation.HEARTBEAT;
+import static io.rollcall.mock.request.Operation.INSTANCES;
+import static io.rollcall.mock.request.Operation.LEASES;
+import static io.rollcall.mock.request.Operation.REGISTER;
+import static io.rollcall.mock.request.Operation.SERVICES;
+
+import io.rollcall.mock.internal.http.ErrorHandler;
+import io.rollcall.mock.internal.http.HeartbeatGroups;
+import io.rollcall.mock.internal.http.JsonWriter;
+import io.rollcall.mock.internal.http.TokenPolicy;
+import io.rollcall.mock.internal.http.ProblemException;
+import io.rollcall.mock.internal.http.Responder;
+import io.rollcall.mock.internal.http.MethodRouter;
+import io.rollcall.mock.internal.http.RequestInterceptor;
+import io.rollcall.mock.internal.http.RequestFraming;
+import io.rollcall.mock.internal.http.HostPolicy;
+import io.rollcall.mock.internal.http.ProblemDetail;
+import io.rollcall.mock.internal.server.Deadlines;
+import io.rollcall.mock.internal.http.CrossOriginCheck;
+import io.rollcall.mock.internal.server.ConnectionGate;
+import io.rollcall.mock.internal.http.JsonBody;
+import io.rollcall.mock.clock.RegistryClock;
+import io.rollcall.mock.internal.dialect.Dialect;
+import io.rollcall.mock.internal.fault.FaultPlan;
+import io.rollcall.mock.internal.http.ProblemDetail.Kind;
+import io.rollcall.mock.internal.journal.RequestJournal;
+import io.rollcall.mock.internal.push.PushHub;
+import io.rollcall.mock.internal.push.UnsentBytes;
+import io.rollcall.mock.internal.push.WaitingQueries;
+import io.rollcall.mock.internal.store.InstanceStore;
+import io.rollcall.mock.internal.store.LeaseConfig;
+import io.rollcall.mock.internal.store.Snapshot;
+import io.undertow.server.HttpHandler;
+import io.undertow.server.HttpServerExchange;
+import io.undertow.server.handlers.GracefulShutdownHandler;
+import io.undertow.server.handlers.PathTemplateHandler;
+import io.undertow.util.Methods;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+
+/** The root HTTP handler, which checks each request and dispatches it to a route. The handler never blocks. */
+public final class RegistryHandler implements HttpHandler {
+    private static final byte[] ALIVE = "{\"status\":\"UP\"}".getBytes(StandardCharsets.US_ASCII);
+
+    private final String incarnation;
+    private final Responder responder;
+    private final ErrorHandler errors;
+    private final RegistryMetrics metrics;
+    private final RequestInterceptor interceptor;
+    private final RegistryClock clock;
+    private final HostPolicy hosts;
+    private final TokenPolicy tokens;
+    private final ConnectionGate gate;
+    private final PageRoutes page;
+    private final GracefulShutdownHandler routes;
+    private volatile boolean stopping;
+
+    /**
+     * Creates the handler for one run of the registry.
+     *
+     * @param incarnation the ID of this run
+     * @param gate the connection limiter, which the handler notifies when requests start and complete
+     * @param faults the injected faults
+     * @param journal the journal that records API requests
+     * @param dialects the emulated APIs of other registries
+     * @param waiting the blocking queries that are waiting for a change
+     * @throws UnknownHostException if the configured host cannot be resolved
+     */
+    public RegistryHandler(
+            String incarnation,
+            RegistryConfig config,
+            InstanceStore store,
+            PushHub hub,
+            WaitingQueries waiting,
+            ConnectionGate gate,
+            FaultPlan faults,
+            RequestJournal journal,
+            List<Dialect> dialects)
+            throws UnknownHostException {
+        this.incarnation = incarnation;
+        this.clock = config.clock;
+        this.hosts = new HostPolicy(config.allowedHosts);
+        this.tokens = new TokenPolicy(config.token);
+        LeaseConfig leases = config.leases();
+        JsonWriter writer = new JsonWriter(incarnation);
+        Deadlines deadlines = new Deadlines(config.requestTimeout);
+        UnsentBytes unsent = new UnsentBytes(clock, config.unsentBytes);
+        this.gate = gate;
+        this.responder = new Responder(writer, deadlines, unsent, gate);
+        this.errors = new ErrorHandler(responder);
+        this.metrics = new RegistryMetrics(store, hub, gate, unsent);
+        this.interceptor = new RequestInterceptor(faults, journal, errors, responder, store, config.source);
+        JsonBody body = new JsonBody(errors, gate, deadlines);
+        InstanceRoutes instances =
+                new InstanceRoutes(leases, writer, responder, body, metrics, interceptor, new HeartbeatGroups());
+        ServiceRoutes services = new ServiceRoutes(leases, writer, responder, interceptor);
+        EventRoutes events =
+                new EventRoutes(store, hub, writer, gate, unsent, clock, config.streamStallTimeout, interceptor);
+        StaticPages pages = new StaticPages(responder);
+        DialectRoutes others =
+                new DialectRoutes(dialects, store, waiting, gate, body, responder, errors, metrics, interceptor);
+        this.page =
+                new PageRoutes(store, leases, writer, responder, body, faults, journal, unsent, config.controlsPage());
+        PathTemplateHandler paths = new PathTemplateHandler(others.or(RegistryHandler::unknownPath), false)
+                .add("/services", MethodRouter.get(operation(SERVICES, services::services)))
+                .add("/services/register", MethodRouter.only(Methods.POST, operation(REGISTER, instances::register)))
+                .add(
+                        "/services/heartbeats",
+                        MethodRouter.only(Methods.PUT, operation(HEARTBEAT, instances::heartbeats)))
+                .add(EventRoutes.PATH, MethodRouter.only(Methods.GET, operation(EVENTS, events::events)))
+                .add("/services/leases", MethodRouter.get(operation(LEASES, services::leases)))
+                .add("/services/{service}/instances", MethodRouter.get(operation(INSTANCES, services::instances)))
+                .add(
+                        "/services/{service}/instances/{id}",
+                        MethodRouter.only(Methods.DELETE, operation(DEREGISTER, instances::deregister)))
+                .add(
+                        "/services/{service}/instances/{id}/heartbeat",
+                        MethodRouter.only(Methods.PUT, operation(HEARTBEAT, instances::heartbeat)))
+                .add("/healthz", MethodRouter.get(this::probe))
+                .add("/readyz", MethodRouter.get(this::probe))
+                .add("/metrics", MethodRouter.get(this::metrics))
+                .add("/openapi.yaml", MethodRouter.get(pages::contract))
+                .add("/", MethodRouter.get(pages::page));
+        page.addTo(paths);
+        this.routes = new GracefulShutdownHandler(paths);
+    }
+
+    /** Returns the JSON response body for a snapshot. */
+    public byte[] json(Snapshot snapshot) {
+        ByteBuffer json = new JsonWriter(incarnation).snapshot(snapshot);
+        return Arrays.copyOfRange(json.array(), json.position(), json.limit());
+    }
+
+    /** Starts rejecting new requests with status 503. */
+    public void stopping() {
+        stopping = true;
+        routes.shutdown();
+        page.end();
+    }
+
+    /**
+     * Waits until all pending requests have completed.
+     *
+     * @param timeout the maximum wait time
+     * @throws InterruptedException if the thread is interrupted while waiting
+     */
+    public void awaitResponses(Duration timeout) throws InterruptedException {
+        routes.awaitShutdown(timeout.toMillis());
+    }
+
+    @Override
+    public void handleRequest(HttpServerExchange exchange) {
+        long start = clock.nanos();
+        exchange.addExchangeCompleteListener((done, next) -> {
+            metrics.answered(done, clock.nanos() - start);
+            interceptor.ended(done);
+            Responder.sent(done);
+            forget(done);
+            gate.waiting(done);
+            next.proceed();
+        });
+        if (gate.hasLargeHead(exchange)) {
+            exchange.setPersistent(false);
+        }
+        if (exchange.isRequestComplete()) {
+            gate.serving(exchange);
+        }
+        exchange.getResponseHeaders().put(EventRoutes.INCARNATION, incarnation);
+        errors.run(exchange, () -> {
+            if (stopping) {
+                exchange.setPersistent(false);
+                throw new ProblemException(
+                        Kind.STOPPING, "The registry is stopping.", "Use another registry, or try again later.");
+            }
+            RequestFraming.check(exchange);
+            hosts.check(exchange);
+            CrossOriginCheck.check(exchange);
+            tokens.check(exchange);
+            RequestInterceptor.markRelayed(exchange);
+            routes.handleRequest(exchange);
+        });
+    }
+
+    /** Frees the request data, because a connection retains its last exchange until the next request. */
+    private static void forget(HttpServerExchange done) {
+        done.getQueryParameters().clear();
+        done.setQueryString("");
+        done.getRequestHeaders().clear();
+    }
+
+    private void probe(HttpServerExchange exchange) {
+        responder.bytes(exchange, 200, Responder.JSON, ALIVE);
+    }
+
+    private void metrics(HttpServerExchange exchange) {
+        responder.write(exchange, 200, metrics.contentType(), metrics::write);
+    }
+
+    private static void unknownPath(HttpServerExchange exchange) {
+        throw new ProblemException(
+                Kind.UNKNOWN_PATH,
+                "path: there is nothing at " + ProblemDetail.shown(exchange.getRequestPath()),
+                "See /openapi.yaml for the paths of this registry.");
+    }
+}

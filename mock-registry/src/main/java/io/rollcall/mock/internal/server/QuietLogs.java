@@ -1,0 +1,59 @@
+package io.rollcall.mock.internal.server;
+
+import java.nio.channels.ClosedChannelException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+
+/**
+ * Suppresses Undertow's startup banners and the harmless stack traces that clients or a shutdown can cause. Log levels
+ * and filters that the application has set take precedence.
+ */
+final class QuietLogs {
+    /** Strong references, because java.util.logging loses the level of a logger that is garbage collected. */
+    private static final List<Logger> LOGGERS = List.of(
+            Logger.getLogger("io.undertow"), Logger.getLogger("org.xnio"), Logger.getLogger("org.jboss.threads"));
+
+    /**
+     * The loggers that report Undertow's read errors. Each logger needs its own filter because filters are not
+     * inherited.
+     */
+    private static final List<Logger> FAILURES =
+            List.of(Logger.getLogger("io.undertow.request.io"), Logger.getLogger("org.xnio.listener"));
+
+    /**
+     * This Undertow class throws on some malformed trailers. It runs only for requests that Undertow has already
+     * rejected.
+     */
+    private static final String TRAILER_READER = "io.undertow.conduits.ChunkReader";
+
+    private QuietLogs() {}
+
+    static void apply() {
+        for (Logger logger : LOGGERS) {
+            if (logger.getLevel() == null) {
+                logger.setLevel(Level.WARNING);
+            }
+        }
+        for (Logger logger : FAILURES) {
+            if (logger.getFilter() == null) {
+                logger.setFilter(logged -> !isOfStop(logged) && !isOfTrailers(logged));
+            }
+        }
+    }
+
+    /** Returns whether the log record comes from a connection that was interrupted by shutdown. */
+    private static boolean isOfStop(LogRecord logged) {
+        return logged.getThrown() instanceof ClosedChannelException
+                || logged.getThrown() instanceof RejectedExecutionException;
+    }
+
+    private static boolean isOfTrailers(LogRecord logged) {
+        return logged.getThrown() instanceof IllegalArgumentException failure
+                && Arrays.stream(failure.getStackTrace())
+                        .anyMatch(frame -> frame.getClassName().startsWith(TRAILER_READER));
+    }
+}

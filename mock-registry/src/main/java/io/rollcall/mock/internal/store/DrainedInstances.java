@@ -1,0 +1,87 @@
+package io.rollcall.mock.internal.store;
+
+import io.rollcall.mock.instance.RegisteredInstance;
+import io.rollcall.mock.instance.RegisteredStatus;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the instances that an operator is draining. These instances are listed as DRAINING regardless of the status
+ * that they report.
+ *
+ * <p>Thread-safe. A drain is recorded before the status changes, and the store checks for drains under the lock that
+ * guards the status. A concurrent heartbeat therefore cannot undo a drain.
+ */
+public final class DrainedInstances {
+    private static final int MAX_ORDERS = 1_000;
+
+    private final InstanceStore store;
+    private final Set<Instance> drained = ConcurrentHashMap.newKeySet();
+
+    /** @param store the store that contains the instances */
+    public DrainedInstances(InstanceStore store) {
+        this.store = store;
+    }
+
+    /** Identifies an instance, which may no longer be registered. */
+    public record Instance(String service, String id) {}
+
+    /**
+     * Drains an instance until {@link #resume} is called, even if it registers again. Returns false if the instance is
+     * not registered.
+     */
+    public boolean drain(String service, String id) {
+        Instance instance = new Instance(service, id);
+        boolean isNew = drained.size() < MAX_ORDERS && drained.add(instance);
+        boolean done = changeStatus(service, id, RegisteredStatus.DRAINING);
+        if (isNew && !done) {
+            drained.remove(instance);
+        }
+        return done;
+    }
+
+    /** Stops draining an instance. Returns false if the instance is not registered. */
+    public boolean resume(String service, String id) {
+        drained.remove(new Instance(service, id));
+        return changeStatus(service, id, RegisteredStatus.UP);
+    }
+
+    private boolean changeStatus(String service, String id, RegisteredStatus status) {
+        return store.heartbeat(service, id, status, InstanceStore.ANY_GENERATION) == UpdateResult.DONE;
+    }
+
+    /** Returns the instances that are being drained. */
+    public Set<Instance> all() {
+        return Set.copyOf(drained);
+    }
+
+    /** Restores the drains from a previous run of the registry. Call this method before restoring the instances. */
+    public void restore(Set<Instance> instances) {
+        drained.addAll(instances);
+    }
+
+    /** Stops draining all instances. */
+    public void clear() {
+        all().forEach(instance -> resume(instance.service(), instance.id()));
+    }
+
+    /** Returns DRAINING if the instance is being drained, and the reported status otherwise. */
+    @Nullable
+    RegisteredStatus status(String service, String id, @Nullable RegisteredStatus reported) {
+        return isDrained(service, id) ? RegisteredStatus.DRAINING : reported;
+    }
+
+    /** Returns the instance, with its status set to DRAINING if it is being drained. */
+    RegisteredInstance instance(RegisteredInstance changed) {
+        return isDrained(changed) ? changed.withStatus(RegisteredStatus.DRAINING) : changed;
+    }
+
+    boolean isDrained(RegisteredInstance instance) {
+        return isDrained(instance.serviceName(), instance.id());
+    }
+
+    private boolean isDrained(String service, String id) {
+        return !drained.isEmpty() && drained.contains(new Instance(service, id));
+    }
+}

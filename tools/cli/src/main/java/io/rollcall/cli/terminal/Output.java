@@ -1,0 +1,66 @@
+package io.rollcall.cli.terminal;
+
+import java.io.PrintWriter;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Writes a command's output as either text or line-delimited JSON. */
+public final class Output {
+    private static final JsonMapper JSON = JsonMapper.builder().build();
+
+    @Option(names = "--json", description = "Write JSON, one object per line.")
+    private boolean json;
+
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec command;
+
+    /** Returns whether the user requested JSON output. */
+    public boolean json() {
+        return json;
+    }
+
+    /** Prints {@code object} as one line of JSON if {@code --json} is set, and prints {@code text} otherwise. */
+    public void print(Object object, Supplier<String> text) {
+        if (json) {
+            line(JSON.writeValueAsString(object));
+        } else {
+            line(text.get());
+        }
+    }
+
+    /** Prints a status message. With {@code --json}, the message goes to standard error. */
+    public void message(String text) {
+        PrintWriter to = json ? err() : out();
+        to.println(text);
+        to.flush();
+    }
+
+    /** Returns whether writing to standard output has failed, for example because the pipe was closed. */
+    public boolean isBroken() {
+        return out().checkError();
+    }
+
+    public PrintWriter out() {
+        return spec().commandLine().getOut();
+    }
+
+    private PrintWriter err() {
+        return spec().commandLine().getErr();
+    }
+
+    private void line(String text) {
+        out().println(text);
+        out().flush();
+    }
+
+    private CommandSpec spec() {
+        if (command == null) {
+            throw new IllegalStateException("Output is used outside of a command");
+        }
+        return command;
+    }
+}

@@ -1,0 +1,81 @@
+package io.rollcall.cli.terminal;
+
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Waits for Ctrl-C or SIGTERM, and delays the JVM's exit until the command has shut down gracefully.
+ *
+ * <pre>{@code
+ * try (Termination termination = Termination.expected(); Something open = …) {
+ *     termination.await();
+ * }
+ * }</pre>
+ *
+ * <p>Declare the {@code Termination} as the first resource, so that it is closed last.
+ *
+ * <p><em>Concurrency:</em> the shutdown hook signals the command's thread through one latch and waits for it on a
+ * second latch. Interrupting the command's thread has the same effect as a signal.
+ */
+public final class Termination implements AutoCloseable {
+    private static final long TIMEOUT_SECONDS = 20;
+
+    private final CountDownLatch requested = new CountDownLatch(1);
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private final Thread hook = new Thread(this::requestAndWait, "rollcall-termination");
+
+    private Termination() {}
+
+    /**
+     * Installs a shutdown hook that delays exit until {@link #close()} is called, for at most {@value #TIMEOUT_SECONDS}
+     * seconds.
+     */
+    public static Termination expected() {
+        Termination termination = new Termination();
+        Runtime.getRuntime().addShutdownHook(termination.hook);
+        return termination;
+    }
+
+    /** Blocks until termination is requested. */
+    public void await() {
+        try {
+            requested.await();
+        } catch (InterruptedException e) {
+            requested.countDown();
+        }
+    }
+
+    /** Waits up to {@code millis}, and returns whether termination was requested. */
+    public boolean await(long millis) {
+        try {
+            return requested.await(millis, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            requested.countDown();
+            return true;
+        }
+    }
+
+    public boolean isRequested() {
+        return requested.getCount() == 0;
+    }
+
+    /** Allows the JVM to exit. */
+    @Override
+    public void close() {
+        ended.countDown();
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException e) {
+            // The JVM is already shutting down, so the hook cannot be removed.
+        }
+    }
+
+    private void requestAndWait() {
+        requested.countDown();
+        try {
+            ended.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
