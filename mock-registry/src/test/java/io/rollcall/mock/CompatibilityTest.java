@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 
-/** What others are held to holds here, too. */
+/** Runs the published compatibility suite against the mock registry. */
 class CompatibilityTest extends RegistryCompatibility {
     private static final MockRegistry REGISTRY =
             MockRegistry.builder().token("t").preservation(Duration.ZERO).start();

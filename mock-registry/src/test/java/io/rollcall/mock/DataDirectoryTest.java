@@ -22,7 +22,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A registry that keeps its registrations over a restart. */
+/** Tests that registrations survive a restart if the registry has a data directory. */
 class DataDirectoryTest {
     @TempDir
     private Path directory;
@@ -42,7 +42,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void theNextOneHasTheInstancesAsTheyWere() {
+    void restoresInstancesAfterRestart() {
         RegisteredInstance before;
         try (MockRegistry registry = start()) {
             before = register(registry, "o-1");
@@ -56,7 +56,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void theNextOneStillDrainsWhatAnOperatorDrained() {
+    void restoresDrainsAfterRestart() {
         RegistrationRequest orders =
                 RegistrationRequest.of("orders", "10.0.0.1", 8080).build();
         String id = orders.instance().id();
@@ -73,7 +73,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void staticInstancesAreThoseOfTheLatestStart() {
+    void doesNotPersistStaticInstances() {
         start(instance("10.0.0.1", "1.4.0"), instance("10.0.0.2", "1.4.0")).close();
 
         try (MockRegistry registry = start(instance("10.0.0.1", "1.5.0"))) {
@@ -122,7 +122,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void whatCannotBeSavedIsLoggedOnceAndSavedLater() throws IOException {
+    void logsFailedSaveOnceAndRetries() throws IOException {
         List<String> logged = new CopyOnWriteArrayList<>();
         Logger logger = Logger.getLogger("io.rollcall.mock.internal.data.DataDirectory");
         Handler handler = new Handler() {
@@ -156,7 +156,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void aTornFileIsKeptAsideAndTheRegistryStartsWithoutIt() throws IOException {
+    void renamesTruncatedFileAndStartsEmpty() throws IOException {
         try (MockRegistry registry = start()) {
             register(registry, "o-1");
         }
@@ -203,7 +203,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void aDirectoryBelongsToOneRegistry() {
+    void rejectsDirectoryInUse() {
         try (MockRegistry registry = start()) {
             assertThatThrownBy(this::start)
                     .isInstanceOf(IllegalArgumentException.class)
@@ -214,7 +214,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void leasesThatRunOutWhileItIsStoppedAreNotForgotten() throws IOException {
+    void keepsInstancesThatExpireWhileStopped() throws IOException {
         try (MockRegistry registry = start()) {
             register(registry, "o-1");
             registry.stop();

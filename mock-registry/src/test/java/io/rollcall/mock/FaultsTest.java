@@ -50,7 +50,7 @@ class FaultsTest {
     }
 
     @Test
-    void instanceThatAFaultConcernsIsLeftOutOfCommonHeartbeats() {
+    void excludesFaultedInstanceFromBatchedHeartbeat() {
         api.register("{'serviceName':'users','ip':'10.0.0.1','port':2,'instanceId':'u-1'}");
         String group = "/services/heartbeats?group=both";
         String both = "{'heartbeats':[{'serviceName':'orders','instanceId':'o-1','generation':0},"
@@ -72,7 +72,7 @@ class FaultsTest {
     }
 
     @Test
-    void oneHeartbeatIsAnsweredAsOrdered() {
+    void injectsStatusIntoOneHeartbeat() {
         Fault fault = faults.on(HEARTBEAT).respond(404).once();
 
         assertThat(heartbeat()).isEqualTo(404);
@@ -83,7 +83,7 @@ class FaultsTest {
     }
 
     @Test
-    void nothingIsOrderedBeforeItsEndIsNamed() {
+    void injectsNothingUntilDurationIsSet() {
         faults.on(HEARTBEAT).respond(404);
 
         assertThat(faults.active()).isEmpty();
@@ -150,7 +150,7 @@ class FaultsTest {
     }
 
     @Test
-    void theFaultThatWasOrderedLastWins() {
+    void newestFaultTakesPrecedence() {
         Fault first = faults.on().respond(409).untilCleared();
         Fault second = faults.on(HEARTBEAT).respond(503).untilCleared();
         assertThat(faults.active()).containsExactly(second, first);
@@ -173,7 +173,7 @@ class FaultsTest {
 
     @Test
     void aConnectionIsClosedWithoutAResponse() {
-        // A client may try again by itself on a connection that it has used before.
+        // The HTTP client may retry automatically on a reused connection.
         Fault fault = faults.on(INSTANCES).reset().untilCleared();
 
         assertThatThrownBy(() -> get(ORDERS)).isInstanceOf(IOException.class);
@@ -266,7 +266,7 @@ class FaultsTest {
     }
 
     @Test
-    void frozenPushesAreSentOnceTheyThaw() throws Exception {
+    void sendsMissedPushesAfterFreezeIsCleared() throws Exception {
         try (EventStream stream = EventStream.open(registry.uri(), "service=orders")) {
             assertThat(stream.next().instanceIds()).containsExactly("o-1");
             try (Fault frozen = faults.freezePushes()) {
@@ -304,7 +304,7 @@ class FaultsTest {
     }
 
     @Test
-    void anOrderThatMakesNoSenseIsRefused() {
+    void rejectsInvalidFault() {
         assertThatThrownBy(() -> faults.on(SERVICES).loseLease().once())
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("effect: lose lease (expected: one that applies to [SERVICES])");
@@ -320,7 +320,7 @@ class FaultsTest {
     }
 
     @Test
-    void resetMakesTheRegistryAsGoodAsNew() {
+    void resetClearsAllState() {
         faults.on().respond(503).untilCleared();
         heartbeat();
         registry.stop();

@@ -30,8 +30,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The contract kit's WireMock mappings respond as this registry does, and as the contract says. Each mapping has the
- * request that it is tried with.
+ * Tests that the published WireMock mappings match both the real registry and the contract. Each mapping includes a
+ * sample request.
  */
 class MappingsTest {
     private static final WireMockServer STUBS =
@@ -40,7 +40,7 @@ class MappingsTest {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final RegistryContract CONTRACT = new RegistryContract();
     private static final JsonMapper JSON = new JsonMapper();
-    /** What differs between two registries, or from moment to moment. */
+    /** The fields whose values vary between registries or over time. */
     private static final Set<String> OWN =
             Set.of("revision", "incarnation", "timestamp", "silentMillis", "leftMillis", "detail");
 
@@ -93,7 +93,7 @@ class MappingsTest {
     }
 
     @Test
-    void everyOperationOfClientsHasOne() {
+    void everyClientOperationHasAMapping() {
         Set<String> paths = mappings()
                 .map(mapping -> JSON.valueToTree(mapping.getMetadata()).at("/example"))
                 .map(example -> example.get("method").stringValue() + " "
@@ -153,7 +153,7 @@ class MappingsTest {
         return new Answer(response.statusCode(), response.headers(), response.body());
     }
 
-    /** The registry's streams do not end: the data of the first event stands for the response. */
+    /** Reads only the first event, because the registry's streams never complete. */
     private static Answer firstEvent(HttpRequest request) throws IOException, InterruptedException {
         HttpResponse<Stream<String>> response = HTTP.send(request, BodyHandlers.ofLines());
         try (Stream<String> lines = response.body()) {

@@ -99,7 +99,7 @@ class MockRegistryTest {
 
     @Test
     @DisplayName("an instance that an operator drains stays so when the registry restarts, whatever it reports")
-    void restartKeepsWhatAnOperatorDrains() {
+    void restartKeepsDrains() {
         try (MockRegistry registry = MockRegistry.start()) {
             registry.register(orders());
             registry.drain("orders", "o-1", true);
@@ -129,7 +129,7 @@ class MockRegistryTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     @DisplayName("F12 clients serve what a restart has lost, so a reset tells them that it was removed")
-    void resetReportsWhatWasLost(boolean restarts) {
+    void resetReportsInstancesLostInRestart(boolean restarts) {
         try (MockRegistry registry = MockRegistry.start()) {
             registry.register(orders());
             registry.stop();
@@ -150,7 +150,7 @@ class MockRegistryTest {
     }
 
     @Test
-    void itsAddressStaysKnownWhileItIsStopped() {
+    void keepsAddressWhileStopped() {
         try (MockRegistry registry = MockRegistry.start()) {
             URI before = registry.uri();
             registry.stop();
@@ -161,7 +161,7 @@ class MockRegistryTest {
 
     @Test
     @DisplayName("while it is stopped, connections are refused and no other server is given its port")
-    void itKeepsItsPortWhileItIsStopped() throws IOException {
+    void reservesPortWhileStopped() throws IOException {
         try (MockRegistry registry = MockRegistry.start()) {
             registry.stop();
 
@@ -174,12 +174,12 @@ class MockRegistryTest {
     }
 
     @Test
-    void closedItGivesItsPortBack() {
+    void releasesPortOnClose() {
         MockRegistry registry = MockRegistry.start();
         registry.close();
         registry.close();
 
-        // The system may just have given it to another process.
+        // The operating system may have just assigned the port to another process.
         await().ignoreExceptionsInstanceOf(PortUnavailableException.class).until(() -> {
             try (MockRegistry other =
                     MockRegistry.builder().port(registry.port()).start()) {
@@ -189,7 +189,7 @@ class MockRegistryTest {
     }
 
     @Test
-    void timeOffCostsNobodyItsLease() {
+    void downtimeDoesNotExpireLeases() {
         VirtualClock clock = VirtualClock.create();
         try (MockRegistry registry = MockRegistry.builder().clock(clock).start()) {
             registry.register(RegistrationRequest.of("orders", "10.0.0.1", 1).build());
@@ -217,7 +217,7 @@ class MockRegistryTest {
             stream.next();
             registry.register(RegistrationRequest.of("orders", "10.0.0.1", 1).build());
 
-            // On a busy machine, one event may tell of both: that it came and that it went.
+            // On a busy machine, the registration and the expiry may arrive as a single event.
             while (!stream.next().instanceIds().isEmpty()) {
                 assertThat(registry.instances("orders")).hasSizeLessThan(2);
             }
@@ -225,7 +225,7 @@ class MockRegistryTest {
     }
 
     @Test
-    void takesOverWhatAnotherOneHas() {
+    void registersInstancesOfAnotherRegistry() {
         try (MockRegistry first = MockRegistry.start()) {
             first.register(RegistrationRequest.of("orders", "10.0.0.1", 1)
                     .generation(7)
@@ -260,7 +260,7 @@ class MockRegistryTest {
     }
 
     @Test
-    void saysWhichPortIsTaken() throws IOException {
+    void reportsPortInUse() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             List<String> before = ownThreads();
             assertThatThrownBy(() ->
@@ -274,7 +274,7 @@ class MockRegistryTest {
     }
 
     @Test
-    void saysThatTheHostIsNotThisMachines() {
+    void reportsNonLocalHost() {
         assertThatThrownBy(() -> MockRegistry.builder().host("192.0.2.1").start())
                 .isInstanceOf(PortUnavailableException.class);
         assertThatThrownBy(() -> MockRegistry.builder().host("no such host").start())
@@ -293,7 +293,7 @@ class MockRegistryTest {
     }
 
     @Test
-    void anAddressForEveryoneIsReachedThroughLoopback() {
+    void usesLoopbackUriForWildcardAddress() {
         try (MockRegistry registry = MockRegistry.builder().host("0.0.0.0").start()) {
             assertThat(registry.uri()).hasHost("127.0.0.1");
             assertThat(Api.of(registry).get("/readyz").status()).isEqualTo(200);
@@ -313,7 +313,7 @@ class MockRegistryTest {
     }
 
     @Test
-    void refusesSettingsThatCannotWork() {
+    void rejectsInvalidSettings() {
         assertThatThrownBy(() -> MockRegistry.builder().port(65_536))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("port: 65536 (expected: 0 to 65535)");

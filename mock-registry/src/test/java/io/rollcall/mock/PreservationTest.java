@@ -18,7 +18,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** A fleet whose heartbeats do not arrive. Its ttl is 6 s, its heartbeats come every 2 s, evenly spread. */
+/** Tests self-preservation when heartbeats are lost. The TTL is 6 s, and each instance sends a heartbeat every 2 s. */
 class PreservationTest {
     private final VirtualClock clock = VirtualClock.create();
     private MockRegistry registry = builder().start();
@@ -58,7 +58,7 @@ class PreservationTest {
     @Test
     @DisplayName(
             "F18 F36 an instance that is kept though its lease is overdue gives way to any other process of its id")
-    void anOverdueInstanceGivesWay() {
+    void overdueInstanceCanBeReplaced() {
         register("orders", 6);
         registry.register(RegistrationRequest.of("orders", "10.0.0.1", 8080)
                 .id("i-0")
@@ -90,7 +90,7 @@ class PreservationTest {
 
     @Test
     @DisplayName("F36 an instance that is really dead is removed when the others are back")
-    void theDeadGoesWhenTheOthersAreBack() {
+    void expiresDeadInstanceWhenOthersRecover() {
         register("orders", 6);
         clock.advance(Duration.ofSeconds(16));
         assertThat(registry.instances("orders")).hasSize(6);
@@ -102,7 +102,7 @@ class PreservationTest {
 
     @Test
     @DisplayName("F36 half of a small service is kept, whatever the fleet's size; others expire as always")
-    void mostOfAServiceIsKept() {
+    void preservesServiceWhenMostHeartbeatsAreLost() {
         register("orders", 3);
         register("users", 100);
         live("users", 100, 8);
@@ -127,7 +127,7 @@ class PreservationTest {
 
     @Test
     @DisplayName("F36 a service of one or two instances is believed to have ended while others live")
-    void smallServicesAreBelieved() {
+    void expiresInstancesOfSmallServices() {
         register("orders", 1);
         register("bills", 2);
         register("users", 40);
@@ -140,7 +140,7 @@ class PreservationTest {
 
     @Test
     @DisplayName("F36 less than half of a service is believed to have ended while others live")
-    void lessThanHalfOfAServiceIsBelieved() {
+    void expiresMinorityOfAService() {
         register("orders", 6);
         register("users", 40);
 
@@ -179,7 +179,7 @@ class PreservationTest {
 
     @Test
     @DisplayName("F36 deaths that are further apart than a ttl are each believed")
-    void deathsFarApartAreEachBelieved() {
+    void expiresEachIsolatedFailure() {
         register("orders", 6);
 
         for (int left = 5; left > 2; left--) {
@@ -190,7 +190,7 @@ class PreservationTest {
 
     @Test
     @DisplayName("F36 what expires at the bound does not make the next single death doubtful, in a fleet or a service")
-    void deathAfterTheBoundIsBelieved() {
+    void expiresNormallyAfterServicePreservationEnds() {
         registry.close();
         registry = builder().preservation(Duration.ofSeconds(20)).start();
         register("users", 40);
@@ -207,7 +207,7 @@ class PreservationTest {
 
     @Test
     @DisplayName("F36 the same where the whole fleet was preserved, and not one service of it")
-    void deathAfterTheBoundOfTheFleetIsBelieved() {
+    void expiresNormallyAfterGlobalPreservationEnds() {
         registry.close();
         registry = builder().preservation(Duration.ofSeconds(20)).start();
         List<String> pairs = List.of("a", "b", "c", "d", "e");
@@ -224,7 +224,7 @@ class PreservationTest {
 
     @Test
     @DisplayName("F36 a test's registry has none: leases end when they are over")
-    void testsRegistryHasNone() {
+    void isDisabledByDefault() {
         registry.close();
         registry = MockRegistry.builder()
                 .clock(clock)
@@ -288,7 +288,7 @@ class PreservationTest {
         live(Map.of(service, count), seconds);
     }
 
-    /** Lets so many seconds pass, in which the first instances of each service are heard, each every 2 s. */
+    /** Advances the clock while the first instances of each service send a heartbeat every 2 s. */
     private void live(Map<String, Integer> counts, int seconds) {
         Api api = Api.of(registry);
         for (int step = 0; step < seconds; step++) {

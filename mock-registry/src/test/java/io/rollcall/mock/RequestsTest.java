@@ -96,7 +96,7 @@ class RequestsTest {
     }
 
     @Test
-    void onlyTheNewestAreKept() {
+    void keepsOnlyNewestRequests() {
         for (int i = 0; i < 7; i++) {
             api.get("/services/s" + i + "/instances");
         }
@@ -109,7 +109,7 @@ class RequestsTest {
     }
 
     @Test
-    void noneAreKeptWithoutAJournal() {
+    void recordsNothingIfJournalIsDisabled() {
         try (MockRegistry silent = MockRegistry.builder().journalSize(0).start()) {
             Api.of(silent).get("/services");
 
@@ -131,7 +131,7 @@ class RequestsTest {
         }
     }
 
-    /** The requests, once the registry has sent all of their responses. */
+    /** Returns the recorded requests after the registry has responded to all of them. */
     private List<RecordedRequest> ended(int number) {
         await().until(() -> registry.requests().size() == number);
         return registry.requests();

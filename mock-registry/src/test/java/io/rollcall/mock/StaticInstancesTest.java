@@ -8,7 +8,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Instances that need no process. */
+/** Tests static instances, whose leases the registry renews itself. */
 class StaticInstancesTest {
     private final MockRegistry registry =
             MockRegistry.builder().staticInstance(instance().build()).start();
@@ -30,7 +30,7 @@ class StaticInstancesTest {
     }
 
     @Test
-    void stayAwayOnceTheyAreGoneUntilTheRegistryIsReset() {
+    void removedInstancesStayAbsentUntilReset() {
         registry.expire("orders", "o-1");
         registry.clock().advance(Duration.ofMinutes(1));
         assertThat(registry.instances()).isEmpty();
@@ -44,7 +44,7 @@ class StaticInstancesTest {
     }
 
     @Test
-    void giveWayToAProcessOfTheirId() {
+    void registrationWithSameIdTakesPrecedence() {
         registry.register(instance().generation(5).metadata("version", "2").build());
         registry.restart();
 

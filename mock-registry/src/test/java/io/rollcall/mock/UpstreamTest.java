@@ -55,7 +55,7 @@ class UpstreamTest {
     }
 
     @Test
-    void theirLeasesAreRenewedUntilTheyAreKilled() {
+    void renewsLeasesUntilKilled() {
         Upstream users = registry.upstream("users").instances(2).start();
         clock.advance(Duration.ofMinutes(5));
         assertThat(registry.instances("users")).hasSize(2);
@@ -71,7 +71,7 @@ class UpstreamTest {
     }
 
     @Test
-    void theyRegisterAgainWithARegistryThatWasRestartedEmpty() {
+    void registersAgainAfterEmptyRestart() {
         registry.upstream("users").instances(2).start();
         registry.restartEmpty();
         assertThat(registry.instances("users")).isEmpty();
@@ -98,7 +98,7 @@ class UpstreamTest {
     }
 
     @Test
-    void theEndOfTheRegistryOrItsResetIsTheirs() {
+    void stopsWhenRegistryIsClosedOrReset() {
         Upstream users = registry.upstream("users").start();
         registry.reset();
         assertThatThrownBy(() -> get(users.instance(0))).isInstanceOf(IOException.class);
@@ -109,7 +109,7 @@ class UpstreamTest {
     }
 
     @Test
-    void theyTakeTheirTime() throws Exception {
+    void delaysResponses() throws Exception {
         Upstream users = registry.upstream("users")
                 .latency(Duration.ofMillis(80), Duration.ofMillis(90))
                 .start();
@@ -149,7 +149,7 @@ class UpstreamTest {
     }
 
     @Test
-    void aValueThatViolatesItsRuleIsRefused() {
+    void rejectsInvalidSettings() {
         assertThatThrownBy(() -> registry.upstream("users").instances(0).start())
                 .hasMessage("instances: 0 (expected: 1 to 1000)");
         assertThatThrownBy(() -> registry.upstream("users").errors(1.1, 503).start())

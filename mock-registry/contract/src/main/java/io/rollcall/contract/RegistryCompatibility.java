@@ -81,7 +81,7 @@ public abstract class RegistryCompatibility {
     }
 
     @Test
-    void aRegisteredInstanceIsListedAsItWasSent() {
+    void listsInstanceAsRegistered() {
         register(
                 "a",
                 "'secure':true,'status':'STARTING','generation':3,'timestamp':1700000000000,"
@@ -106,7 +106,7 @@ public abstract class RegistryCompatibility {
     }
 
     @Test
-    void withoutAnIdTheSameAddressIsTheSameInstance() {
+    void derivesSameIdFromSameAddress() {
         String plain = "{'serviceName':'" + service + "','ip':'10.0.0.5','port':8080}";
 
         String first = client().register(plain).text("/instanceId");
@@ -150,7 +150,7 @@ public abstract class RegistryCompatibility {
     }
 
     @Test
-    void aHeartbeatOfAnUnknownInstanceAsksForARegistration() {
+    void heartbeatOfUnknownInstanceReturns404() {
         assertThat(client().put(instance("a") + "/heartbeat", "").status()).isEqualTo(404);
 
         register("a", "'generation':1");
@@ -160,7 +160,7 @@ public abstract class RegistryCompatibility {
     }
 
     @Test
-    void anOlderProcessCannotTouchANewerOne() {
+    void olderGenerationCannotModifyNewerGeneration() {
         register("a", "'generation':1");
         register("a", "'generation':2,'metadata':{'version':'2'}");
 
@@ -176,7 +176,7 @@ public abstract class RegistryCompatibility {
     }
 
     @Test
-    void aDeregisteredInstanceIsGoneAndTheListSaysHow() {
+    void reportsDepartureReasonAfterDeregistration() {
         register("a", "");
         register("b", "");
         client().put(instance("b") + "/heartbeat", "{'status':'DRAINING'}");
@@ -213,7 +213,7 @@ public abstract class RegistryCompatibility {
     }
 
     @Test
-    void whatHasNotChangedIsNotSentAgain() {
+    void returns304IfListIsUnchanged() {
         register("a", "");
         String tag = list("").header("ETag");
 
@@ -251,12 +251,12 @@ public abstract class RegistryCompatibility {
                 "{'serviceName':'a','ip':'10.0.0.5',",
                 "[]"
             })
-    void whatIsInvalidIsRefusedWithAProblem(String registration) {
+    void rejectsInvalidRegistration(String registration) {
         assertThat(client().register(registration).status()).isEqualTo(400);
     }
 
     @Test
-    void streamsBeginWithTheStateAndGoOnWithEachChange() {
+    void streamSendsSnapshotThenEachChange() {
         register("a", "");
         try (Events events = client().events("service=" + service)) {
             Event first = events.next();
@@ -299,7 +299,7 @@ public abstract class RegistryCompatibility {
 
     /** A registry may send a full snapshot even if the client accepts incremental changes. */
     @Test
-    void changesLeadFromOneStateToTheNext() {
+    void incrementalChangesProduceCurrentState() {
         List.of("a", "b", "c", "d", "e").forEach(id -> register(id, ""));
         try (Events events = client().events("changes=true&service=" + service)) {
             Event last = events.next();
@@ -320,7 +320,7 @@ public abstract class RegistryCompatibility {
     }
 
     @Test
-    void aStreamGoesOnWhereTheOneBeforeEnded() {
+    void streamResumesFromLastEventId() {
         register("a", "");
         Event last;
         try (Events events = client().events("service=" + service)) {

@@ -17,7 +17,7 @@ class ClockTest {
     private final List<String> runs = new ArrayList<>();
 
     @Test
-    void tasksRunAtTheirOwnMoments() {
+    void runsTasksAtScheduledTimes() {
         clock.every("a", Duration.ofMillis(200), () -> runs.add("a" + clock.nanos() / 1_000_000));
         clock.every("b", Duration.ofMillis(300), () -> runs.add("b" + clock.nanos() / 1_000_000));
 
@@ -38,7 +38,7 @@ class ClockTest {
     }
 
     @Test
-    void anEndedTaskRunsNoMore() {
+    void canceledTaskDoesNotRun() {
         Repeating task = clock.every("a", Duration.ofSeconds(1), () -> runs.add("a"));
         clock.advance(Duration.ofSeconds(1));
         task.close();
@@ -49,7 +49,7 @@ class ClockTest {
     }
 
     @Test
-    void wallTimeMovesAlong() {
+    void advancesWallClockTime() {
         long before = clock.millis();
         clock.advance(Duration.ofMillis(1_500));
 
@@ -57,7 +57,7 @@ class ClockTest {
     }
 
     @Test
-    void timeDoesNotGoBack() {
+    void rejectsNegativeDuration() {
         assertThatThrownBy(() -> clock.advance(Duration.ofMillis(-1)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("duration: PT-0.001S (expected: not negative)");
@@ -75,14 +75,14 @@ class ClockTest {
         try (task) {
             await().until(() -> attempts.get() > 3);
         }
-        // The executor has ended a moment before its last thread has.
+        // The executor reports termination slightly before its last thread exits.
         await().untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
                 .extracting(Thread::getName)
                 .doesNotContain("rollcall-mock-test"));
     }
 
     @Test
-    void theMachinesClockRunsTasksAtTheirOwnMomentsWhenItIsAdvanced() {
+    void systemClockRunsDueTasksWhenAdvanced() {
         RegistryClock system = RegistryClock.system();
         long start = system.nanos();
         List<Long> minutes = new ArrayList<>();
@@ -96,7 +96,7 @@ class ClockTest {
         }
         system.advance(Duration.ofSeconds(600));
 
-        assertThat(minutes).containsExactly(1L, 2L, 3L); // the real clock goes on, too
+        assertThat(minutes).containsExactly(1L, 2L, 3L); // Real time also passes.
         assertThat(Duration.ofNanos(system.nanos() - start)).isGreaterThanOrEqualTo(Duration.ofSeconds(810));
     }
 

@@ -16,14 +16,14 @@ class HeldPortTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
     @Test
-    void connectionsToItAreRefused() throws IOException {
+    void refusesConnections() throws IOException {
         try (HeldPort held = HeldPort.at(new InetSocketAddress(LOOPBACK, 0))) {
             assertThatThrownBy(() -> new Socket(LOOPBACK, held.port())).isInstanceOf(ConnectException.class);
         }
     }
 
     @Test
-    void nobodyElseIsGivenIt() throws IOException {
+    void isNotAssignedAsFreePort() throws IOException {
         try (HeldPort held = HeldPort.at(new InetSocketAddress(LOOPBACK, 0));
                 Socket other = new Socket()) {
             assertThatThrownBy(() -> other.bind(new InetSocketAddress(LOOPBACK, held.port())))
@@ -32,7 +32,7 @@ class HeldPortTest {
     }
 
     @Test
-    void aServerThatJustClosedItsConnectionsLeavesItsPortToBeHeldAndTakenAgain() throws IOException {
+    void holdsPortOfJustClosedServer() throws IOException {
         int port;
         try (ServerSocket server = new ServerSocket(0, 1, LOOPBACK);
                 Socket client = new Socket(LOOPBACK, server.getLocalPort())) {
@@ -49,7 +49,7 @@ class HeldPortTest {
     }
 
     @Test
-    void whereSomebodyListensNothingIsHeld() throws IOException {
+    void failsIfPortHasListener() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, LOOPBACK)) {
             assertThatThrownBy(() -> HeldPort.at(new InetSocketAddress(LOOPBACK, server.getLocalPort())))
                     .isInstanceOf(BindException.class);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Before a server that sends back what it gets. */
+/** Tests the proxy in front of an echo server. */
 class TcpProxyTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private ServerSocket server;
@@ -44,7 +44,7 @@ class TcpProxyTest {
     }
 
     @Test
-    void whatIsSentArrivesUnchangedHoweverMuch() throws Exception {
+    void forwardsLargeDataUnchanged() throws Exception {
         byte[] much = new byte[5_000_000];
         new Random(1).nextBytes(much);
 
@@ -59,7 +59,7 @@ class TcpProxyTest {
     }
 
     @Test
-    void aCutConnectionIsResetAndTheNextOneStands() throws IOException {
+    void cutResetsConnectionsAndAcceptsNewOnes() throws IOException {
         try (Socket socket = connect()) {
             assertThat(echo(socket, 7)).isEqualTo(7);
 
@@ -73,7 +73,7 @@ class TcpProxyTest {
     }
 
     @Test
-    void onlyIdleConnectionsAreClosedAndInGoodOrder() throws IOException {
+    void closesOnlyIdleConnectionsGracefully() throws IOException {
         try (Socket socket = connect()) {
             assertThat(echo(socket, 7)).isEqualTo(7);
             assertThat(proxy.closeIdle(Duration.ofHours(1))).isZero();
@@ -115,7 +115,7 @@ class TcpProxyTest {
             proxy.stallResponses();
             assertSilent(socket, 2);
             await().until(() -> proxy.bytes() > before);
-            proxy.stallRequests(); // The response to the last one passes now.
+            proxy.stallRequests(); // The response to the last request now passes.
             assertThat(socket.getInputStream().read()).isEqualTo(2);
             assertSilent(socket, 3);
 
@@ -126,7 +126,7 @@ class TcpProxyTest {
     }
 
     @Test
-    void aStrandedConnectionIsSilentAndTheNextOneStands() throws IOException {
+    void strandBlocksOnlyOpenConnections() throws IOException {
         try (Socket old = connect();
                 Socket next = new Socket()) {
             assertThat(echo(old, 1)).isEqualTo(1);
@@ -140,7 +140,7 @@ class TcpProxyTest {
     }
 
     @Test
-    void nobodyListensWhileItRefuses() throws IOException {
+    void refuseRejectsNewConnections() throws IOException {
         try (Socket old = connect()) {
             echo(old, 1);
 
@@ -156,7 +156,7 @@ class TcpProxyTest {
     }
 
     @Test
-    void afterItsEndNothingIsDone() {
+    void ignoresCommandsAfterClose() {
         proxy.close();
         proxy.close();
         proxy.heal();
@@ -200,7 +200,7 @@ class TcpProxyTest {
                 InputStream in = socket.getInputStream()) {
             in.transferTo(socket.getOutputStream());
         } catch (IOException e) {
-            // The connection was broken, as the test wants it.
+            // The test reset the connection on purpose.
         }
     }
 }

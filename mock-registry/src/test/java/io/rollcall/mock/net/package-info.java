@@ -1,4 +1,4 @@
-/** Faults of the network, on real sockets. */
+/** Tests network faults on real sockets. */
 @NullMarked
 package io.rollcall.mock.net;
 

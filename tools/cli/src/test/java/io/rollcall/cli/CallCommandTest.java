@@ -31,7 +31,7 @@ class CallCommandTest {
     }
 
     @Test
-    void callsAreBalancedAndSayWhoAnswered() {
+    void balancesCallsAndPrintsInstance() {
         assertThat(call("http://user-service/users/42", "-n", "40", "--json")).isZero();
 
         Set<String> answered = terminal.lines().stream()
@@ -49,7 +49,7 @@ class CallCommandTest {
     }
 
     @Test
-    void badAnswerIsAFailure() {
+    void failsOnErrorResponse() {
         assertThat(call("http://user-service/missing", "--json")).isEqualTo(1);
 
         assertThat(terminal.lastJson().get("status").asInt()).isEqualTo(404);
@@ -57,7 +57,7 @@ class CallCommandTest {
     }
 
     @Test
-    void instancesThatAreGoneAreAFailureThatSaysWhoWasTried() {
+    void reportsAttemptedInstancesWhenAllAreDown() {
         first.stop(0);
         second.stop(0);
 

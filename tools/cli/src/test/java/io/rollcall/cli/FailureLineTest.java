@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What cannot work is said in one line, with the value, the rule and the next step. */
+/** Tests that each failure is reported in one line, with the value, the rule and the next step. */
 class FailureLineTest {
     /** Nothing listens on port 1. */
     private static final String DOWN = "http://127.0.0.1:1";

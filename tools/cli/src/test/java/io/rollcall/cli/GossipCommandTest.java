@@ -11,7 +11,7 @@ class GossipCommandTest {
     private final Terminal terminal = new Terminal();
 
     @Test
-    void tellsTheMembersAndTheirServices() {
+    void printsMembersAndServices() {
         int port = ServerProcess.freePort();
         try (Rollcall first = Rollcall.connect("gossip://127.0.0.1:" + port + "?port=" + port + "&name=first")) {
             first.register(

@@ -35,7 +35,7 @@ class HelpTest {
     }
 
     @Test
-    void whatOnlyTheDemoUsesIsNotInTheList() {
+    void hidesDemoInstanceCommand() {
         terminal.run("--help");
 
         assertThat(terminal.out()).doesNotContain("demo-instance").contains("bench", "measure", "simulate", "soak");

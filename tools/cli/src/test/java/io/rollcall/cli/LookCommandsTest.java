@@ -19,14 +19,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/** services, instances and explain: commands that look once. */
+/** Tests the read-only commands, such as services, instances and explain. */
 class LookCommandsTest {
     private static MockRegistry registry;
     private final Terminal terminal = new Terminal();
 
     @BeforeAll
     static void start() {
-        // Nobody renews the leases: no time passes.
+        // A virtual clock keeps the leases from expiring.
         registry = MockRegistry.builder().clock(VirtualClock.create()).start();
         registry.register(RegistrationRequest.of("user-service", "10.0.0.1", 8080)
                 .id("u-1")
@@ -106,7 +106,7 @@ class LookCommandsTest {
     }
 
     @Test
-    void explainSaysWhoIsLeftOutAndWhy() {
+    void explainListsExcludedInstancesWithReasons() {
         assertThat(look("explain", "user-service", "-H", "x-canary: true")).isZero();
 
         assertThat(terminal.out()).contains("u-2 weight 0").contains("→ u-1 10.0.0.1:8080");
@@ -121,7 +121,7 @@ class LookCommandsTest {
 
     @Test
     @DisplayName("F79 entries that do not count, since another one has the address, are named")
-    void twinsAreNamed() {
+    void reportsDuplicateEntries() {
         try (MockRegistry twins = MockRegistry.start()) {
             for (String id : List.of("former", "now")) {
                 twins.register(RegistrationRequest.of("user-service", "10.0.0.1", 8080)

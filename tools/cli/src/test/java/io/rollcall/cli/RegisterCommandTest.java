@@ -32,7 +32,7 @@ class RegisterCommandTest {
 
     @Test
     @SuppressWarnings("try") // it only has to run
-    void saysAsJsonWhatItRegistered() {
+    void printsRegistrationAsJson() {
         try (MockRegistry registry = MockRegistry.start();
                 Terminal.Running register = terminal.start(
                         "register",

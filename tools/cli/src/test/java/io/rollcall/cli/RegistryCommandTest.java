@@ -162,7 +162,7 @@ class RegistryCommandTest {
                 "services: {a: |it is not YAML"
             })
     @Timeout(60)
-    void whatIsWrongInTheConfigIsSaidWithItsPlace(String yaml, String message) throws IOException {
+    void reportsLocationOfConfigError(String yaml, String message) throws IOException {
         assertThat(terminal.run("registry", "--port", "0", "--config", file("rollcall.yaml", yaml)))
                 .isEqualTo(2);
         assertThat(terminal.err()).hasLineCount(1).contains("rollcall.yaml", message);
@@ -173,7 +173,7 @@ class RegistryCommandTest {
     }
 
     @Test
-    void takenPortIsSaidInOneLine() {
+    void reportsPortInUseInOneLine() {
         try (MockRegistry other = MockRegistry.start()) {
             assertThat(terminal.run("registry", "--port", Integer.toString(other.port())))
                     .isEqualTo(1);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** The script beside the README; building with it is for CI's clean clone. */
+/** Tests the ./rollcall script. CI tests its build step separately, in a clean clone. */
 @DisabledOnOs(OS.WINDOWS)
 class ScriptTest {
     private static final Path SCRIPT = Path.of("../..", "rollcall");

@@ -13,7 +13,7 @@ import org.awaitility.Awaitility;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Runs commands as a terminal would, and keeps what they print. */
+/** Runs commands and captures their output. */
 public final class Terminal {
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -25,14 +25,14 @@ public final class Terminal {
         return Main.run(new PrintWriter(out, true), new PrintWriter(err, true), args);
     }
 
-    /** Runs a command in a pipe whose other end is closed, as by {@code | head -1}. */
+    /** Runs a command whose output pipe is closed, as with {@code | head -1}. */
     int runWithoutReader(String... args) throws IOException {
         PipedWriter pipe = new PipedWriter();
         new PipedReader(pipe).close();
         return Main.run(new PrintWriter(pipe, true), new PrintWriter(err, true), args);
     }
 
-    /** Runs a command that ends only when it is told to. */
+    /** Starts a command that runs until it is stopped. */
     Running start(String... args) {
         CompletableFuture<Integer> code = new CompletableFuture<>();
         Thread thread = new Thread(() -> code.complete(run(args)));
@@ -64,7 +64,7 @@ public final class Terminal {
         Awaitility.await("output " + text).atMost(TIMEOUT).until(() -> out().contains(text));
     }
 
-    /** A command that runs; closing it is Ctrl-C. */
+    /** A running command. Closing it simulates Ctrl-C. */
     record Running(Thread thread, CompletableFuture<Integer> code) implements AutoCloseable {
         int end() {
             thread.interrupt();

@@ -30,7 +30,7 @@ class WasmCommandTest {
     }
 
     @Test
-    void aModuleThatWouldBeSetAsideIsExplained() {
+    void explainsModuleThatWouldBeDisabled() {
         assertThat(terminal.run("wasm", "check", "../../loadbalancer/wasm/src/test/modules/endless.wasm", "--json"))
                 .isEqualTo(1);
 

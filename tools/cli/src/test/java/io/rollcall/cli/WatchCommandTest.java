@@ -17,7 +17,7 @@ class WatchCommandTest {
     private final Terminal terminal = new Terminal();
 
     @Test
-    void tellsWhoIsThereAndThenEachChangeOnce() {
+    void printsInstancesThenEachChangeOnce() {
         try (registry;
                 Terminal.Running watch = watch()) {
             register("1.4.0");

@@ -1,4 +1,4 @@
-/** Each command against a real registry in this process. */
+/** Tests each command against an in-process registry. */
 @NullMarked
 package io.rollcall.cli;
 

@@ -52,7 +52,7 @@ class RegistryAssertionsTest {
     }
 
     @Test
-    void waitsUntilItIsTrue() {
+    void waitsUntilConditionIsTrue() {
         CompletableFuture<Void> later = CompletableFuture.runAsync(
                 () -> add("orders", "o-1", 1, "1.4.0"), CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS));
 
@@ -61,7 +61,7 @@ class RegistryAssertionsTest {
     }
 
     @Test
-    void aFailureShowsTheInstancesThatAreThere() {
+    void failureMessageListsRegisteredInstances() {
         add("orders", "o-1", 1, "1.4.0");
 
         assertThatThrownBy(() -> assertThat(registry)
@@ -79,7 +79,7 @@ class RegistryAssertionsTest {
     }
 
     @Test
-    void aFailuresTextIsNoFormat() {
+    void failureMessageIsNotAFormatString() {
         add("orders", "o-1", 1, "100 %s %d");
 
         assertThatThrownBy(() ->

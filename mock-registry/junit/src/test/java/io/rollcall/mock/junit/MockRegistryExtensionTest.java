@@ -29,7 +29,7 @@ class MockRegistryExtensionTest {
     }
 
     @Test
-    void aStaticFieldIsOneRegistryForTheClassResetBeforeEachTest() {
+    void staticFieldSharesRegistryAndResetsItBeforeEachTest() {
         run(StaticField.class, 3);
 
         assertThat(SEEN).hasSize(3).containsOnly(SEEN.get(0));
@@ -37,7 +37,7 @@ class MockRegistryExtensionTest {
     }
 
     @Test
-    void anInstanceFieldIsARegistryForEachTest() {
+    void instanceFieldStartsRegistryPerTest() {
         run(InstanceField.class, 2);
 
         assertThat(SEEN).hasSize(2).doesNotHaveDuplicates().noneMatch(MockRegistry::running);
@@ -51,7 +51,7 @@ class MockRegistryExtensionTest {
     }
 
     @Test
-    void oneInstanceForAllTestsMayReceiveTheRegistryInItsConstructor() {
+    void injectsConstructorWithPerClassLifecycle() {
         run(OneInstance.class, 2);
 
         assertThat(SEEN).hasSize(2).containsOnly(SEEN.get(0)).noneMatch(MockRegistry::running);

@@ -23,7 +23,7 @@ import org.xnio.channels.StreamSourceChannel;
  */
 public record JsonBody(ErrorHandler errors, ConnectionGate gate, Deadlines deadlines) {
     /** Handles a request whose body has been received. */
-    interface BodyHandler {
+    public interface BodyHandler {
         void handle(HttpServerExchange exchange, byte[] body) throws Exception;
     }
 

@@ -79,11 +79,11 @@ public record ProblemDetail(
         return ClientText.shown(value, MAX_DISPLAY_LENGTH);
     }
 
-    public static ProblemDetail of(Kind kind, String detail, String action) {
+    static ProblemDetail of(Kind kind, String detail, String action) {
         return new ProblemDetail(kind, detail, null, null, action);
     }
 
-    public static ProblemDetail of(RefusedException refused) {
+    static ProblemDetail of(RefusedException refused) {
         Kind kind = switch (refused.reason()) {
             case INVALID -> Kind.INVALID_VALUE;
             case OLDER_GENERATION -> Kind.OLDER_GENERATION;

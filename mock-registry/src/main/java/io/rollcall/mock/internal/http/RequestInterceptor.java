@@ -66,7 +66,7 @@ public record RequestInterceptor(
         }
     }
 
-    interface Handling {
+    public interface Handling {
         /** @param access a view of the store that applies the request's injected fault */
         void run(StoreAccess access) throws Exception;
     }

@@ -58,7 +58,7 @@ public final class AdmittedConnection extends AbstractStreamSourceConduit<Stream
     }
 
     /** Discards all further input. Reads report the end of the stream after at most 4 MiB of discarded data. */
-    public void dropRest() {
+    void dropRest() {
         dropping = true;
     }
 
@@ -96,7 +96,7 @@ public final class AdmittedConnection extends AbstractStreamSourceConduit<Stream
     }
 
     /** Closes the connection. Any thread may call this method. */
-    public void close() {
+    void close() {
         if (isOfThisThread()) {
             IoUtils.safeClose(connection);
         } else {

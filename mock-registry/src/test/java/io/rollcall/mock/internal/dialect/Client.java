@@ -13,7 +13,7 @@ import java.time.Duration;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Sends requests of any protocol. In JSON, quotes may be written as apostrophes. */
+/** An HTTP client for any emulated API. JSON bodies may use single quotes. */
 final class Client {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -30,7 +30,7 @@ final class Client {
             return JSON.readTree(body);
         }
 
-        /** A value by its JSON pointer, as text. */
+        /** Returns the value at a JSON pointer as a string. */
         String at(String pointer) {
             return json().at(pointer).asString("");
         }

@@ -64,7 +64,7 @@ class ConsulHttpTest {
     }
 
     @Test
-    void aServiceWithoutACheckStaysForEver() {
+    void serviceWithoutCheckNeverExpires() {
         register("");
 
         clock.advance(Duration.ofDays(1));
@@ -73,7 +73,7 @@ class ConsulHttpTest {
     }
 
     @Test
-    void checksSayWhatTheStatusIs() {
+    void derivesStatusFromChecks() {
         register("'Checks':[{'TTL':'10s','Status':'passing'},{'HTTP':'http://10.0.0.1/','Interval':'5s'}],");
         assertThat(status()).isEqualTo(RegisteredStatus.UP);
 
@@ -102,7 +102,7 @@ class ConsulHttpTest {
     }
 
     @Test
-    void aBlockingQueryEndsWithAChangeOfItsServiceOrItsWait() throws Exception {
+    void blockingQueryReturnsOnChangeOrTimeout() throws Exception {
         register("");
         String known = client.get(ORDERS).index();
 
@@ -144,7 +144,7 @@ class ConsulHttpTest {
         "dc=dc2, 500",
         "filter=Service.Tags contains a, 501"
     })
-    void whatItCannotReadOrAnswerIsRefused(String query, int status) {
+    void rejectsInvalidAndUnsupportedRequests(String query, int status) {
         assertThat(client.get(ORDERS + "?" + query.replace(" ", "%20")).status())
                 .isEqualTo(status);
     }
@@ -172,7 +172,7 @@ class ConsulHttpTest {
     }
 
     @Test
-    void weightsAndTagsComeBack() {
+    void preservesWeightsAndTags() {
         register("'Tags':['a','b'],'Weights':{'Passing':5,'Warning':2},'Meta':{'v':'1'},");
 
         Client.Answer answer = client.get(ORDERS + "?tag=a");

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What holds for every protocol: one store, one journal, one set of faults. */
+/** Tests that all protocols share the same store, request journal and faults. */
 class DialectsTest {
     private final MockRegistry registry = MockRegistry.start();
     private final Client client = new Client(registry);
@@ -25,7 +25,7 @@ class DialectsTest {
         registry.close();
     }
 
-    /** The same instance in each protocol. */
+    /** Registers the same instance through each protocol. */
     enum Protocol {
         ROLLCALL(
                 "POST",
@@ -56,7 +56,7 @@ class DialectsTest {
 
     @ParameterizedTest
     @EnumSource
-    void whatIsRegisteredThroughOneIsSeenThroughAll(Protocol protocol) {
+    void instanceIsVisibleThroughAllProtocols(Protocol protocol) {
         assertThat(protocol.register(client)).isBetween(200, 204);
 
         RegisteredInstance instance = registry.instances("orders").get(0);
@@ -72,7 +72,7 @@ class DialectsTest {
 
     @ParameterizedTest
     @EnumSource
-    void whatAPersonDrainsStaysSoWhenItRegistersAgain(Protocol protocol) {
+    void drainSurvivesReregistration(Protocol protocol) {
         protocol.register(client);
         String id = registry.instances("orders").get(0).id();
         String drain = "/page/services/orders/instances/" + id + "/drain";
@@ -98,7 +98,7 @@ class DialectsTest {
     }
 
     @Test
-    void faultsChangeWhatListsAndHeartbeatsSay() {
+    void faultsAffectListsAndHeartbeats() {
         Protocol.EUREKA.register(client);
         registry.faults().on(INSTANCES).emptyList().times(3);
         assertThat(client.get("/eureka/apps").json().at("/applications/application"))
@@ -118,7 +118,7 @@ class DialectsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/eureka/peerreplication/batch", "/v1/kv/a", "/v1/session/list", "/nacos/v1/cs/configs"})
-    void whatIsLeftOutSaysSo(String path) {
+    void reportsUnsupportedEndpoint(String path) {
         Client.Answer answer = client.get(path);
 
         assertThat(answer.status()).isEqualTo(501);
@@ -127,12 +127,12 @@ class DialectsTest {
     }
 
     @Test
-    void aWrongMethodIsNamed() {
+    void reportsWrongMethod() {
         assertThat(client.get("/v1/agent/service/register").status()).isEqualTo(405);
     }
 
     @Test
-    void hostileMetadataSpoilsNoList() {
+    void hostileMetadataDoesNotCorruptLists() {
         client.json(
                 "POST",
                 "/services/register",

@@ -40,7 +40,7 @@ class EurekaHttpTest {
     }
 
     @Test
-    void anInstanceKeepsWhatEurekaSaysOfIt() {
+    void preservesEurekaFields() {
         assertThat(register(
                         "'vipAddress':'orders','homePageUrl':'http://host/','metadata':{'zone':'a','weight':'heavy'},"))
                 .isEqualTo(204);
@@ -85,7 +85,7 @@ class EurekaHttpTest {
                 "{}",
                 "<a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a/></a></a></a></a></a></a></a></a></a></a></a></a></a></a></a></a>"
             })
-    void xmlWithEntitiesOfItsOwnOrBrokenIsRefused(String xml) {
+    void rejectsMalformedXmlAndCustomEntities(String xml) {
         Client.Answer answer = client.send("POST", ORDERS, xml, "Content-Type", "application/xml");
 
         assertThat(answer.status()).isEqualTo(400);
@@ -93,7 +93,7 @@ class EurekaHttpTest {
     }
 
     @Test
-    void aLeaseLastsAsLongAsTheClientWants() {
+    void usesLeaseDurationFromClient() {
         register("'leaseInfo':{'durationInSecs':90},");
         clock.advance(Duration.ofSeconds(80));
         assertThat(client.put(ID).status()).isEqualTo(200);
@@ -107,7 +107,7 @@ class EurekaHttpTest {
     }
 
     @Test
-    void aLeaseOutlivesARestartWithItsLength() {
+    void leaseDurationSurvivesRestart() {
         register("'leaseInfo':{'durationInSecs':90},");
 
         registry.restart();
@@ -117,7 +117,7 @@ class EurekaHttpTest {
     }
 
     @Test
-    void renewingSomethingNewerThanWhatIsRegisteredIsRefused() {
+    void rejectsRenewalWithNewerDirtyTimestamp() {
         register("'lastDirtyTimestamp':'1000',");
 
         assertThat(client.put(ID + "?lastDirtyTimestamp=999").status()).isEqualTo(200);

@@ -44,7 +44,7 @@ class NacosHttpTest {
     }
 
     @Test
-    void groupsNamespacesAndClustersAreListsOfTheirOwn() {
+    void separatesGroupsNamespacesAndClusters() {
         client.send("POST", FIRST + ORDERS, "");
         client.send("POST", FIRST + ORDERS.replace("DEFAULT_GROUP", "blue") + "&clusterName=east", "");
         client.send("POST", FIRST + ORDERS + "&namespaceId=test", "");
@@ -67,7 +67,7 @@ class NacosHttpTest {
 
     @ParameterizedTest
     @CsvSource({"v2/ns, /data/hosts/0/ip", "v3/client/ns, /data/0/ip"})
-    void laterVersionsAnswerWithResults(String version, String first) {
+    void laterVersionsWrapResponsesInResult(String version, String first) {
         String path = "/nacos/" + version + "/instance";
         String form = "serviceName=orders&ip=10.0.0.1&port=8080&metadata=%7B%22a%22%3A%22b+c%22%7D";
         Client.Answer registered =
@@ -81,7 +81,7 @@ class NacosHttpTest {
     }
 
     @Test
-    void aHeartbeatOfVersion3SaysWhoHasToRegister() {
+    void version3HeartbeatReportsUnknownInstance() {
         String heartbeat = "/nacos/v3/client/ns/instance" + ORDERS + "&heartBeat=true";
         assertThat(client.send("POST", heartbeat, "").at("/code")).isEqualTo("21003");
         client.send("POST", FIRST + ORDERS, "");
@@ -103,7 +103,7 @@ class NacosHttpTest {
 
     @ParameterizedTest
     @CsvSource({"port=0, port", "weight=heavy, weight", "metadata=x, metadata", "metadata=%7B, body", "ip=0.0.0.0, ip"})
-    void whatIsIllegalIsRefused(String parameter, String field) {
+    void rejectsInvalidRequests(String parameter, String field) {
         String name = parameter.substring(0, parameter.indexOf('='));
         String others = ORDERS.replaceAll("&" + name + "=[^&]*", "");
 

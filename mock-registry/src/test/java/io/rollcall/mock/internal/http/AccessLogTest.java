@@ -50,7 +50,7 @@ class AccessLogTest {
     }
 
     @Test
-    void anOutputThatStandsStillStopsNobody() {
+    void blockedOutputDoesNotBlockRequests() {
         CountDownLatch goesOn = new CountDownLatch(1);
         OutputStream stuck = new OutputStream() {
             @Override

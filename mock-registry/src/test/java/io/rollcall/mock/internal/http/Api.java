@@ -17,8 +17,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A client for tests that holds all of its traffic against the contract: every response has to match it, and a request
- * that does not must be refused.
+ * A test client that validates all traffic against the contract. Every response must be valid, and the registry must
+ * reject every invalid request.
  */
 public final class Api {
     private static final HttpClient CLIENT =
@@ -36,7 +36,7 @@ public final class Api {
         return new Api(registry.uri());
     }
 
-    /** An answer whose body has been read. */
+    /** A fully read HTTP response. */
     public record Answer(int status, HttpHeaders headers, String body) {
         public JsonNode json() {
             return JSON.readTree(body);
@@ -46,7 +46,7 @@ public final class Api {
             return headers.firstValue(name).orElse("");
         }
 
-        /** A field of a problem, as text. */
+        /** Returns a field of a problem response as a string. */
         public String problem(String field) {
             assertThat(header("Content-Type")).isEqualTo("application/problem+json");
             return json().path(field).asString("");
@@ -61,7 +61,7 @@ public final class Api {
         return send("DELETE", path, "");
     }
 
-    /** Registers with a JSON text in which quotes may be written as apostrophes. */
+    /** Registers an instance. The JSON may use single quotes. */
     public Answer register(String json) {
         return send("POST", "/services/register", json, "Content-Type", "application/json");
     }
@@ -93,7 +93,7 @@ public final class Api {
         return answer;
     }
 
-    /** The status of a GET that is not in the contract. */
+    /** Returns the status of a GET request for a path outside the contract. */
     public static int status(MockRegistry registry, String path) {
         return exchange(HttpRequest.newBuilder(registry.uri().resolve(path)).build())
                 .status();

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nothing of a bad request is registered, and the answer says which field breaks which rule. */
+/** Tests that an invalid request registers nothing, and that the response names the invalid field and its rule. */
 class BadInputHttpTest {
     private static final String GOOD = "{'serviceName':'orders','ip':'10.0.0.1','port':8080}";
 
@@ -119,7 +119,7 @@ class BadInputHttpTest {
                 "{'a':NaN}",
                 "nonsense"
             })
-    void refusesWhatIsNoJsonObject(String body) {
+    void rejectsBodyThatIsNotAJsonObject(String body) {
         Api.Answer answer = api.register(body);
 
         assertThat(answer.status()).isEqualTo(400);
@@ -139,7 +139,7 @@ class BadInputHttpTest {
     }
 
     @Test
-    void noInstanceCanSpoilTheListOfItsService() {
+    void invalidInstanceCannotCorruptList() {
         api.register(GOOD);
         Api.Answer value = api.register(metadata("'a':'" + "x".repeat(63) + "\\ud83d'"));
         Api.Answer key = api.register(metadata("'\\ud800':'" + "x" + "'"));
@@ -171,7 +171,7 @@ class BadInputHttpTest {
     }
 
     @Test
-    void numbersOutsideOfMetadataAreNotTakenForIt() {
+    void keepsNumbersOutsideMetadataNumeric() {
         assertThat(api.register("{'x':{'metadata':{'a':2.20}},'metadata':{'a':1.10,'b':true,'c':'d'},"
                                 + GOOD.substring(1))
                         .status())
@@ -183,7 +183,7 @@ class BadInputHttpTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"c0af", "e080af", "f08080af", "eda0bd", "ff", "c3", "80"})
-    void bytesThatAreNoUtf8AreRefused(String hex) throws IOException {
+    void rejectsInvalidUtf8(String hex) throws IOException {
         byte[] head = "{\"serviceName\":\"orders\",\"ip\":\"10.0.0.1\",\"port\":1,\"metadata\":{\"a\":\""
                 .getBytes(StandardCharsets.UTF_8);
         byte[] bytes = HexFormat.of().parseHex(hex);
@@ -236,7 +236,7 @@ class BadInputHttpTest {
     }
 
     @Test
-    void refusesWhatItHasNoRoomFor() {
+    void rejectsRegistrationWhenFull() {
         api.register("{'serviceName':'a','ip':'10.0.0.1','port':1}");
         api.register("{'serviceName':'a','ip':'10.0.0.1','port':2}");
 
@@ -262,7 +262,7 @@ class BadInputHttpTest {
         "POST,   /services/a/instances/b/heartbeat,   405, PUT",
         "OPTIONS,/services/events?service=a,          405, GET",
     })
-    void knowsItsPathsAndMethods(String method, String path, int status, String allow) {
+    void rejectsUnknownPathsAndMethods(String method, String path, int status, String allow) {
         Api.Answer answer = api.send(method, path, "");
 
         assertThat(answer.status()).isEqualTo(status);

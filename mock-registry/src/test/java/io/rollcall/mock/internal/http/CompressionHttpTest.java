@@ -49,7 +49,7 @@ class CompressionHttpTest {
     }
 
     @Test
-    void aLargeListTakesLessThanAQuarter() throws IOException {
+    void compressesLargeListBelow25Percent() throws IOException {
         HttpURLConnection connection = open(LIST, "br, gzip;q=0.5");
         byte[] packed = connection.getInputStream().readAllBytes();
         String plain = api.get(LIST).body();
@@ -61,7 +61,7 @@ class CompressionHttpTest {
     }
 
     @Test
-    void eachFormOfAListHasItsOwnTag() throws IOException {
+    void compressedListHasDifferentEtag() throws IOException {
         String packed = open(LIST, "gzip").getHeaderField("ETag");
         String plain = api.get(LIST).header("ETag");
 
@@ -74,7 +74,7 @@ class CompressionHttpTest {
     @ParameterizedTest
     @DisplayName("a client that does not ask for gzip, or refuses it, gets none")
     @ValueSource(strings = {"identity", "gzip;q=0", "br"})
-    void isOnlyForThoseWhoAcceptIt(String accepted) throws IOException {
+    void compressesOnlyIfClientAcceptsGzip(String accepted) throws IOException {
         assertThat(open(LIST, accepted).getContentEncoding()).isNull();
         try (EventStream stream = EventStream.open(registry.uri(), "service=orders", "Accept-Encoding", accepted)) {
             assertThat(stream.next().instanceIds()).hasSize(20);
@@ -93,10 +93,10 @@ class CompressionHttpTest {
         assertThat(until(stream, "]}\n\n")).contains("event: changes", "o-99").doesNotContain("o-10");
 
         registry.stop();
-        assertThat(new String(stream.readAllBytes(), UTF_8)).endsWith("retry: 1000\n\n"); // and its checksum is right
+        assertThat(new String(stream.readAllBytes(), UTF_8)).endsWith("retry: 1000\n\n"); // Also verifies the checksum.
     }
 
-    /** Each part arrives at once, not only with the next one. */
+    /** Reads up to the given string. This fails if the registry delays a part until the next part. */
     private static String until(GZIPInputStream stream, String end) throws IOException {
         StringBuilder read = new StringBuilder();
         while (read.indexOf(end) < 0) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Connections as they come: cut off, waiting, too many. */
+/** Tests truncated, slow and excess connections. */
 class ConnectionsTest {
     private static final String BODY = "{\"serviceName\":\"orders\",\"ip\":\"10.0.0.1\",\"port\":1}";
     private static final String HEAD =
@@ -40,7 +40,7 @@ class ConnectionsTest {
     }
 
     @Test
-    void aRegistrationThatIsCutOffIsNoSuccess() throws IOException {
+    void truncatedRegistrationFails() throws IOException {
         try (Socket socket = connect()) {
             send(socket, HEAD + "Content-Length: " + BODY.length() + "\r\n\r\n" + BODY.substring(0, 40));
             socket.shutdownOutput();
@@ -67,7 +67,7 @@ class ConnectionsTest {
     }
 
     @Test
-    void aChunkThatDoesNotComeIsNotWaitedForLong() throws IOException {
+    void timesOutWaitingForChunk() throws IOException {
         try (MockRegistry hasty = MockRegistry.builder()
                         .requestTimeout(Duration.ofSeconds(1))
                         .start();
@@ -79,7 +79,7 @@ class ConnectionsTest {
     }
 
     @Test
-    void aHugeChunkExtensionIsNoFaultOfTheRegistry() throws IOException {
+    void hugeChunkExtensionCausesNoServerError() throws IOException {
         try (Socket socket = connect()) {
             send(socket, HEAD + "Transfer-Encoding: chunked\r\n\r\n1;");
             try {
@@ -93,7 +93,7 @@ class ConnectionsTest {
     }
 
     @Test
-    void aBodyThatComesInPiecesIsOneBody() throws IOException {
+    void reassemblesFragmentedBody() throws IOException {
         try (Socket socket = connect()) {
             send(socket, HEAD + "Transfer-Encoding: chunked\r\n\r\n");
             for (int i = 0; i < BODY.length(); i++) {
@@ -105,7 +105,7 @@ class ConnectionsTest {
     }
 
     @Test
-    void aClientThatWaitsToBeAskedForItsBodyIsAsked() throws IOException {
+    void supportsExpectContinue() throws IOException {
         try (Socket socket = connect()) {
             send(socket, HEAD + "Expect: 100-continue\r\nContent-Length: " + BODY.length() + "\r\n\r\n");
             assertThat(statusLine(socket)).isEqualTo("HTTP/1.1 100 Continue");

@@ -2,5 +2,5 @@ package io.rollcall.mock.internal.http;
 
 import io.rollcall.contract.RegistryContract;
 
-/** Holds requests and responses against openapi.yaml. */
+/** Validates requests and responses against openapi.yaml. */
 final class Contract extends RegistryContract {}

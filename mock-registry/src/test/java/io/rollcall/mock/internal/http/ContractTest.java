@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The validator of the other tests finds faults, and the contract names what the code knows. */
+/** Tests that the validator detects violations, and that the contract lists every problem type in the code. */
 class ContractTest {
     private final Contract contract = new Contract();
 
@@ -25,12 +25,12 @@ class ContractTest {
                 "{\"serviceName\":\"a\",\"ip\":\"a\",\"port\":1,\"metadata\":{\"weight\":10001}}",
                 "{\"serviceName\":\"a\",\"ip\":\"a\",\"port\":1,\"metadata\":{\"nested\":{}}}"
             })
-    void findsFaultsInRequests(String body) {
+    void findsViolationsInRequests(String body) {
         assertThat(contract.requestFaults("POST", "/services/register", body)).isNotEmpty();
     }
 
     @Test
-    void findsFaultsInResponses() {
+    void findsViolationsInResponses() {
         String path = "/services/orders/instances";
         String good = "{\"serviceName\":\"orders\",\"revision\":1,\"incarnation\":\"i\",\"instances\":[]}";
 
@@ -62,7 +62,7 @@ class ContractTest {
     }
 
     @Test
-    void isServedAsItIs() {
+    void servesContractUnchanged() {
         try (MockRegistry registry = MockRegistry.start()) {
             Api.Answer answer = Api.of(registry).get("/openapi.yaml");
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Requests as a browser sends them for web pages. */
+/** Tests requests with the headers that browsers send. */
 class CrossOriginCheckTest {
     private static final String JSON = "{\"serviceName\":\"orders\",\"ip\":\"127.0.0.66\",\"port\":80}";
     private static final String FORM = "serviceName=orders&ip=127.0.0.66&port=80&ephemeral=false";
@@ -65,14 +65,14 @@ class CrossOriginCheckTest {
     }
 
     @Test
-    void aLinkFromElsewhereOpensThePage() throws IOException {
+    void allowsCrossSiteLinkToWebUi() throws IOException {
         assertThat(status("GET /", "Sec-Fetch-Site: cross-site\r\nSec-Fetch-Mode: navigate", ""))
                 .isEqualTo(200);
     }
 
     @ParameterizedTest
     @CsvSource({"http, same-origin", "https, same-origin", "HTTP, none"})
-    void itsOwnPageIsServed(String scheme, String site) throws IOException {
+    void allowsSameOriginRequests(String scheme, String site) throws IOException {
         String own = "Origin: " + scheme + "://127.0.0.1:" + registry.port() + "\r\nSec-Fetch-Site: " + site;
 
         assertThat(post("/services/register", "application/json", JSON, own)).isEqualTo(201);

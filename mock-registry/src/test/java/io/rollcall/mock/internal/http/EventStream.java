@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Reads a registry's event stream on the test's own thread, and holds each event against the contract. */
+/** Reads an event stream on the test's thread and validates each event against the contract. */
 public final class EventStream implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 60_000;
     private static final Contract CONTRACT = new Contract();
@@ -34,7 +34,7 @@ public final class EventStream implements AutoCloseable {
                 StandardCharsets.UTF_8));
     }
 
-    /** One event. */
+    /** A server-sent event. */
     public record Event(long id, String name, String data) {
         public JsonNode json() {
             return JSON.readTree(data);
@@ -69,7 +69,7 @@ public final class EventStream implements AutoCloseable {
         return Objects.requireNonNull(connection.getHeaderField(name), name);
     }
 
-    /** The next event; fails if none comes within some seconds. */
+    /** Returns the next event, or fails after a timeout. */
     public Event next() throws IOException {
         List<String> lines = block();
         while (lines.get(0).startsWith(":")) {
@@ -81,14 +81,14 @@ public final class EventStream implements AutoCloseable {
         return event;
     }
 
-    /** The next comment line; fails if an event comes first. */
+    /** Returns the next comment line, or fails if an event arrives first. */
     public String nextComment() throws IOException {
         List<String> lines = block();
         assertThat(lines).hasSize(1);
         return lines.get(0);
     }
 
-    /** Whether the registry ends the stream after its hint when to come back, instead of sending another event. */
+    /** Returns whether the registry sends a retry hint and closes the stream instead of sending another event. */
     public boolean ends() throws IOException {
         return block().equals(List.of("retry: 1000")) && reader.readLine() == null;
     }

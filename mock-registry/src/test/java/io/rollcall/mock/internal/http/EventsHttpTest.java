@@ -28,7 +28,7 @@ class EventsHttpTest {
     }
 
     @Test
-    void sendsTheCurrentSnapshotsAtOnce() throws IOException {
+    void sendsCurrentSnapshotsImmediately() throws IOException {
         register("a", "a-1");
         register("b", "b-1");
         try (EventStream stream = open("service=b&service=a&service=unknown&service=a")) {
@@ -75,7 +75,7 @@ class EventsHttpTest {
 
     @Test
     @DisplayName("F20 neither heartbeats nor other services wake a subscriber")
-    void isSilentAboutWhatIsNoChange() throws IOException {
+    void sendsNoEventIfNothingChanged() throws IOException {
         register("a", "a-1");
         try (EventStream stream = open("service=a")) {
             stream.next();
@@ -111,7 +111,7 @@ class EventsHttpTest {
     }
 
     @Test
-    void tellsAReturningSubscriberOfAServiceThatIsGone() throws IOException {
+    void reportsEmptiedServiceToResumingSubscriber() throws IOException {
         register("a", "a-1");
         api.delete("/services/a/instances/a-1");
         try (EventStream stream = open("service=a", "Last-Event-ID", "1")) {
@@ -121,7 +121,7 @@ class EventsHttpTest {
     }
 
     @Test
-    void anotherLifesLastEventSuppressesNothing() throws IOException {
+    void ignoresLastEventIdOfAnotherIncarnation() throws IOException {
         register("a", "a-1");
         String earlier = registry.incarnation();
         registry.restart();
@@ -136,7 +136,7 @@ class EventsHttpTest {
     }
 
     @Test
-    void refusesMoreSubscribersThanItHasPlacesFor() throws IOException {
+    void rejectsSubscribersAboveLimit() throws IOException {
         try (EventStream first = open("service=a");
                 EventStream second = open("service=a")) {
             first.next();

@@ -15,11 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A registry that follows another one, which has not told of a service yet. */
+/** Tests a registry whose upstream registry has not reported a service yet. */
 class FollowingRegistryHttpTest {
     private static final String LIST = "/services/users/instances";
 
-    /** What becomes of the requests to the other registry. */
+    /** The outcome of requests to the upstream registry. */
     private volatile CompletableFuture<?> loading = CompletableFuture.completedFuture(null);
 
     private final MockRegistry registry = MockRegistry.builder()
@@ -45,7 +45,7 @@ class FollowingRegistryHttpTest {
     }
 
     @Test
-    void listIsNotEmptyBeforeItIsKnownToBe() {
+    void doesNotReturnEmptyListForUnloadedService() {
         Api.Answer early = api.get(LIST);
         assertThat(early.status()).isEqualTo(202);
         assertThat(early.problem("detail")).contains("The instances of users are not known yet");
@@ -56,7 +56,7 @@ class FollowingRegistryHttpTest {
     }
 
     @Test
-    void silenceOfTheOtherRegistryIsNoFailureOfThisOne() {
+    void reportsUnresponsiveUpstreamSeparately() {
         loading = CompletableFuture.failedFuture(new TimeoutException());
 
         assertThat(api.get(LIST).status()).isEqualTo(424);
@@ -66,7 +66,7 @@ class FollowingRegistryHttpTest {
     }
 
     @Test
-    void eventsBeginWithWhatIsKnown() throws IOException {
+    void streamOmitsUnloadedServices() throws IOException {
         registry.hold("orders", List.of());
         try (EventStream stream = EventStream.open(registry.uri(), "service=users&service=orders")) {
             assertThat(stream.next().service()).isEqualTo("orders");
@@ -86,7 +86,7 @@ class FollowingRegistryHttpTest {
                 "/nacos/v3/client/ns/instance/list?serviceName=users",
                 "/eureka/apps/USERS"
             })
-    void clientsOfOtherRegistriesHearThatTheServerIsNotReady(String path) {
+    void emulatedApisReportUnloadedServiceAsUnavailable(String path) {
         assertThat(Api.status(registry, path)).isEqualTo(503);
 
         registry.hold(

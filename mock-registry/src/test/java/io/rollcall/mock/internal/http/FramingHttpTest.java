@@ -14,7 +14,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Where a request ends: what is unclear about it is refused, with an answer, and nothing after it is read. */
+/** Tests that a request with ambiguous framing gets an error response, and that no further input is processed. */
 @Isolated("reads what the process prints")
 class FramingHttpTest {
     private static final String BODY = "{\"serviceName\":\"orders\",\"ip\":\"10.0.0.1\",\"port\":1}";
@@ -52,7 +52,7 @@ class FramingHttpTest {
                 "0\r\na: b\n\r\n",
                 "0\r\n\n",
             })
-    void brokenChunksAreAnswered(String chunks) throws IOException {
+    void rejectsMalformedChunks(String chunks) throws IOException {
         try (RawConnection connection = RawConnection.to(registry.port())) {
             connection.send(CHUNKED + chunks + SECOND);
 
@@ -71,7 +71,7 @@ class FramingHttpTest {
                 "0\r\nno colon\r\n\r\n",
                 "ffffff\r\n",
             })
-    void aBodyThatBreaksAfterItsBeginningIsAnsweredOnceAndRegistersNothing(String broken) throws IOException {
+    void rejectsBodyThatBreaksMidwayOnce(String broken) throws IOException {
         List<String> noise = noiseOf(() -> {
             try (RawConnection connection = RawConnection.to(registry.port())) {
                 connection.send(HEAD + "Expect: 100-continue\r\nTransfer-Encoding: chunked\r\n\r\n");
@@ -105,7 +105,7 @@ class FramingHttpTest {
     }
 
     @Test
-    void aClientThatIsGoneInTheMiddleOfItsBodyIsNoFaultOfTheRegistry() throws IOException {
+    void disconnectDuringBodyCausesNoServerError() throws IOException {
         List<String> noise = noiseOf(() -> {
             for (int i = 0; i < 200; i++) {
                 try (RawConnection connection = RawConnection.to(registry.port())) {
@@ -143,7 +143,7 @@ class FramingHttpTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"Transfer-Encoding: chunked\r\n\r\nffffff\r\n", "Content-Length: 16777215\r\n\r\n"})
-    void aRequestThatUndertowRefusesIsNotReadForEverAndNotPrinted(String start) throws IOException {
+    void boundsAndDoesNotLogRequestThatUndertowRejects(String start) throws IOException {
         List<String> noise = noiseOf(() -> {
             try (RawConnection connection = RawConnection.to(registry.port())) {
                 connection.send(HEAD + "Host: localhost\r\n" + start);
@@ -164,7 +164,7 @@ class FramingHttpTest {
     }
 
     @Test
-    void legalChunksOfAllFormsAreOneBody() throws IOException {
+    void acceptsAllValidChunkFormats() throws IOException {
         String chunks = "A;name=value;other=\"a;b\"\r\n" + BODY.substring(0, 10) + "\r\n0000" + "1 \t; x\r\n"
                 + BODY.substring(10, 11) + "\r\n" + Integer.toHexString(BODY.length() - 11) + "\r\n"
                 + BODY.substring(11) + "\r\n000\r\nX-Checksum: 1\r\nContent-Length: 5\r\n\r\n";
@@ -179,7 +179,7 @@ class FramingHttpTest {
     }
 
     @Test
-    void chunksThatNobodyReadsAreDrained() throws IOException {
+    void drainsUnreadChunks() throws IOException {
         try (RawConnection connection = RawConnection.to(registry.port())) {
             connection.send(
                     "POST /nope HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nhello\r\n");
@@ -192,7 +192,7 @@ class FramingHttpTest {
     }
 
     @Test
-    void brokenChunksThatNobodyReadsEndTheConnection() throws IOException {
+    void closesConnectionOnMalformedUnreadChunks() throws IOException {
         List<String> noise = noiseOf(() -> {
             try (RawConnection connection = RawConnection.to(registry.port())) {
                 connection.send(
@@ -244,7 +244,7 @@ class FramingHttpTest {
                 "Transfer-Encoding: chunked\r\nTransfer-Encoding: identity",
                 "Transfer-Encoding: chunked\r\nTransfer-Encoding: chunked",
             })
-    void contradictionsAboutTheLengthAreRefused(String headers) throws IOException {
+    void rejectsConflictingLengths(String headers) throws IOException {
         try (RawConnection connection = RawConnection.to(registry.port())) {
             connection.send(HEAD + headers + "\r\n\r\n0\r\n\r\n" + SECOND);
 
@@ -264,7 +264,7 @@ class FramingHttpTest {
     }
 
     @Test
-    void aBodyThatNobodyNeedsIsNotWaitedFor() throws IOException {
+    void doesNotWaitForUnusedBody() throws IOException {
         try (MockRegistry hasty = MockRegistry.builder()
                         .requestTimeout(Duration.ofSeconds(1))
                         .start();
@@ -309,7 +309,7 @@ class FramingHttpTest {
             try {
                 connection.send(request);
             } catch (SocketException closedMeanwhile) {
-                // What was answered before can still be read.
+                // The response that was already sent is still readable.
             }
             return connection.line();
         }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Requests as a browser sends them for a page of a foreign domain that resolves to this machine. */
+/** Tests requests from a web page whose domain resolves to this machine, as in a DNS rebinding attack. */
 class HostPolicyTest {
     private final MockRegistry registry =
             MockRegistry.builder().allowedHosts("registry", "Registry.example.").start();
@@ -81,7 +81,7 @@ class HostPolicyTest {
 
     @Test
     @DisplayName("F41 the answer names the option")
-    void theAnswerNamesTheOption() throws IOException {
+    void errorNamesTheAllowedHostOption() throws IOException {
         assertThat(send("GET /services", "Host: evil.example"))
                 .contains("urn:rollcall:problem:unknown-host", "Host: evil.example (expected: ", "--allowed-host");
     }

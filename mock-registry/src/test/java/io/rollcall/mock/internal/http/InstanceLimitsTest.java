@@ -14,7 +14,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
-/** The limits, and those of openapi.yaml, are those of the cases that both sides share. */
+/** Checks the registry's limits and openapi.yaml against the test cases that are shared with the SDK. */
 class InstanceLimitsTest {
     private static final Pattern ESCAPE = Pattern.compile("<U\\+([0-9A-F]+)>|<(.)\\*([0-9]+)>|<empty>");
 
@@ -74,7 +74,7 @@ class InstanceLimitsTest {
         return IntStream.range(0, count).mapToObj(i -> "\"k" + i + "\":\"v\"").collect(Collectors.joining(","));
     }
 
-    /** As a JSON string of ASCII characters only, so that half a surrogate pair survives. */
+    /** Quotes a string as ASCII-only JSON, so that unpaired surrogates are preserved. */
     private static String quoted(String text) {
         return text.chars().mapToObj(c -> "\\u%04x".formatted(c)).collect(Collectors.joining("", "\"", "\""));
     }

@@ -10,9 +10,7 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
-/**
- * What this process logs as a warning or worse, and what it prints to the standard error stream, until it is closed.
- */
+/** Captures this process's warnings, errors and standard error output until closed. */
 public final class Noise extends Handler implements AutoCloseable {
     private final ConcurrentLinkedQueue<String> heard = new ConcurrentLinkedQueue<>();
     private final Logger root = Logger.getLogger("");
@@ -29,7 +27,7 @@ public final class Noise extends Handler implements AutoCloseable {
         return noise;
     }
 
-    /** All of it. */
+    /** Returns all captured output. */
     public List<String> heard() {
         return List.copyOf(heard);
     }
@@ -44,7 +42,7 @@ public final class Noise extends Handler implements AutoCloseable {
 
     @Override
     public void flush() {
-        // Nothing is held back.
+        // This handler has no buffer.
     }
 
     @Override

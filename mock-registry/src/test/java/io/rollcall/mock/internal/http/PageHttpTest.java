@@ -46,12 +46,9 @@ class PageHttpTest {
                 .contains(element + "-src 'sha256-" + Base64.getEncoder().encodeToString(hash) + "'");
     }
 
-    /**
-     * Without the page's JSON and PUT, a browser asks this registry first whether another origin may, and it never says
-     * so.
-     */
+    /** PUT with JSON triggers a CORS preflight, which the registry never approves. */
     @Test
-    void ordersCannotComeFromAnotherOrigin() {
+    void rejectsCrossOriginCommands() {
         String fault =
                 "{\"operation\":null,\"service\":\"\",\"effect\":\"RESET\",\"status\":0,\"delayMillis\":0,\"times\":0,\"seconds\":0}";
 
@@ -63,12 +60,12 @@ class PageHttpTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"{}", "[", "{\"effect\":\"NO\"}", "{\"operation\":\"REGISTER\",\"effect\":\"LOSE_LEASE\"}"})
-    void anOrderThatMakesNoSenseIsRefused(String fault) {
+    void rejectsInvalidFault(String fault) {
         assertThat(put("/page/faults", "application/json", fault)).isEqualTo(400);
     }
 
     @Test
-    void aRegistryThatOthersCanReachTakesNoOrders() {
+    void disablesControlsOnNonLoopbackAddress() {
         try (MockRegistry open = MockRegistry.builder().host("0.0.0.0").start()) {
             open.register(RegistrationRequest.of("a", "10.0.0.1", 1).id("a").build());
             String expire = "/page/services/a/instances/a/expire";
@@ -96,7 +93,7 @@ class PageHttpTest {
         }
     }
 
-    /** The policy would stop an inline handler and a foreign file; the page must not need them, nor write HTML. */
+    /** The content security policy blocks inline handlers and external files, so the page must not use them. */
     @Test
     void usesNothingThatThePolicyForbidsAndWritesNoHtml() {
         assertThat(page.body())

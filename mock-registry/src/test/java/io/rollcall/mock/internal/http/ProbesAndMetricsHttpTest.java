@@ -47,13 +47,13 @@ class ProbesAndMetricsHttpTest {
                 Api.Answer answer = api.get("/readyz");
                 return answer.status() == 503 && answer.problem("type").endsWith(":stopping");
             });
-            socket.close(); // It waited for this request.
+            socket.close(); // The shutdown was waiting for this request.
             stopping.join();
         }
     }
 
     @Test
-    void countsWhatHappens() {
+    void countsEventsInMetrics() {
         api.register("{'serviceName':'orders','ip':'10.0.0.1','port':1,'instanceId':'o-1'}");
         api.register("{'serviceName':'orders','ip':'10.0.0.1','port':1,'instanceId':'o-2'}");
         api.register("{'serviceName':'users','ip':'10.0.0.1','port':1,'instanceId':'u-1'}");
@@ -80,7 +80,7 @@ class ProbesAndMetricsHttpTest {
     }
 
     @Test
-    void labelsStayFewWhateverIsAsked() {
+    void boundsLabelCardinality() {
         for (int i = 0; i < 50; i++) {
             api.get("/services/service-" + i + "/instances");
             api.get("/path-" + i);

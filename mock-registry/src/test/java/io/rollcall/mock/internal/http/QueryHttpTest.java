@@ -94,7 +94,7 @@ class QueryHttpTest {
     }
 
     @Test
-    void anEarlierLifesTagIsNeverConfirmed() {
+    void ignoresEtagOfAnotherIncarnation() {
         String tag = api.get("/services/users/instances").header("ETag");
 
         registry.restart();
@@ -135,7 +135,7 @@ class QueryHttpTest {
     }
 
     @Test
-    void leasesSayHowLongEachInstanceWasSilentAndHowMuchIsLeft() {
+    void leasesReportIdleAndRemainingTime() {
         clock.advance(Duration.ofSeconds(20));
         api.heartbeat("users", "u-1", "{}");
         clock.advance(Duration.ofSeconds(4));

@@ -9,7 +9,7 @@ import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** A socket to the registry, on which a test writes whatever bytes it wants. */
+/** A socket on which a test can send arbitrary bytes to the registry. */
 final class RawConnection implements AutoCloseable {
     private final Socket socket;
     private final InputStream in;
@@ -23,7 +23,7 @@ final class RawConnection implements AutoCloseable {
         return reading(port, 1 << 16);
     }
 
-    /** @param buffer how many bytes this system takes before the test reads them, about */
+    /** @param buffer the approximate size of the socket's receive buffer */
     static RawConnection reading(int port, int buffer) throws IOException {
         Socket socket = new Socket();
         socket.setReceiveBufferSize(buffer);
@@ -49,7 +49,7 @@ final class RawConnection implements AutoCloseable {
         return this;
     }
 
-    /** Whether it is closed before so many bytes are sent. */
+    /** Returns whether the registry closes the connection before the given number of bytes is sent. */
     boolean isClosedWithin(int bytes) {
         byte[] piece = new byte[16 * 1024];
         Arrays.fill(piece, (byte) 'x');
@@ -63,7 +63,7 @@ final class RawConnection implements AutoCloseable {
         }
     }
 
-    /** The next line of the response, without its end; empty also at the end of input. */
+    /** Returns the next response line without its line break, or an empty string at the end of the stream. */
     String line() throws IOException {
         StringBuilder line = new StringBuilder();
         for (int c = in.read(); c >= 0 && c != '\n'; c = in.read()) {
@@ -83,7 +83,7 @@ final class RawConnection implements AutoCloseable {
         in.skipNBytes(length);
     }
 
-    /** All that comes until the registry closes the connection; a reset ends it too. */
+    /** Reads until the registry closes or resets the connection. */
     String rest() throws IOException {
         StringBuilder rest = new StringBuilder();
         try {

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A registry that stops keeps what it has promised. */
+/** Tests that a stopping registry completes pending requests and streams. */
 class StopHttpTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 
@@ -26,7 +26,7 @@ class StopHttpTest {
     }
 
     @Test
-    void requestsThatItHasAreAnswered() {
+    void completesPendingRequestsOnStop() {
         registry.faults().on(SERVICES).delay(Duration.ofMillis(500)).once();
         CompletableFuture<Api.Answer> answer =
                 CompletableFuture.supplyAsync(() -> Api.of(registry).get("/services"));
@@ -38,14 +38,14 @@ class StopHttpTest {
     }
 
     @Test
-    void eventStreamsEndInGoodOrderWithAHintWhenToComeBack() throws IOException {
+    void closesStreamsGracefullyWithRetryHint() throws IOException {
         URL events = registry.uri().resolve("/services/events?service=orders").toURL();
         try (InputStream stream = events.openStream()) {
             assertThat(stream.readNBytes(": rollcall".length())).asString().isEqualTo(": rollcall");
 
             registry.stop();
 
-            // A connection that is cut would throw: the last chunk is missing.
+            // If the connection were reset, this read would throw because the last chunk is missing.
             assertThat(stream.readAllBytes()).asString().endsWith("\n\nretry: 1000\n\n");
         }
     }

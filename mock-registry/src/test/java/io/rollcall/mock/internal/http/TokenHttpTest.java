@@ -30,7 +30,7 @@ class TokenHttpTest {
                 "/services?accessToken=s3cret",
                 "/services?token=s3cret"
             })
-    void whatTellsAnythingNeedsTheToken(String path) {
+    void dataEndpointsRequireToken(String path) {
         Api.Answer refused = api.get(path);
 
         assertThat(refused.status()).isEqualTo(401);
@@ -42,13 +42,13 @@ class TokenHttpTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"Bearer", "Bearer ", "Bearer s3cre", "Bearer s3cret1", "s3cret", "Basic s3cret", "Basic ü", " "})
-    void aWrongTokenIsNoToken(String authorization) {
+    void rejectsWrongToken(String authorization) {
         assertThat(api.get("/services", "Authorization", authorization).status())
                 .isEqualTo(401);
     }
 
     @Test
-    void theTokenIsTakenInEachFormThatClientsSend() {
+    void acceptsEveryTokenFormat() {
         String pair = Base64.getEncoder().encodeToString("ann:s3cret".getBytes(StandardCharsets.UTF_8));
 
         assertThat(api.get("/services", "Authorization", "Bearer s3cret").status())
@@ -63,12 +63,12 @@ class TokenHttpTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/", "/openapi.yaml", "/healthz", "/readyz"})
-    void whatTellsNothingIsOpen(String path) {
+    void publicEndpointsNeedNoToken(String path) {
         assertThat(api.get(path).status()).isEqualTo(200);
     }
 
     @Test
-    void registrationsWithoutItChangeNothing() {
+    void registersNothingWithoutToken() {
         assertThat(api.register("{'serviceName':'a','ip':'10.0.0.1','port':1}").status())
                 .isEqualTo(401);
         assertThat(registry.services()).isEmpty();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class RequestJournalTest {
     private static final long MAX_BYTES = 8 * 1024 * 1024;
-    /** A string of some characters with its array takes no less in any JVM. */
+    /** The minimum size of a short string and its array on any JVM. */
     private static final long STRING_BYTES = 48;
 
     @Test

@@ -50,7 +50,7 @@ class EventCursorTest {
     }
 
     @Test
-    void leavesOutWhatIsNotKnownYetUntilItIs() {
+    void omitsServiceUntilLoaded() {
         change(0, 1);
         store.hold("s-1", null);
         EventCursor cursor = new EventCursor(store, List.of("s-0", "s-1"), -1, false);
@@ -64,7 +64,7 @@ class EventCursorTest {
     }
 
     @Test
-    void whatChangesWhileItIsFrozenIsSentOnceItThaws() {
+    void sendsMissedChangesAfterFreeze() {
         change(0, 1);
         EventCursor cursor = new EventCursor(store, List.of("s-0"), -1, false);
         assertThat(cursor.next(true)).as("what was current when it came").isNotNull();
@@ -89,9 +89,9 @@ class EventCursorTest {
         assertThat(cursor.next(false)).isNull();
     }
 
-    /** The subscriber drops its connection at random and resumes with nothing but the last revision it saw. */
+    /** The subscriber disconnects at random and resumes from the last revision that it received. */
     @Test
-    void whoResumesWithTheLastRevisionMissesNothing() throws Exception {
+    void resumingFromLastRevisionMissesNothing() throws Exception {
         ExecutorService writers = Executors.newFixedThreadPool(2);
         try {
             List<Future<?>> writing =
@@ -124,7 +124,7 @@ class EventCursorTest {
     }
 
     @Test
-    void changesFollowWhatTheSubscriberHas() {
+    void sendsChangesRelativeToLastSentState() {
         IntStream.range(0, 10).forEach(id -> register(id, 0));
         EventCursor cursor = new EventCursor(store, List.of("s"), -1, true);
         ServiceState first = next(cursor);
@@ -178,7 +178,7 @@ class EventCursorTest {
             }
             assertThat(List.copyOf(seen.values())).isEqualTo(store.snapshot("s").instances());
 
-            register(1, -1); // The writers may have been too fast for a single change.
+            register(1, -1); // The writers may have been so fast that only snapshots were sent.
             assertThat(next(cursor)).isInstanceOf(ServiceChanges.class);
         } finally {
             writers.shutdownNow();

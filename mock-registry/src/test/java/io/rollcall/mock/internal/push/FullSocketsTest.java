@@ -28,7 +28,7 @@ import org.xnio.XnioIoThread;
 import org.xnio.conduits.AbstractStreamSinkConduit;
 import org.xnio.conduits.StreamSinkConduit;
 
-/** Event streams whose clients do not read, over real sockets, with their writes counted. */
+/** Counts the writes to event streams whose clients have stopped reading. */
 class FullSocketsTest {
     private static final int SUBSCRIBERS = 20;
     private static final int CHANGES = 100;
@@ -64,7 +64,7 @@ class FullSocketsTest {
     }
 
     @Test
-    void aChangeTriesNoWriteToThem() throws IOException {
+    void doesNotWriteToFullSockets() throws IOException {
         for (int i = 0; i < SUBSCRIBERS; i++) {
             clients.add(subscribe());
         }
@@ -116,7 +116,7 @@ class FullSocketsTest {
         return client;
     }
 
-    /** Returns once the I/O thread has done what follows from it. */
+    /** Changes the service and waits until the I/O thread has processed the change. */
     private void change() {
         store.register(RegistrationRequest.of("orders", "10.0.0.1", 8080)
                 .id("o-1")
@@ -133,7 +133,7 @@ class FullSocketsTest {
         return streams.stream().mapToInt(stream -> stream.tried.get()).sum();
     }
 
-    /** Counts how often something is written or flushed, and notices that there is no room. */
+    /** Counts writes and flushes, and detects a full send buffer. */
     private static final class CountedWrites extends AbstractStreamSinkConduit<StreamSinkConduit> {
         private final AtomicInteger tried = new AtomicInteger();
         private volatile boolean full;

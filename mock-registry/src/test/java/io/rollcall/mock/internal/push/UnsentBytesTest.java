@@ -34,7 +34,7 @@ class UnsentBytesTest {
 
     @Test
     @DisplayName("F38 where there is no room, the slowest are closed first")
-    void theSlowestGoFirst() {
+    void evictsSlowestReadersFirst() {
         hold("a", new byte[40_000]);
         clock.advance(Duration.ofMillis(500));
         hold("b", new byte[40_000]);
@@ -48,7 +48,7 @@ class UnsentBytesTest {
 
     @Test
     @DisplayName("F38 connections that have only just begun to read are not closed for others")
-    void thoseThatHaveBegunAreNotClosed() {
+    void doesNotEvictNewReaders() {
         hold("a", new byte[60_000]);
 
         assertThat(hold("b", new byte[60_000])).isNull();

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Instances without a lease, and those that a relay vouches for. */
+/** Tests held instances and instances that a relay registers. */
 class HeldInstancesTest {
     private static final Duration TTL = Duration.ofSeconds(30);
 
@@ -46,7 +46,7 @@ class HeldInstancesTest {
     }
 
     @Test
-    void nothingIsKnownOfAServiceUntilItsInstancesAre() {
+    void serviceIsUnknownUntilInstancesAreHeld() {
         store.hold("users", null);
         assertThat(store.isAwaited("users")).isTrue();
         assertThat(store.revision("users")).isNegative();
@@ -59,7 +59,7 @@ class HeldInstancesTest {
     }
 
     @Test
-    void whatLeavesIsKnownToHaveLeftForAWhile() {
+    void remembersDeparturesTemporarily() {
         store.hold("users", null);
         fixture.register("users", "a");
         assertThat(store.isAwaited("users")).isFalse();
@@ -107,7 +107,7 @@ class HeldInstancesTest {
     }
 
     @Test
-    void relayCannotRemoveAnInstanceThatIsHeardHere() {
+    void relayCannotRemoveDirectlyRegisteredInstance() {
         store.register(request("a", 1));
         store.register(request("b", 1), Origin.RELAY);
 
@@ -118,7 +118,7 @@ class HeldInstancesTest {
     }
 
     @Test
-    void instanceIsHeardHereFromItsFirstHeartbeatUntilATtlAfterItsLast() {
+    void tracksDirectHeartbeatsForOneTtl() {
         store.register(request("a", 1), Origin.RELAY);
         assertThat(store.leased("users")).noneMatch(LeasedInstance::heardHere);
         fixture.changes.clear();

@@ -70,7 +70,7 @@ class InstanceStoreTest {
 
     @Test
     @DisplayName("F10 an older generation can neither renew nor change nor remove a newer one")
-    void olderGenerationHasNoSay() {
+    void olderGenerationCannotModifyInstance() {
         store.register(StoreFixture.instance("orders", "o-1").generation(2).build());
 
         assertThat(store.heartbeat("orders", "o-1", null, 1)).isEqualTo(UpdateResult.OLDER_GENERATION);
@@ -94,7 +94,7 @@ class InstanceStoreTest {
     }
 
     @Test
-    void anExpiredNewerGenerationIsInNobodysWay() {
+    void expiredNewerGenerationDoesNotBlockRegistration() {
         fixture.swept();
         store.register(StoreFixture.instance("orders", "o-1").generation(2).build());
         fixture.pass(Duration.ofSeconds(30));
@@ -121,7 +121,7 @@ class InstanceStoreTest {
     }
 
     @Test
-    void takesNoMoreThanItsMaximum() {
+    void enforcesInstanceLimit() {
         StoreFixture small = new StoreFixture(2).swept();
         small.register("orders", "o-1");
         small.register("users", "u-1");
@@ -138,7 +138,7 @@ class InstanceStoreTest {
 
     @Test
     @DisplayName("F38 takes no more bytes than its maximum, and has room again for what is removed")
-    void takesNoMoreBytesThanItsMaximum() {
+    void enforcesMemoryLimit() {
         StoreFixture small = new StoreFixture(new StoreLimits(1_000, 100_000, 1_000_000));
         int taken = 0;
         RefusedException refused = null;

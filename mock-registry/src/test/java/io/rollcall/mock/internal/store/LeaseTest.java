@@ -30,7 +30,7 @@ class LeaseTest {
 
     @Test
     @DisplayName("F15 the sweep removes expired instances that are not read, and notifies the listener")
-    void theSweepRemovesAndTells() {
+    void sweepRemovesExpiredInstanceAndNotifies() {
         fixture.register("orders", "o-1");
         fixture.changes.clear();
 
@@ -41,7 +41,7 @@ class LeaseTest {
     }
 
     @Test
-    void onlyTheSilentOneExpires() {
+    void expiresOnlyInstanceWithoutHeartbeats() {
         fixture.register("orders", "o-1");
         fixture.register("orders", "o-2");
         for (int beat = 0; beat < 10; beat++) {
@@ -112,7 +112,7 @@ class LeaseTest {
     }
 
     @Test
-    void aLateSweepWithinWhatClientsCanSpareIsNoPause() {
+    void slightlyLateSweepIsNotAPause() {
         fixture.register("orders", "o-1");
         fixture.pass(Duration.ofSeconds(20));
         fixture.clock.pause(Duration.ofSeconds(10));
@@ -122,7 +122,7 @@ class LeaseTest {
 
     @Test
     @DisplayName("F18 the client's clock decides nothing")
-    void theClientsTimestampIsOnlyShown() {
+    void clientTimestampDoesNotAffectLease() {
         fixture.store.register(
                 StoreFixture.instance("orders", "o-1").timestamp(Long.MAX_VALUE).build());
         fixture.store.register(
@@ -135,7 +135,7 @@ class LeaseTest {
     }
 
     @Test
-    void termsHaveToMakeSense() {
+    void rejectsInvalidLeaseSettings() {
         assertThatThrownBy(() -> new LeaseConfig(
                         Duration.ofSeconds(5), Duration.ofSeconds(5), Duration.ofSeconds(1), Duration.ZERO))
                 .isInstanceOf(IllegalArgumentException.class)

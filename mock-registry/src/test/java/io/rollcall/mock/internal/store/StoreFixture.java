@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A store on virtual time: ttl 30 s, heartbeat 10 s, sweep 1 s. */
+/** A store on a virtual clock, with a 30 s TTL, a 10 s heartbeat and a 1 s sweep interval. */
 final class StoreFixture {
     final VirtualClock clock = VirtualClock.create();
     final List<String> changes = new ArrayList<>();
@@ -28,7 +28,7 @@ final class StoreFixture {
         store = new InstanceStore(clock, terms, limits, changes::add);
     }
 
-    /** Lets the store be swept as often as it should be. */
+    /** Schedules the periodic sweep. */
     StoreFixture swept() {
         clock.every("sweeper", Duration.ofSeconds(1), store::sweep);
         return this;

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Several threads at once, on real threads and virtual time. */
+/** Tests concurrent access to the store, with real threads and a virtual clock. */
 class StoreRaceTest {
     private static final int STEPS = 20_000;
 
@@ -86,7 +86,7 @@ class StoreRaceTest {
     }
 
     @Test
-    void whatAnOperatorSaysHoldsThoughAHeartbeatIsUnderWay() throws Exception {
+    void concurrentHeartbeatDoesNotUndoDrain() throws Exception {
         store.register(StoreFixture.instance("s-0", "i").build());
         CyclicBarrier start = new CyclicBarrier(2);
         for (int round = 0; round < STEPS; round++) {
@@ -122,14 +122,14 @@ class StoreRaceTest {
         }
     }
 
-    /** The same race without all that is around it, often enough to hit the few instructions that matter. */
+    /** Runs the same race on a bare lease, often enough to hit the narrow window. */
     @Test
     void aLeaseIsNeverBothRenewedAndEnded() throws Exception {
         LeaseConfig rarelySwept =
                 new LeaseConfig(Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofHours(1), Duration.ZERO);
         LeaseTime time = new LeaseTime(clock, rarelySwept);
         RegisteredInstance instance = StoreFixture.instance("s-0", "i").build().instance();
-        clock.advance(Duration.ofNanos(1)); // so that a renewal moves the deadline past the end that is tried here
+        clock.advance(Duration.ofNanos(1)); // A renewal must move the deadline past the expiry time that this test uses.
         CyclicBarrier start = new CyclicBarrier(2);
         for (int round = 0; round < 300; round++) {
             List<Lease> leases = Stream.generate(

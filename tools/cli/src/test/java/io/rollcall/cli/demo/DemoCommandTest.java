@@ -31,7 +31,7 @@ class DemoCommandTest {
         assertThat(report.get("failed").asInt()).isZero();
         assertThat(report.get("failedWithRoundRobin").asInt()).isPositive();
         assertThat(report.get("byInstance").get("u-6-staging").asInt()).isZero();
-        // 10 %, wide enough that chance never decides.
+        // The expected share is 10%. The range is wide enough to prevent random failures.
         assertThat(report.get("byVersion").get("2.0.0").asInt()).isBetween(2, 100);
         assertThat(report.get("latencyMicros").get("p99").asLong())
                 .isGreaterThanOrEqualTo(report.get("latencyMicros").get("p50").asLong());
@@ -54,12 +54,12 @@ class DemoCommandTest {
 
         JsonNode report = terminal.lastJson();
         assertThat(report.get("failed").asInt()).isZero();
-        // 10 % of everybody and every tester, who is one of twenty: 14.5 %, wide enough that chance never decides.
+        // The expected share is 14.5%: all testers (5%) plus 10% of the other users. The range is wide on purpose.
         assertThat(report.get("byVersion").get("2.0.0").asInt()).isBetween(5, 130);
     }
 
     @Test
-    void rulesThatAreNoGoodAreNamedBeforeAnythingStarts(@TempDir Path folder) throws IOException {
+    void reportsInvalidRulesBeforeStarting(@TempDir Path folder) throws IOException {
         Path rules = Files.writeString(folder.resolve("rules.yaml"), "services:\n  user-service:\n    stategy: x\n");
 
         assertThat(terminal.run("demo", "--rules", rules.toString())).isEqualTo(1);

@@ -15,7 +15,7 @@ class DemoReportTest {
     }
 
     @Test
-    void everyBrokenPromiseIsNamed() {
+    void reportsEveryProblem() {
         assertThat(report(1, 2, null).problems(true))
                 .hasSize(3)
                 .anyMatch(problem -> problem.contains("1 of 100 requests failed, the first with: status 500"))

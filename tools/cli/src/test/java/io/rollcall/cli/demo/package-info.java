@@ -1,4 +1,4 @@
-/** The demo, played with few requests. */
+/** Tests the demo with a small number of requests. */
 @NullMarked
 package io.rollcall.cli.demo;
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 class XmlTextTest {
 
     @Test
-    void bytesThatAreNoUtf8AreRefusedAndPrintedNowhere() {
+    void rejectsInvalidUtf8WithoutPrinting() {
         PrintStream errors = System.err;
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         System.setErr(new PrintStream(printed, true, UTF_8));
