@@ -116,17 +116,17 @@ class NacosHttpTest {
     @Test
     void theTokenIsThePasswordOfALogin() {
         try (MockRegistry guarded = MockRegistry.builder().token("s3cret").start()) {
-            Client stranger = new Client(guarded);
+            Client anonymous = new Client(guarded);
             String services = "/nacos/v1/ns/service/list?pageNo=1&pageSize=9";
-            assertThat(stranger.get(services).status()).isEqualTo(401);
+            assertThat(anonymous.get(services).status()).isEqualTo(401);
 
             String login = "/nacos/v1/auth/users/login?username=ann&password=";
-            String right = stranger.send("POST", login + "s3cret", "").at("/accessToken");
-            String wrong = stranger.send("POST", login + "guess", "").at("/accessToken");
+            String right = anonymous.send("POST", login + "s3cret", "").at("/accessToken");
+            String wrong = anonymous.send("POST", login + "guess", "").at("/accessToken");
 
-            assertThat(stranger.get(services + "&accessToken=" + right).status())
+            assertThat(anonymous.get(services + "&accessToken=" + right).status())
                     .isEqualTo(200);
-            assertThat(stranger.get(services + "&accessToken=" + wrong).status())
+            assertThat(anonymous.get(services + "&accessToken=" + wrong).status())
                     .isEqualTo(401);
         }
     }

@@ -57,7 +57,7 @@ class RegistrationHttpTest {
     }
 
     @Test
-    @DisplayName("F28 a restart on another port replaces the address at once")
+    @DisplayName("F28 a restart on another port replaces the address immediately")
     void newerGenerationReplaces() {
         api.register("{'serviceName':'orders','ip':'10.0.0.1','port':8080,'instanceId':'o-1','generation':1}");
         Api.Answer answer =
