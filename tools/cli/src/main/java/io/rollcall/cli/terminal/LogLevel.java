@@ -11,7 +11,7 @@ public enum LogLevel {
     /** Logs only errors. Commands that report failures themselves use this level. */
     ERROR,
     /** Logs debug messages. The {@code --debug} option selects this level. */
-    public DEBUG;
+    DEBUG;
 
     private static final String FORMAT = "java.util.logging.SimpleFormatter.format";
     private static final String PROPERTY = "org.slf4j.simpleLogger.defaultLogLevel";
