@@ -12,8 +12,8 @@ import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.internal.data.DataDirectory;
 import io.rollcall.mock.internal.data.RegistryData;
 import io.rollcall.mock.internal.fault.FaultPlan;
-import io.rollcall.mock.internal.routes.RegistryConfig;
 import io.rollcall.mock.internal.journal.RequestJournal;
+import io.rollcall.mock.internal.routes.RegistryConfig;
 import io.rollcall.mock.internal.store.DrainedInstances;
 import io.rollcall.mock.internal.store.InstanceStore;
 import io.rollcall.mock.internal.store.Origin;
@@ -159,8 +159,8 @@ public final class MockRegistry implements AutoCloseable {
     }
 
     /**
-     * Returns the incarnation ID, which changes on each restart. Clients receive the ID in the {@code
-     * X-Rollcall-Incarnation} header.
+     * Returns the incarnation ID, which changes on each restart. Clients receive the ID in the
+     * {@code X-Rollcall-Incarnation} header.
      */
     public String incarnation() {
         return current.id();
@@ -190,8 +190,8 @@ public final class MockRegistry implements AutoCloseable {
 
     /**
      * Adds the server at {@code baseUrl}, such as a WireMock stub, as an instance of {@code service}. The instance
-     * needs no heartbeats. It stays registered until you deregister it, or call {@link #reset()} or {@link
-     * #restartEmpty()}.
+     * needs no heartbeats. It stays registered until you deregister it, or call {@link #reset()} or
+     * {@link #restartEmpty()}.
      *
      * @param baseUrl {@code http://host:port}, or {@code https://host:port} for a secure instance
      * @return the registered instance
@@ -305,8 +305,8 @@ public final class MockRegistry implements AutoCloseable {
     }
 
     /**
-     * Returns the recorded API requests, oldest first. Requests that have no response yet are included. {@link
-     * MockRegistryBuilder#journalSize} limits how many requests are kept.
+     * Returns the recorded API requests, oldest first. Requests that have no response yet are included.
+     * {@link MockRegistryBuilder#journalSize} limits how many requests are kept.
      */
     public List<RecordedRequest> requests() {
         return journal.requests();
@@ -320,8 +320,8 @@ public final class MockRegistry implements AutoCloseable {
     }
 
     /**
-     * Returns a builder for stub HTTP servers that register as instances of a service, as in {@code
-     * upstream("users").instances(3).start()}. {@link #reset()} and {@link #close()} stop the servers.
+     * Returns a builder for stub HTTP servers that register as instances of a service, as in
+     * {@code upstream("users").instances(3).start()}. {@link #reset()} and {@link #close()} stop the servers.
      */
     public UpstreamBuilder upstream(String service) {
         return new UpstreamBuilder(this, service);
@@ -340,8 +340,8 @@ public final class MockRegistry implements AutoCloseable {
     }
 
     /**
-     * Returns the registry's clock. Advance the clock to expire leases without waiting, as in {@code
-     * clock().advance(Duration.ofSeconds(31))}.
+     * Returns the registry's clock. Advance the clock to expire leases without waiting, as in
+     * {@code clock().advance(Duration.ofSeconds(31))}.
      */
     public RegistryClock clock() {
         return config.clock;
@@ -389,8 +389,9 @@ public final class MockRegistry implements AutoCloseable {
     }
 
     /**
-     * Stops the server gracefully. Pending requests and event streams have up to {@link
-     * MockRegistryBuilder#stopTimeout} to complete. The registry then closes all connections and stops its threads.
+     * Stops the server gracefully. Pending requests and event streams have up to
+     * {@link MockRegistryBuilder#stopTimeout} to complete. The registry then closes all connections and stops its
+     * threads.
      *
      * <p>You can still read the instances of a stopped registry. The port refuses connections, but stays reserved until
      * {@link #close()}.
@@ -401,7 +402,8 @@ public final class MockRegistry implements AutoCloseable {
         }
         running = false;
         retained = current.registrations();
-        boolean interrupted = Thread.interrupted(); // Clear the interrupt flag so that the bounded waits below still run.
+        boolean interrupted =
+                Thread.interrupted(); // Clear the interrupt flag so that the bounded waits below still run.
         try {
             current.stop();
             save();

@@ -41,8 +41,8 @@ public final class MockRegistryBuilder {
 
     /**
      * Adds host names that clients may use for the registry, such as a container name. To prevent DNS rebinding
-     * attacks, the registry rejects other names in the {@code Host} header with status 421. IP addresses, {@code
-     * localhost} and the configured {@link #host} are always allowed. Pass {@code "*"} to allow every name.
+     * attacks, the registry rejects other names in the {@code Host} header with status 421. IP addresses,
+     * {@code localhost} and the configured {@link #host} are always allowed. Pass {@code "*"} to allow every name.
      */
     public MockRegistryBuilder allowedHosts(String... names) {
         config.allowedHosts.addAll(List.of(names));

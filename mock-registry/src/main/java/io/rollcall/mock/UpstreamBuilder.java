@@ -102,7 +102,10 @@ public final class UpstreamBuilder {
         Require.that(isStatus(status), "status", status, "200 to 599");
         Require.that(!minLatency.isNegative(), "latency", minLatency, "at least 0");
         Require.that(
-                maxLatency.compareTo(minLatency) >= 0, "latency", maxLatency, "at least the minimum latency, " + minLatency);
+                maxLatency.compareTo(minLatency) >= 0,
+                "latency",
+                maxLatency,
+                "at least the minimum latency, " + minLatency);
         Require.that(errorShare >= 0 && errorShare <= 1, "errors", errorShare, "0 to 1");
         Require.that(isStatus(errorStatus), "status", errorStatus, "200 to 599");
         return registry.start(this);

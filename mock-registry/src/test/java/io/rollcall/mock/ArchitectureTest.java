@@ -132,9 +132,7 @@ class ArchitectureTest {
         }
     }
 
-    /**
-     * Checks the supertypes of a class and the signatures of its public and protected members.
-     */
+    /** Checks the supertypes of a class and the signatures of its public and protected members. */
     private static final class NameNoInternalType extends ArchCondition<JavaClass> {
         NameNoInternalType() {
             super("name no internal type");

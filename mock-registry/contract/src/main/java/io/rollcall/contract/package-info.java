@@ -1,6 +1,6 @@
 /**
- * Test support for the registry's wire protocol. To test your own server, extend {@link
- * io.rollcall.contract.RegistryCompatibility}.
+ * Test support for the registry's wire protocol. To test your own server, extend
+ * {@link io.rollcall.contract.RegistryCompatibility}.
  */
 @NullMarked
 package io.rollcall.contract;

@@ -72,9 +72,9 @@ public final class RegistrationRequest {
         }
 
         /**
-         * Sets the instance ID. The default ID combines the service, address and port, as in {@code
-         * orders-10.0.0.5-8080}. Clients treat registrations with the same address and port as one instance, even if
-         * the IDs differ.
+         * Sets the instance ID. The default ID combines the service, address and port, as in
+         * {@code orders-10.0.0.5-8080}. Clients treat registrations with the same address and port as one instance,
+         * even if the IDs differ.
          */
         public Builder id(@Nullable String newId) {
             this.id = newId;
@@ -109,8 +109,8 @@ public final class RegistrationRequest {
         }
 
         /**
-         * Sets the version for routing rules to match, such as {@code 2.0.0}. This is a shortcut for {@code
-         * metadata("version", …)}.
+         * Sets the version for routing rules to match, such as {@code 2.0.0}. This is a shortcut for
+         * {@code metadata("version", …)}.
          */
         public Builder version(String version) {
             return metadata("version", version);

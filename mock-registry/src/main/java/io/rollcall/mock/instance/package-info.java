@@ -1,6 +1,6 @@
 /**
- * The immutable model of registered instances, and its validation. Start with {@link
- * io.rollcall.mock.instance.RegistrationRequest}.
+ * The immutable model of registered instances, and its validation. Start with
+ * {@link io.rollcall.mock.instance.RegistrationRequest}.
  */
 @NullMarked
 package io.rollcall.mock.instance;

@@ -1,6 +1,6 @@
 /**
- * Recorded registry requests and the patterns that match them. Start with {@link
- * io.rollcall.mock.request.RequestPattern}.
+ * Recorded registry requests and the patterns that match them. Start with
+ * {@link io.rollcall.mock.request.RequestPattern}.
  */
 @NullMarked
 package io.rollcall.mock.request;

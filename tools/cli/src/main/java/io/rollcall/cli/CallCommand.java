@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
         description = "Calls http://SERVICE/path and shows the instance that responded. Exits with 1 if a call failed.",
         sortOptions = false)
 final class CallCommand extends ReadingCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "URL", description = "The URL to call, such as http://user-service/users/42.")
+    @Parameters(paramLabel = "URL", description = "For example, http://user-service/users/42.")
     private String url = "";
 
     @Option(

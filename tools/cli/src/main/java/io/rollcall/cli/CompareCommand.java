@@ -1,8 +1,8 @@
 package io.rollcall.cli;
 
-import io.rollcall.cli.terminal.Table;
 import io.rollcall.Rollcall;
 import io.rollcall.RollcallBuilder;
+import io.rollcall.cli.terminal.Table;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import java.util.List;

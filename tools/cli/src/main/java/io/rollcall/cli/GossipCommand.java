@@ -1,7 +1,7 @@
 package io.rollcall.cli;
 
-import io.rollcall.cli.terminal.Output;
 import io.rollcall.cli.terminal.LiveDisplay;
+import io.rollcall.cli.terminal.Output;
 import io.rollcall.cli.terminal.Table;
 import io.rollcall.cli.terminal.Termination;
 import io.rollcall.gossip.FleetMembers;

@@ -2,8 +2,8 @@ package io.rollcall.cli;
 
 import static java.util.stream.Collectors.groupingBy;
 
-import io.rollcall.cli.terminal.Table;
 import io.rollcall.Rollcall;
+import io.rollcall.cli.terminal.Table;
 import io.rollcall.model.Metadata;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +12,10 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
 /** Lists the lanes. A lane is a preview environment that shares the other services of a deployment. */
-@Command(name = "lanes", description = "Lists the lanes (preview environments) and their instances.", sortOptions = false)
+@Command(
+        name = "lanes",
+        description = "Lists the lanes (preview environments) and their instances.",
+        sortOptions = false)
 final class LanesCommand extends ReadingCommand implements Runnable {
     @Override
     public void run() {

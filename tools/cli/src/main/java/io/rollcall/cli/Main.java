@@ -2,9 +2,9 @@ package io.rollcall.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rollcall.cli.terminal.LogLevel;
 import io.rollcall.cli.demo.DemoCommand;
 import io.rollcall.cli.demo.DemoInstanceCommand;
+import io.rollcall.cli.terminal.LogLevel;
 import java.io.PrintWriter;
 import java.time.Duration;
 import picocli.CommandLine;

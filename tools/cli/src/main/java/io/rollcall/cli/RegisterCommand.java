@@ -1,8 +1,8 @@
 package io.rollcall.cli;
 
+import io.rollcall.Rollcall;
 import io.rollcall.cli.terminal.Output;
 import io.rollcall.cli.terminal.Termination;
-import io.rollcall.Rollcall;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration;
 import java.time.Duration;
@@ -51,7 +51,10 @@ final class RegisterCommand implements Runnable {
     @Option(names = "--secure", description = "Tell clients to connect with TLS.")
     private boolean secure;
 
-    @Option(names = "--metadata", paramLabel = "KEY=VALUE", description = "An additional metadata entry. May be repeated.")
+    @Option(
+            names = "--metadata",
+            paramLabel = "KEY=VALUE",
+            description = "An additional metadata entry. May be repeated.")
     private Map<String, String> metadata = new LinkedHashMap<>();
 
     @Mixin

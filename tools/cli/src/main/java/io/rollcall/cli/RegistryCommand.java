@@ -1,9 +1,9 @@
 package io.rollcall.cli;
 
-import io.rollcall.cli.terminal.Output;
-import io.rollcall.cli.terminal.LogLevel;
-import io.rollcall.cli.terminal.Termination;
 import io.rollcall.cli.terminal.CommandFailedException;
+import io.rollcall.cli.terminal.LogLevel;
+import io.rollcall.cli.terminal.Output;
+import io.rollcall.cli.terminal.Termination;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.MockRegistryBuilder;
 import java.io.BufferedOutputStream;
@@ -63,7 +63,8 @@ final class RegistryCommand implements Runnable {
 
     @Option(
             names = "--read-only-page",
-            description = "Make the web UI read-only. The web UI is always read-only if other machines can reach the registry.")
+            description =
+                    "Make the web UI read-only. The web UI is always read-only if other machines can reach the registry.")
     private boolean readOnlyPage;
 
     @Mixin

@@ -1,9 +1,9 @@
 package io.rollcall.cli;
 
-import io.rollcall.cli.terminal.CommandFailedException;
 import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
 import io.rollcall.RollcallBuilder;
+import io.rollcall.cli.terminal.CommandFailedException;
 import io.rollcall.model.ServiceSnapshot;
 import java.nio.file.Path;
 import java.time.Duration;

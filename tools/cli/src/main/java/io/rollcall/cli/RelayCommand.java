@@ -1,10 +1,10 @@
 package io.rollcall.cli;
 
-import io.rollcall.cli.terminal.Output;
-import io.rollcall.cli.terminal.LogLevel;
-import io.rollcall.cli.terminal.Termination;
 import io.rollcall.Rollcall;
 import io.rollcall.RollcallBuilder;
+import io.rollcall.cli.terminal.LogLevel;
+import io.rollcall.cli.terminal.Output;
+import io.rollcall.cli.terminal.Termination;
 import io.rollcall.relay.Relay;
 import io.rollcall.relay.RelayBuilder;
 import java.nio.file.Path;
@@ -18,7 +18,8 @@ import picocli.CommandLine.Option;
 /** Runs a relay as a standalone server. */
 @Command(
         name = "relay",
-        description = "Runs a relay, which is an edge site's local registry backed by an upstream registry, until Ctrl-C or SIGTERM.",
+        description =
+                "Runs a relay, which is an edge site's local registry backed by an upstream registry, until Ctrl-C or SIGTERM.",
         sortOptions = false)
 final class RelayCommand implements Runnable {
     @Mixin

@@ -13,7 +13,10 @@ import picocli.CommandLine.Option;
 final class ServerOptions {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
-    @Option(names = "--port", defaultValue = "8848", description = "The port to listen on, or 0 for a free port. Default: 8848.")
+    @Option(
+            names = "--port",
+            defaultValue = "8848",
+            description = "The port to listen on, or 0 for a free port. Default: 8848.")
     private int port;
 
     @Option(

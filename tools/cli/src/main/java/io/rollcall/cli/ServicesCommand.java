@@ -1,7 +1,7 @@
 package io.rollcall.cli;
 
-import io.rollcall.cli.terminal.Table;
 import io.rollcall.Rollcall;
+import io.rollcall.cli.terminal.Table;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceSnapshot;
 import java.util.List;

@@ -21,7 +21,8 @@ final class WasmCommand {
     /** Loads and runs a module as an application would. */
     @Command(
             name = "check",
-            description = "Runs a module as an application would. Exits with 1 if Rollcall would reject or disable the module.",
+            description =
+                    "Runs a module as an application would. Exits with 1 if Rollcall would reject or disable the module.",
             sortOptions = false)
     static final class Check implements Callable<Integer> {
         @Parameters(paramLabel = "FILE", description = "The module, such as p2c.wasm.")

@@ -1,8 +1,8 @@
 package io.rollcall.cli;
 
-import io.rollcall.cli.terminal.Termination;
 import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
+import io.rollcall.cli.terminal.Termination;
 import io.rollcall.event.ServiceChangedEvent;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.model.ServiceSnapshot;
@@ -24,7 +24,9 @@ import picocli.CommandLine.Parameters;
 final class WatchCommand extends ReadingCommand implements Runnable {
     private static final long PERIOD_MILLIS = 500;
 
-    @Parameters(paramLabel = "SERVICE", description = "The service name. The service does not have to be registered yet.")
+    @Parameters(
+            paramLabel = "SERVICE",
+            description = "The service name. The service does not have to be registered yet.")
     private String service = "";
 
     private ServiceSnapshot shown = ServiceSnapshot.of("none", List.of());

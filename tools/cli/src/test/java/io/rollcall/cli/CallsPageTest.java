@@ -13,15 +13,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The tables of docs/guides/calls.md that compare clients, and the faults of docs/project/tested-integrations.md, name tests that exist, in every
- * row.
+ * The tables of docs/guides/calls.md that compare clients, and the faults of docs/project/tested-integrations.md, name
+ * tests that exist, in every row.
  */
 class CallsPageTest {
     private static final Path ROOT = Path.of("../..");
     private static final Pattern NAMED = Pattern.compile("`(\\w+Test)#(\\w+)`");
 
     @ParameterizedTest
-    @CsvSource({"guides/calls.md, ## Beside a plain, 30", "project/tested-integrations.md, ### Tested channel faults, 10"})
+    @CsvSource({
+        "guides/calls.md, ## Beside a plain, 30",
+        "project/tested-integrations.md, ### Tested channel faults, 10"
+    })
     void everyRowNamesTestsThatExist(String page, String from, int least) throws IOException {
         List<String> rows = rows(page, from);
 

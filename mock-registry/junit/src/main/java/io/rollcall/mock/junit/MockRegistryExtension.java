@@ -165,8 +165,8 @@ public final class MockRegistryExtension implements BeforeAllCallback, BeforeEac
     }
 
     /**
-     * JUnit versions before 5.13 close only a {@code CloseableResource}. Later versions expect an {@code
-     * AutoCloseable}.
+     * JUnit versions before 5.13 close only a {@code CloseableResource}. Later versions expect an
+     * {@code AutoCloseable}.
      */
     @SuppressWarnings("deprecation")
     private record Stored(MockRegistry registry) implements Store.CloseableResource, AutoCloseable {

@@ -9,8 +9,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Starts a mock registry on a free port for the annotated test class. Tests can declare parameters of type {@link
- * io.rollcall.mock.MockRegistry} or {@link java.net.URI} to receive the registry or its URL.
+ * Starts a mock registry on a free port for the annotated test class. Tests can declare parameters of type
+ * {@link io.rollcall.mock.MockRegistry} or {@link java.net.URI} to receive the registry or its URL.
  *
  * <pre>{@code
  * @WithMockRegistry

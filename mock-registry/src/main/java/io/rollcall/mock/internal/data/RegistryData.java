@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 public record RegistryData(int format, List<RegisteredInstance> instances, Set<DrainedInstances.Instance> drained) {
     private static final int FORMAT = 1;
 
-    public RegistryData(int format, List<RegisteredInstance> instances, @Nullable Set<DrainedInstances.Instance> drained) {
+    public RegistryData(
+            int format, List<RegisteredInstance> instances, @Nullable Set<DrainedInstances.Instance> drained) {
         if (format != FORMAT) {
             throw new IllegalArgumentException("format: " + format + " (expected: " + FORMAT + ")");
         }

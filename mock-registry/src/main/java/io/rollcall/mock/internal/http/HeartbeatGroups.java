@@ -16,7 +16,8 @@ public final class HeartbeatGroups {
     /** The estimated memory of one group or member, in bytes. */
     private static final int BYTES = 400;
     /** The maximum number of groups plus members. The cache uses at most 5% of the heap. */
-    private static final long MAX_ENTRIES = Math.min(100_000, Runtime.getRuntime().maxMemory() / 20 / BYTES);
+    private static final long MAX_ENTRIES =
+            Math.min(100_000, Runtime.getRuntime().maxMemory() / 20 / BYTES);
 
     private final Map<String, List<Member>> groups = new LinkedHashMap<>(16, 0.75f, true);
     private int size;

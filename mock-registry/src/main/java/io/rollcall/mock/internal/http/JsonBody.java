@@ -1,10 +1,10 @@
 package io.rollcall.mock.internal.http;
 
-import io.rollcall.mock.internal.server.RequestLimits;
-import io.rollcall.mock.internal.server.Deadlines;
+import io.rollcall.mock.internal.http.ProblemDetail.Kind;
 import io.rollcall.mock.internal.server.BodyTooLargeException;
 import io.rollcall.mock.internal.server.ConnectionGate;
-import io.rollcall.mock.internal.http.ProblemDetail.Kind;
+import io.rollcall.mock.internal.server.Deadlines;
+import io.rollcall.mock.internal.server.RequestLimits;
 import io.undertow.connector.PooledByteBuffer;
 import io.undertow.server.Connectors;
 import io.undertow.server.HttpServerExchange;

@@ -148,7 +148,8 @@ public record RequestInterceptor(
     }
 
     /** Handles a batched heartbeat without injecting a fault. See {@link #mayAffect}. */
-    public void handleTogether(HttpServerExchange exchange, List<String> services, List<String> instances, Handling handling)
+    public void handleTogether(
+            HttpServerExchange exchange, List<String> services, List<String> instances, Handling handling)
             throws Exception {
         recorded(exchange, request(exchange, services, instances));
         handling.run(access(exchange, null));

@@ -1,11 +1,11 @@
 package io.rollcall.mock.internal.http;
 
-import io.rollcall.mock.internal.server.AdmittedConnection;
-import io.rollcall.mock.internal.server.Deadlines;
-import io.rollcall.mock.internal.server.ConnectionGate;
 import io.rollcall.mock.internal.dialect.BoundedOutput;
 import io.rollcall.mock.internal.http.ProblemDetail.Kind;
 import io.rollcall.mock.internal.push.UnsentBytes;
+import io.rollcall.mock.internal.server.AdmittedConnection;
+import io.rollcall.mock.internal.server.ConnectionGate;
+import io.rollcall.mock.internal.server.Deadlines;
 import io.rollcall.mock.internal.store.SharedBytes;
 import io.undertow.io.IoCallback;
 import io.undertow.io.Sender;

@@ -1,6 +1,6 @@
 /**
- * Request handling that all routes share: security checks, JSON, error responses and fault injection. Start with {@code
- * RequestInterceptor} and {@code Responder}.
+ * Request handling that all routes share: security checks, JSON, error responses and fault injection. Start with
+ * {@code RequestInterceptor} and {@code Responder}.
  */
 @NullMarked
 package io.rollcall.mock.internal.http;

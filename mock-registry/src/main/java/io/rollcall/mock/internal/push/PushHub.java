@@ -88,8 +88,8 @@ public final class PushHub extends Waiters<Subscriber> {
     }
 
     /**
-     * Adds a subscriber and sends its initial snapshots. Call this method on the subscriber's I/O thread, after {@link
-     * #reserve}.
+     * Adds a subscriber and sends its initial snapshots. Call this method on the subscriber's I/O thread, after
+     * {@link #reserve}.
      */
     public void add(Subscriber subscriber) {
         enter(subscriber);

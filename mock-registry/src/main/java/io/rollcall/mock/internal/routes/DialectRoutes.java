@@ -2,21 +2,21 @@ package io.rollcall.mock.internal.routes;
 
 import static io.rollcall.mock.internal.http.RequestInterceptor.operation;
 
-import io.rollcall.mock.internal.http.ErrorHandler;
-import io.rollcall.mock.internal.http.ProblemException;
-import io.rollcall.mock.internal.http.Responder;
-import io.rollcall.mock.internal.http.MethodRouter;
-import io.rollcall.mock.internal.http.RequestInterceptor;
-import io.rollcall.mock.internal.http.ProblemDetail;
-import io.rollcall.mock.internal.server.ConnectionGate;
-import io.rollcall.mock.internal.http.JsonBody;
 import io.rollcall.mock.internal.dialect.Action;
 import io.rollcall.mock.internal.dialect.Dialect;
 import io.rollcall.mock.internal.dialect.DialectRequest;
 import io.rollcall.mock.internal.dialect.DialectRoute;
 import io.rollcall.mock.internal.dialect.Reply;
+import io.rollcall.mock.internal.http.ErrorHandler;
+import io.rollcall.mock.internal.http.JsonBody;
+import io.rollcall.mock.internal.http.MethodRouter;
+import io.rollcall.mock.internal.http.ProblemDetail;
 import io.rollcall.mock.internal.http.ProblemDetail.Kind;
+import io.rollcall.mock.internal.http.ProblemException;
+import io.rollcall.mock.internal.http.RequestInterceptor;
+import io.rollcall.mock.internal.http.Responder;
 import io.rollcall.mock.internal.push.WaitingQueries;
+import io.rollcall.mock.internal.server.ConnectionGate;
 import io.rollcall.mock.internal.store.InstanceStore;
 import io.rollcall.mock.internal.store.UpdateResult;
 import io.rollcall.mock.request.Operation;
@@ -122,7 +122,8 @@ record DialectRoutes(
                         Kind.LEFT_OUT,
                         "path: " + ProblemDetail.shown(path) + " is a " + dialect.name()
                                 + " endpoint that this registry does not support (expected: registration, discovery and health)",
-                        "See docs/reference/dialects.md for the supported endpoints, or use a real " + dialect.name() + ".");
+                        "See docs/reference/dialects.md for the supported endpoints, or use a real " + dialect.name()
+                                + ".");
             }
         }
         unknownPath.handleRequest(exchange);

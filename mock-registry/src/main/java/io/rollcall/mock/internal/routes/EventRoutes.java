@@ -1,19 +1,19 @@
 package io.rollcall.mock.internal.routes;
 
-import io.rollcall.mock.internal.http.JsonWriter;
-import io.rollcall.mock.internal.http.ProblemException;
-import io.rollcall.mock.internal.http.RequestInterceptor;
-import io.rollcall.mock.internal.http.RequestParameters;
-import io.rollcall.mock.internal.http.Compression;
-import io.rollcall.mock.internal.server.RequestLimits;
-import io.rollcall.mock.internal.server.ConnectionGate;
 import io.rollcall.mock.clock.RegistryClock;
 import io.rollcall.mock.instance.InstanceValidator;
 import io.rollcall.mock.instance.RefusedException;
+import io.rollcall.mock.internal.http.Compression;
+import io.rollcall.mock.internal.http.JsonWriter;
 import io.rollcall.mock.internal.http.ProblemDetail.Kind;
+import io.rollcall.mock.internal.http.ProblemException;
+import io.rollcall.mock.internal.http.RequestInterceptor;
+import io.rollcall.mock.internal.http.RequestParameters;
 import io.rollcall.mock.internal.push.PushHub;
 import io.rollcall.mock.internal.push.Subscriber;
 import io.rollcall.mock.internal.push.UnsentBytes;
+import io.rollcall.mock.internal.server.ConnectionGate;
+import io.rollcall.mock.internal.server.RequestLimits;
 import io.rollcall.mock.internal.store.InstanceQueries;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Headers;

@@ -1,7 +1,7 @@
 package io.rollcall.mock.internal.routes;
 
-import io.rollcall.mock.internal.http.JsonReader;
 import io.rollcall.mock.instance.RegisteredInstance;
+import io.rollcall.mock.internal.http.JsonReader;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.Map;

@@ -1,19 +1,19 @@
 package io.rollcall.mock.internal.routes;
 
-import io.rollcall.mock.internal.http.HeartbeatGroups;
-import io.rollcall.mock.internal.http.JsonWriter;
-import io.rollcall.mock.internal.http.ProblemException;
-import io.rollcall.mock.internal.http.Responder;
-import io.rollcall.mock.internal.http.JsonReader;
-import io.rollcall.mock.internal.http.RequestInterceptor;
-import io.rollcall.mock.internal.http.RequestParameters;
-import io.rollcall.mock.internal.http.JsonBody;
 import io.rollcall.mock.instance.InstanceValidator;
 import io.rollcall.mock.instance.RefusedException;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.internal.dialect.StoreAccess;
+import io.rollcall.mock.internal.http.HeartbeatGroups;
+import io.rollcall.mock.internal.http.JsonBody;
+import io.rollcall.mock.internal.http.JsonReader;
+import io.rollcall.mock.internal.http.JsonWriter;
 import io.rollcall.mock.internal.http.ProblemDetail.Kind;
+import io.rollcall.mock.internal.http.ProblemException;
+import io.rollcall.mock.internal.http.RequestInterceptor;
+import io.rollcall.mock.internal.http.RequestParameters;
+import io.rollcall.mock.internal.http.Responder;
 import io.rollcall.mock.internal.store.InstanceStore;
 import io.rollcall.mock.internal.store.LeaseConfig;
 import io.rollcall.mock.internal.store.UpdateResult;

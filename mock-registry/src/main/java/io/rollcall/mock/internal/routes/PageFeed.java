@@ -1,7 +1,7 @@
 package io.rollcall.mock.internal.routes;
 
-import io.rollcall.mock.internal.http.JsonWriter;
 import io.rollcall.mock.instance.RegisteredService;
+import io.rollcall.mock.internal.http.JsonWriter;
 import io.rollcall.mock.internal.push.UnsentBytes;
 import io.rollcall.mock.internal.store.InstanceQueries;
 import io.rollcall.mock.internal.store.LeaseInfo;

@@ -1,18 +1,18 @@
 package io.rollcall.mock.internal.routes;
 
-import io.rollcall.mock.internal.http.JsonWriter;
-import io.rollcall.mock.internal.http.ProblemException;
-import io.rollcall.mock.internal.http.Responder;
-import io.rollcall.mock.internal.http.MethodRouter;
-import io.rollcall.mock.internal.http.RequestParameters;
-import io.rollcall.mock.internal.http.ProblemDetail;
-import io.rollcall.mock.internal.http.JsonBody;
 import io.rollcall.mock.fault.Fault;
 import io.rollcall.mock.fault.FaultBuilder;
 import io.rollcall.mock.fault.FaultEffect;
 import io.rollcall.mock.fault.FaultOrder;
 import io.rollcall.mock.internal.fault.FaultPlan;
+import io.rollcall.mock.internal.http.JsonBody;
+import io.rollcall.mock.internal.http.JsonWriter;
+import io.rollcall.mock.internal.http.MethodRouter;
+import io.rollcall.mock.internal.http.ProblemDetail;
 import io.rollcall.mock.internal.http.ProblemDetail.Kind;
+import io.rollcall.mock.internal.http.ProblemException;
+import io.rollcall.mock.internal.http.RequestParameters;
+import io.rollcall.mock.internal.http.Responder;
 import io.rollcall.mock.internal.journal.RequestJournal;
 import io.rollcall.mock.internal.push.UnsentBytes;
 import io.rollcall.mock.internal.store.InstanceStore;

@@ -65,9 +65,7 @@ record PageState(
                     recorded.receivedAt().toEpochMilli(),
                     recorded.request().operation().name().toLowerCase(Locale.ROOT),
                     recorded.request().services().stream().limit(MAX_NAMES).toList(),
-                    recorded.request().instanceIds().stream()
-                            .limit(MAX_NAMES)
-                            .collect(Collectors.joining(", ")),
+                    recorded.request().instanceIds().stream().limit(MAX_NAMES).collect(Collectors.joining(", ")),
                     recorded.request().client(),
                     recorded.status(),
                     Math.round(recorded.took().toNanos() / 1e3) / 1e3,

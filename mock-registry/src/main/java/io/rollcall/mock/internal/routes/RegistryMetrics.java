@@ -1,6 +1,5 @@
 package io.rollcall.mock.internal.routes;
 
-import io.rollcall.mock.internal.server.ConnectionGate;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
@@ -9,6 +8,7 @@ import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.rollcall.mock.internal.push.PushHub;
 import io.rollcall.mock.internal.push.UnsentBytes;
+import io.rollcall.mock.internal.server.ConnectionGate;
 import io.rollcall.mock.internal.store.InstanceQueries;
 import io.rollcall.mock.internal.store.UpdateResult;
 import io.undertow.server.HttpServerExchange;
@@ -42,10 +42,7 @@ final class RegistryMetrics {
                 "Services that have instances.",
                 () -> store.services().size());
         gauge("suspects", "Instances that are kept although their lease is overdue.", store::suspects);
-        total(
-                "preservations_total",
-                "How often self-preservation suspended lease expiry.",
-                store::preservations);
+        total("preservations_total", "How often self-preservation suspended lease expiry.", store::preservations);
         gauge("instances", "Registered instances.", store::instances);
         gauge("subscribers", "Open event streams.", hub::subscribers);
         gauge("instance_bytes", "Estimated memory of registered instances.", store::bytes);

@@ -1,11 +1,11 @@
 package io.rollcall.mock.internal.routes;
 
+import io.rollcall.mock.instance.RegisteredInstance;
+import io.rollcall.mock.internal.http.Compression;
 import io.rollcall.mock.internal.http.JsonWriter;
-import io.rollcall.mock.internal.http.Responder;
 import io.rollcall.mock.internal.http.RequestInterceptor;
 import io.rollcall.mock.internal.http.RequestParameters;
-import io.rollcall.mock.internal.http.Compression;
-import io.rollcall.mock.instance.RegisteredInstance;
+import io.rollcall.mock.internal.http.Responder;
 import io.rollcall.mock.internal.store.LeaseConfig;
 import io.rollcall.mock.internal.store.LeaseInfo;
 import io.rollcall.mock.internal.store.Snapshot;
@@ -37,7 +37,8 @@ record ServiceRoutes(LeaseConfig leaseConfig, JsonWriter writer, Responder respo
             boolean isCompressed = filter.matchesAll()
                     && snapshot.instances().size() >= MIN_GZIP_INSTANCES
                     && Compression.isAccepted(exchange);
-            ETag tag = new ETag(false, writer.incarnation() + "-" + snapshot.revision() + (isCompressed ? "-gzip" : ""));
+            ETag tag =
+                    new ETag(false, writer.incarnation() + "-" + snapshot.revision() + (isCompressed ? "-gzip" : ""));
             exchange.getResponseHeaders().put(Headers.ETAG, tag.toString());
             exchange.getResponseHeaders().put(Headers.CACHE_CONTROL, "no-cache");
             if (store.altersLists() || ETagUtils.handleIfNoneMatch(exchange, tag, false)) {

@@ -48,7 +48,9 @@ public final class ServerIdentity {
             return context;
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalArgumentException(
-                    "certificate: " + chain + " with key " + key + " (expected: a matching certificate and key in PEM format; " + e + ")", e);
+                    "certificate: " + chain + " with key " + key
+                            + " (expected: a matching certificate and key in PEM format; " + e + ")",
+                    e);
         }
     }
 

@@ -44,8 +44,8 @@ final class LeaseTime {
     }
 
     /**
-     * Returns whether the sweep is so overdue that the process must have been paused. Call this method before {@link
-     * #notBefore}, whose result changes after a pause.
+     * Returns whether the sweep is so overdue that the process must have been paused. Call this method before
+     * {@link #notBefore}, whose result changes after a pause.
      */
     boolean isPaused(long now) {
         return now - lastSweep > maxSweepGap;

@@ -129,7 +129,8 @@ class StoreRaceTest {
                 new LeaseConfig(Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofHours(1), Duration.ZERO);
         LeaseTime time = new LeaseTime(clock, rarelySwept);
         RegisteredInstance instance = StoreFixture.instance("s-0", "i").build().instance();
-        clock.advance(Duration.ofNanos(1)); // A renewal must move the deadline past the expiry time that this test uses.
+        clock.advance(
+                Duration.ofNanos(1)); // A renewal must move the deadline past the expiry time that this test uses.
         CyclicBarrier start = new CyclicBarrier(2);
         for (int round = 0; round < 300; round++) {
             List<Lease> leases = Stream.generate(

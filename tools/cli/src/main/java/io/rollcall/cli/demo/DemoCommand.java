@@ -43,10 +43,7 @@ public final class DemoCommand implements Callable<Integer> {
             description = "The number of requests. Default: 2000.")
     private int requests;
 
-    @Option(
-            names = "--registry",
-            paramLabel = "URL",
-            description = "The registry URL. Default: an embedded registry.")
+    @Option(names = "--registry", paramLabel = "URL", description = "The registry URL. Default: an embedded registry.")
     private @Nullable String registry;
 
     @Option(

@@ -1,7 +1,7 @@
 package io.rollcall.cli.demo;
 
-import io.rollcall.cli.terminal.Table;
 import io.rollcall.cli.demo.EventTimeline.Observation;
+import io.rollcall.cli.terminal.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

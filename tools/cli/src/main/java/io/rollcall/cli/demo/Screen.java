@@ -1,9 +1,9 @@
 package io.rollcall.cli.demo;
 
 import io.rollcall.DiscoveredService;
+import io.rollcall.cli.demo.EventTimeline.Observation;
 import io.rollcall.cli.terminal.LiveDisplay;
 import io.rollcall.cli.terminal.Table;
-import io.rollcall.cli.demo.EventTimeline.Observation;
 import io.rollcall.model.ServiceSnapshot;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -102,8 +102,7 @@ final class Screen implements AutoCloseable {
     private List<String> events() {
         return timeline.list().stream()
                 .filter(Observation::seen)
-                .map(e -> e.instance() + " " + e.what() + ": detected after " + e.after() + " by "
-                        + e.through())
+                .map(e -> e.instance() + " " + e.what() + ": detected after " + e.after() + " by " + e.through())
                 .toList();
     }
 

@@ -1,6 +1,4 @@
-/**
- * Output formatting, logging and signal handling that all commands share. Start with {@code Output}.
- */
+/** Output formatting, logging and signal handling that all commands share. Start with {@code Output}. */
 @NullMarked
 package io.rollcall.cli.terminal;
 

@@ -52,7 +52,8 @@ public final class ConsulDialect implements Dialect {
 
     public ConsulDialect(InstanceStore store) {
         this.store = store;
-        this.byId = new InstanceLocator(store, (instance, id) -> of(instance).id().equals(id));
+        this.byId =
+                new InstanceLocator(store, (instance, id) -> of(instance).id().equals(id));
         this.byCheck = new InstanceLocator(store, (instance, id) -> of(instance).hasCheck(id));
     }
 

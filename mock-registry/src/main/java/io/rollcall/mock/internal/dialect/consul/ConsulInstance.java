@@ -2,8 +2,8 @@ package io.rollcall.mock.internal.dialect.consul;
 
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredStatus;
-import io.rollcall.mock.internal.dialect.DialectJson;
 import io.rollcall.mock.internal.dialect.DialectFields;
+import io.rollcall.mock.internal.dialect.DialectJson;
 import io.rollcall.mock.internal.store.LeaseTerms;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

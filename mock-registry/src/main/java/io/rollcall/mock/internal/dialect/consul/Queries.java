@@ -20,7 +20,8 @@ final class Queries {
         return request -> request.query("filter", "").isEmpty()
                 ? reader.read(request)
                 : Action.ofAll(access -> Reply.text(
-                        501, "filter: this registry does not support filter expressions. Next: request the full list."));
+                        501,
+                        "filter: this registry does not support filter expressions. Next: request the full list."));
     }
 
     /** Returns an error response if the request names another datacenter, or null otherwise. */

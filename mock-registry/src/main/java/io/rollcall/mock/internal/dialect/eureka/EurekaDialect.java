@@ -11,10 +11,10 @@ import io.rollcall.mock.instance.RefusedException;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.internal.dialect.Action;
 import io.rollcall.mock.internal.dialect.Dialect;
+import io.rollcall.mock.internal.dialect.DialectFields;
 import io.rollcall.mock.internal.dialect.DialectJson;
 import io.rollcall.mock.internal.dialect.DialectRequest;
 import io.rollcall.mock.internal.dialect.DialectRoute;
-import io.rollcall.mock.internal.dialect.DialectFields;
 import io.rollcall.mock.internal.dialect.Reply;
 import io.rollcall.mock.internal.dialect.StoreAccess;
 import io.rollcall.mock.internal.store.InstanceStore;
@@ -216,8 +216,8 @@ public final class EurekaDialect implements Dialect {
         List<String> services = known.isEmpty() ? List.of(app.toLowerCase(Locale.ROOT)) : known;
         return new Action(services, "", null, access -> {
             List<ListedInstance> instances = new ArrayList<>();
-            services.forEach(
-                    service -> access.snapshot(service).instances().forEach(each -> instances.add(ListedInstance.added(each))));
+            services.forEach(service ->
+                    access.snapshot(service).instances().forEach(each -> instances.add(ListedInstance.added(each))));
             return instances.isEmpty()
                     ? Reply.empty(404)
                     : documents(request).application(app.toUpperCase(Locale.ROOT), instances);

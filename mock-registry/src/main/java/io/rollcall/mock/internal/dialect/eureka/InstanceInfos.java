@@ -5,8 +5,8 @@ import io.rollcall.mock.instance.RefusedException;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.instance.RegistrationRequest;
-import io.rollcall.mock.internal.dialect.DialectJson;
 import io.rollcall.mock.internal.dialect.DialectFields;
+import io.rollcall.mock.internal.dialect.DialectJson;
 import io.rollcall.mock.internal.store.LeaseConfig;
 import io.rollcall.mock.internal.store.LeaseTerms;
 import java.nio.charset.StandardCharsets;
@@ -58,7 +58,8 @@ record InstanceInfos(LeaseConfig leases) {
         if (!DATA_CENTER_CLASS.matcher(dataCenter.path("@class").asString("")).matches()
                 || !DATA_CENTERS.contains(dataCenter.path("name").asString(""))
                 || !Set.of("@class", "name", "metadata").containsAll(dataCenter.propertyNames())) {
-            throw RefusedException.invalid(DATA_CENTER, dataCenter, "an object with a @class and a name that Eureka knows");
+            throw RefusedException.invalid(
+                    DATA_CENTER, dataCenter, "an object with a @class and a name that Eureka knows");
         }
         JsonNode metadata = info.path("metadata");
         if (!metadata.isObject() && !metadata.isMissingNode() && !metadata.isNull()) {

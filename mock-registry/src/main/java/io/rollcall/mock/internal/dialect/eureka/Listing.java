@@ -63,7 +63,8 @@ final class Listing {
     /** Groups instances by Eureka application name, which is the service name in upper case. */
     static Map<String, List<ListedInstance>> applications(Iterable<Snapshot> services) {
         Map<String, List<ListedInstance>> applications = new TreeMap<>();
-        services.forEach(service -> service.instances().forEach(instance -> add(applications, ListedInstance.added(instance))));
+        services.forEach(
+                service -> service.instances().forEach(instance -> add(applications, ListedInstance.added(instance))));
         return applications;
     }
 
@@ -111,7 +112,8 @@ final class Listing {
         for (RegisteredInstance instance : now.instances()) {
             RegisteredInstance known = left.remove(instance.id());
             if (!instance.equals(known)) {
-                record(new ListedInstance(instance, known == null ? ListedInstance.Action.ADDED : ListedInstance.Action.MODIFIED));
+                record(new ListedInstance(
+                        instance, known == null ? ListedInstance.Action.ADDED : ListedInstance.Action.MODIFIED));
             }
         }
         left.values().forEach(instance -> record(new ListedInstance(instance, ListedInstance.Action.DELETED)));

@@ -279,7 +279,8 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
      *
      * @param clusters comma-separated cluster names, or an empty string for all clusters
      */
-    private static Stream<ObjectNode> hosts(NacosServiceKey place, Snapshot service, String clusters, boolean healthyOnly) {
+    private static Stream<ObjectNode> hosts(
+            NacosServiceKey place, Snapshot service, String clusters, boolean healthyOnly) {
         List<String> wanted =
                 Stream.of(clusters.split(",")).filter(name -> !name.isEmpty()).toList();
         return service.instances().stream()

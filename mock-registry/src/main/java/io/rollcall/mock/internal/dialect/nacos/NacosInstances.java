@@ -43,7 +43,8 @@ final class NacosInstances {
         place.keep(builder, cluster);
         JsonNode metadata = metadata(parameters.get("metadata", "{}"));
         for (Map.Entry<String, JsonNode> entry : metadata.properties()) {
-            NacosServiceKey.KEPT.addMetadata(builder, entry.getKey(), entry.getValue().asString(""));
+            NacosServiceKey.KEPT.addMetadata(
+                    builder, entry.getKey(), entry.getValue().asString(""));
         }
         addWeight(builder, parameters.get("weight", "1"), metadata);
         boolean ephemeral = parameters.flag(EPHEMERAL, true);
@@ -134,7 +135,9 @@ final class NacosInstances {
                 .put("weight", weight(instance))
                 .put("healthy", isHealthy(instance, isOverdue))
                 .put("enabled", isEnabled(instance))
-                .put(EPHEMERAL, NacosServiceKey.KEPT.get(instance, EPHEMERAL, "true").equals("true"))
+                .put(
+                        EPHEMERAL,
+                        NacosServiceKey.KEPT.get(instance, EPHEMERAL, "true").equals("true"))
                 .put("clusterName", cluster)
                 .put("serviceName", place.fullName());
         ObjectNode metadata = json.putObject("metadata");

@@ -44,7 +44,8 @@ record NacosServiceKey(String service, String group, String namespace) {
 
     /** Parses only the group and namespace, for requests that list services. */
     static NacosServiceKey ofGroup(Parameters parameters) {
-        return new NacosServiceKey("", parameters.get(GROUP, DEFAULT_GROUP), parameters.get(NAMESPACE, DEFAULT_NAMESPACE));
+        return new NacosServiceKey(
+                "", parameters.get(GROUP, DEFAULT_GROUP), parameters.get(NAMESPACE, DEFAULT_NAMESPACE));
     }
 
     static String cluster(Parameters parameters) {

@@ -3,10 +3,10 @@ package io.rollcall.mock.internal.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rollcall.mock.internal.server.ConnectionGate;
-import io.rollcall.mock.internal.server.HttpListener;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.mock.internal.server.ConnectionGate;
+import io.rollcall.mock.internal.server.HttpListener;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
