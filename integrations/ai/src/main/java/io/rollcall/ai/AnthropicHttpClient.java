@@ -27,7 +27,7 @@ import okio.BufferedSink;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transport of anthropic-java over a balanced client:
+ * An HTTP transport for anthropic-java that load-balances its requests through Rollcall. For example:
  *
  * <pre>{@code
  * AnthropicClient ai = AnthropicOkHttpClient.builder()
@@ -37,7 +37,9 @@ import org.jspecify.annotations.Nullable;
  *         .build();
  * }</pre>
  *
- * <p>Servers get the requests in Anthropic's own format, so there is no Bedrock or Vertex behind it. Threadsafe.
+ * <p>Requests are sent in Anthropic's own API format, so Amazon Bedrock and Google Vertex AI are not supported.
+ *
+ * <p><em>Concurrency:</em> thread-safe.
  *
  * @since 0.1
  */
@@ -53,7 +55,8 @@ public final class AnthropicHttpClient implements HttpClient {
     }
 
     /**
-     * Replaces the SDK's transport by {@link Models#httpClient}. Interceptors that are added later see no request.
+     * Returns an interceptor that replaces the transport of anthropic-java with {@link Models#httpClient}. Add this
+     * interceptor last, because interceptors that are added after it receive no requests.
      *
      * @throws IllegalStateException if {@code rollcall} is closed
      */
@@ -65,7 +68,7 @@ public final class AnthropicHttpClient implements HttpClient {
     @Override
     public HttpResponse execute(HttpRequest request, RequestOptions options) {
         try {
-            return new Answer(call(request, options).execute());
+            return new OkHttpResponse(call(request, options).execute());
         } catch (IOException e) {
             throw new AnthropicIoException("Request failed", e);
         } finally {
@@ -75,31 +78,31 @@ public final class AnthropicHttpClient implements HttpClient {
 
     @Override
     public CompletableFuture<HttpResponse> executeAsync(HttpRequest request, RequestOptions options) {
-        CompletableFuture<HttpResponse> answer = new CompletableFuture<>();
+        CompletableFuture<HttpResponse> future = new CompletableFuture<>();
         Call call = call(request, options);
         call.enqueue(new Callback() {
             @Override
             public void onResponse(Call call, Response response) {
-                if (!answer.complete(new Answer(response))) {
+                if (!future.complete(new OkHttpResponse(response))) {
                     response.close();
                 }
             }
 
             @Override
             public void onFailure(Call call, IOException e) {
-                answer.completeExceptionally(new AnthropicIoException("Request failed", e));
+                future.completeExceptionally(new AnthropicIoException("Request failed", e));
             }
         });
-        answer.whenComplete((response, e) -> {
+        future.whenComplete((response, e) -> {
             if (e instanceof CancellationException) {
                 call.cancel();
             }
             request.body().ifPresent(HttpRequestBody::close);
         });
-        return answer;
+        return future;
     }
 
-    /** Closes the transport that this one replaced. The balanced client ends with its {@link Rollcall}. */
+    /** Closes the original transport. The balanced client stays open until its {@link Rollcall} is closed. */
     @Override
     public void close() {
         replaced.close();
@@ -152,7 +155,7 @@ public final class AnthropicHttpClient implements HttpClient {
         }
     }
 
-    private record Answer(Response response) implements HttpResponse {
+    private record OkHttpResponse(Response response) implements HttpResponse {
 
         @Override
         public int statusCode() {

@@ -13,28 +13,31 @@ import okio.Okio;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash of what stays the same in a conversation while its list of messages grows: the model, the system text, the
- * tools, and the messages up to the user's first one. OpenAI's {@code prompt_cache_key} stands for all of that.
+ * Computes a hash that identifies a conversation with a model. The hash covers the parts that stay constant as the
+ * conversation grows: the model, the system prompt, the tools, and the messages up to the first user message. If the
+ * request has OpenAI's {@code prompt_cache_key}, that key is hashed instead.
  *
- * <p>Only texts count, and not how they are nested: in Anthropic's format, a message gets another form once it is no
- * longer the newest. They are hashed as they are written, in JSON's escapes, and never held: a picture is a text of
- * megabytes, which a parser would put together. Not threadsafe.
+ * <p>Only string values are hashed, and their nesting is ignored. The reason is that Anthropic's format changes the
+ * structure of a message once it is no longer the newest. Strings are hashed as they stream by, because an embedded
+ * image can be several megabytes long. Not thread-safe.
  */
 final class ConversationKey extends OutputStream {
     private static final int DIGITS = 16;
-    /** Longer than each name that matters here, and than the keys that callers give. */
-    private static final int LONGEST_WORD = 1_024;
+    /** The maximum number of bytes kept of a string. Relevant field names and cache keys are shorter. */
+    private static final int MAX_STRING_BYTES = 1_024;
 
     private static final Set<String> CONSTANT = Set.of("model", "system", "instructions", "tools");
     private static final Set<String> MESSAGES = Set.of("messages", "input", "prompt");
-    /** Labels, among them those of {@code cache_control}, which moves to the newest message. */
+    /**
+     * Fields that are not hashed. They occur in {@code cache_control}, which moves to the newest message on each turn.
+     */
     private static final Set<String> LABELS = Set.of("type", "ttl");
 
     private final HashingSink hash = HashingSink.sha256(Okio.blackhole());
     private final BufferedSink texts = Okio.buffer(hash);
-    /** The beginning of the text that is being read. */
+    /** The start of the current string. */
     private final Buffer word = new Buffer();
-    /** The depths at which there is an object, not a list. */
+    /** The nesting depths that hold an object rather than an array. */
     private final BitSet objects = new BitSet();
 
     private int depth;
@@ -51,7 +54,7 @@ final class ConversationKey extends OutputStream {
 
     private ConversationKey() {}
 
-    /** The key, or null if {@code body} is no question to a model. */
+    /** Returns the conversation key, or null if {@code body} is not an inference request. */
     static @Nullable String of(RequestBody body) throws IOException {
         ConversationKey key = new ConversationKey();
         try (BufferedSink sink = Okio.buffer(Okio.sink(key))) {
@@ -104,14 +107,14 @@ final class ConversationKey extends OutputStream {
         }
     }
 
-    /** Reads on in a text. Returns where it ends, or {@code end}. */
+    /** Consumes part of a string. Returns the index of the closing quote, or {@code end} if the string continues. */
     private int text(byte[] bytes, int begin, int end) throws IOException {
         int i = begin;
         while (i < end && (isEscaped || bytes[i] != '"')) {
             isEscaped = !isEscaped && bytes[i] == '\\';
             i++;
         }
-        word.write(bytes, begin, (int) Math.min(i - begin, LONGEST_WORD - word.size()));
+        word.write(bytes, begin, (int) Math.min(i - begin, MAX_STRING_BYTES - word.size()));
         if (isCounted()) {
             texts.write(bytes, begin, i - begin);
         }

@@ -12,8 +12,8 @@ import okhttp3.Interceptor;
 import okhttp3.OkHttpClient;
 
 /**
- * Balances calls to servers of one model, such as vLLM or Ollama, that an application makes by a vendor's SDK or a
- * framework:
+ * Clients and a policy that load-balance requests across model servers, such as vLLM or Ollama. The clients plug into a
+ * vendor's SDK or an AI framework. For example:
  *
  * <pre>{@code
  * Rollcall rollcall = Rollcall.builder().registry(url).service("llama", Models.policy()).build();
@@ -24,82 +24,92 @@ import okhttp3.OkHttpClient;
  *         .build();
  * }</pre>
  *
- * <p>A conversation stays with the server that has its prefix in the cache, as long as this one has no more than its
- * share of the calls. A question that a server refused, or left without a byte of its answer, goes to another one. An
- * answer that has begun is never asked for again.
+ * <p>A conversation stays on the server that has cached its prefix, unless that server has more than its share of the
+ * load. If a server rejects a request or fails before the first byte of the response, Rollcall retries on another
+ * server. A request is never retried after its response has started.
  *
- * <p>All clients end with their {@link Rollcall}. Threadsafe.
+ * <p>The clients are closed together with their {@link Rollcall}.
+ *
+ * <p><em>Concurrency:</em> this class and its clients are thread-safe.
  *
  * @since 0.1
  */
 public final class Models {
-    /** The header that names a conversation, in {@link #policy()}. */
+    /** The request header that identifies a conversation for {@link #policy()}. */
     public static final String SESSION = "x-session-id";
 
-    /** As the vendors' SDKs wait, unless they or the application set another time. */
-    private static final Duration LONGEST_SILENCE = Duration.ofMinutes(10);
+    /** The default read and write timeout, which matches that of the vendors' SDKs. */
+    private static final Duration SOCKET_TIMEOUT = Duration.ofMinutes(10);
 
-    private static final double MOST_OF_SHARE = 1.25;
-    private static final int SERVERS_ASKED = 5;
+    private static final double MAX_LOAD_FACTOR = 1.25;
+    private static final int MAX_ATTEMPTS = 5;
 
     private Models() {}
 
     /**
-     * The policy for a service of model servers: {@code maglev} with bounded load, by the header {@value #SESSION} or
-     * else by what stays the same in a conversation. Up to five servers are asked, but after a timeout no other one:
-     * the first may still compute. A server that leaves two questions in a row without an answer gets none for a while.
+     * Returns the policy for a service of model servers.
+     *
+     * <p>The policy uses {@code maglev} hashing with a bounded load of 1.25 times the average. The hash key is the
+     * {@value #SESSION} header. Without that header, the key is derived from the start of the conversation.
+     *
+     * <p>A request is tried on up to five servers. It is not retried after a timeout, because the first server may
+     * still be computing. A server that fails to respond to two consecutive requests is temporarily ejected.
      */
     public static ServicePolicy policy() {
         return policy(ServicePolicy.defaults());
     }
 
-    /** Like {@link #policy()}, but what {@code stated} has changed of the defaults stays. */
+    /**
+     * Returns {@code stated} with the strategy, hash key and retry settings of {@link #policy()}. Any of those settings
+     * that {@code stated} has changed from its default is kept.
+     */
     public static ServicePolicy policy(ServicePolicy stated) {
         ServicePolicy defaults = ServicePolicy.defaults();
         ServicePolicy.Builder policy = stated.toBuilder();
         if (stated.strategy().equals(defaults.strategy())) {
-            policy.strategy(Strategies.maglev(options -> options.boundedLoad(MOST_OF_SHARE)));
+            policy.strategy(Strategies.maglev(options -> options.boundedLoad(MAX_LOAD_FACTOR)));
         }
         if (stated.hashKey() == null) {
             policy.hashKey(SESSION);
         }
         if (stated.retry().equals(defaults.retry())) {
-            policy.retry(retry -> retry.attempts(SERVERS_ASKED).budget(1).onTimeout(false));
+            policy.retry(retry -> retry.attempts(MAX_ATTEMPTS).budget(1).onTimeout(false));
         }
         return policy.build();
     }
 
     /**
-     * The client for openai-java, and for other code that takes an OkHttp client. Without a timeout of its caller, it
-     * waits ten minutes for each byte.
+     * Returns a balanced client for openai-java and other libraries that accept an OkHttp client. The default read and
+     * write timeouts are ten minutes.
      *
      * @throws IllegalStateException if {@code rollcall} is closed
      */
     public static OkHttpClient httpClient(Rollcall rollcall) {
         return rollcall.httpClient(rollcall.httpClient()
                 .newBuilder()
-                .readTimeout(LONGEST_SILENCE)
-                .writeTimeout(LONGEST_SILENCE)
-                .addInterceptor(new Questions(rollcall, new ConcurrentHashMap<>()))
-                .addNetworkInterceptor(Questions::marked)
+                .readTimeout(SOCKET_TIMEOUT)
+                .writeTimeout(SOCKET_TIMEOUT)
+                .addInterceptor(new InferenceInterceptor(rollcall, new ConcurrentHashMap<>()))
+                .addNetworkInterceptor(InferenceInterceptor::markRejection)
                 .addNetworkInterceptor(new ServerAddress())
-                .addNetworkInterceptor(new FirstByte(rollcall, Duration.ofSeconds(30)))
+                .addNetworkInterceptor(new StreamInterceptor(rollcall, Duration.ofSeconds(30)))
                 .build());
     }
 
     /**
-     * For code that takes only an interceptor: calls to services go through {@link #httpClient}, with the timeouts of
-     * the caller's client, and end when the caller cancels them. Add it last: no later interceptor sees these calls.
+     * Returns an interceptor that sends calls to services through {@link #httpClient}, for libraries that accept only
+     * an interceptor. The calls keep the timeouts of the original client and can be cancelled as usual. Add this
+     * interceptor last, because later interceptors do not see these calls.
      *
      * @throws IllegalStateException if {@code rollcall} is closed
      */
     public static Interceptor interceptor(Rollcall rollcall) {
-        return new Detour(rollcall, httpClient(rollcall));
+        return new DelegatingInterceptor(rollcall, httpClient(rollcall));
     }
 
     /**
-     * For LangChain4j, and other code that takes a builder of the JDK's client: it builds {@link #httpClient} as such a
-     * client, whatever it is told.
+     * Returns a builder for LangChain4j and other libraries that accept a JDK {@code HttpClient.Builder}. The builder
+     * ignores all settings and builds a client that delegates to {@link #httpClient}.
      *
      * @throws IllegalStateException if {@code rollcall} is closed
      */

@@ -1,4 +1,7 @@
-/** Several model servers behind the clients of models that applications use. */
+/**
+ * Load balancing across model servers for the OpenAI and Anthropic SDKs and for LangChain4j. Start with {@link
+ * io.rollcall.ai.Models}.
+ */
 @NullMarked
 package io.rollcall.ai;
 

@@ -146,7 +146,7 @@ class FailingServersTest {
                     .build()));
         }
         return Chat.client(rollcall)
-                .okHttpClient(client.addNetworkInterceptor(new FirstByte(rollcall, Duration.ofMillis(20)))
+                .okHttpClient(client.addNetworkInterceptor(new StreamInterceptor(rollcall, Duration.ofMillis(20)))
                         .build())
                 .build();
     }

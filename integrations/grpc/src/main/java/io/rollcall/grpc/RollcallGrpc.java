@@ -14,33 +14,35 @@ import io.rollcall.model.Experimental;
 import io.rollcall.model.RequestContext;
 
 /**
- * Channels of grpc-java to services that Rollcall finds and balances:
+ * Creates grpc-java channels that use Rollcall for service discovery and load balancing. For example:
  *
  * <pre>{@code
  * ManagedChannel channel = RollcallGrpc.channel(rollcall, "greeter").usePlaintext().build();
  * GreeterGrpc.GreeterBlockingStub greeter = GreeterGrpc.newBlockingStub(channel);
  * }</pre>
  *
- * <p>Rollcall picks an instance for each call, by the policy of the service; a call's metadata are to routes what the
- * headers of a request are. A stream stays with its instance. docs/integrations/grpc.md lists which status counts as which outcome.
+ * <p>Rollcall picks an instance for each call according to the service's policy. Routes match a call's metadata in the
+ * same way as HTTP headers. A stream stays on its instance. See docs/integrations/grpc.md for how gRPC statuses map to
+ * outcomes.
  *
- * <p>gRPC makes the retries, if the channel's service config asks for them; each takes an instance that the call has
- * not tried. The classes of grpc-java behind this are experimental there, and so is this.
+ * <p>gRPC performs the retries if the channel's service config enables them. Each retry prefers an instance that the
+ * call has not tried yet.
  *
- * <p>Stateless.
+ * <p>This class is experimental, because it relies on experimental APIs of grpc-java. It is stateless and thread-safe.
  *
  * @since 0.1
  */
 @Experimental
 public final class RollcallGrpc {
-    /** The scheme of targets: {@code rollcall:///greeter}. */
+    /** The URI scheme of channel targets, as in {@code rollcall:///greeter}. */
     public static final String SCHEME = ServiceResolverProvider.SCHEME;
 
-    /** The name of the load balancing policy, for service configs. */
+    /** The name of Rollcall's load balancing policy, for use in service configs. */
     public static final String POLICY = InstanceBalancerProvider.POLICY;
 
     /**
-     * The option of a call that has its key for hash strategies, and attributes that precede its metadata:
+     * The call option that sets the hash key and routing attributes of a call. These attributes take precedence over
+     * the call's metadata. For example:
      *
      * <pre>{@code
      * greeter.withOption(RollcallGrpc.CONTEXT, RequestContext.keyed(userId)).sayHello(request);
@@ -51,29 +53,33 @@ public final class RollcallGrpc {
     private RollcallGrpc() {}
 
     /**
-     * Starts a channel to {@code service}. With TLS, certificates are expected to have the service's name, or the one
-     * in the instance's metadata {@code tls.name}.
+     * Returns a builder for a channel to {@code service}. With TLS, an instance's certificate must match the service
+     * name, or the name in the instance's {@code tls.name} metadata.
      *
-     * @throws IllegalArgumentException if the name is not 1 to 128 characters of {@code A-Za-z0-9._:@-}; from
-     *     {@code build()}
+     * @throws IllegalArgumentException from {@code build()}, if the name is not 1 to 128 characters of {@code
+     *     A-Za-z0-9._:@-}
      */
     public static ManagedChannelBuilder<?> channel(Rollcall rollcall, String service) {
         return balance(ManagedChannelBuilder.forTarget(SCHEME + ":///" + service), rollcall);
     }
 
     /**
-     * Has Rollcall balance a channel that you build yourself, such as one with credentials:
+     * Configures an existing channel builder to use Rollcall. Use this method for channels with credentials, for
+     * example:
      *
      * <pre>{@code
      * RollcallGrpc.balance(Grpc.newChannelBuilder("rollcall:///greeter", credentials), rollcall).build();
      * }</pre>
      *
-     * <p>A default service config is kept, with its retries. If it names a load balancing policy, that one holds. Add
-     * an interceptor that sets a default deadline after this: gRPC runs the last one first, and one that runs later
-     * sees the deadline of the request being served.
+     * <p>The builder's default service config is kept, including its retries. A load balancing policy in that config
+     * takes precedence over Rollcall's policy.
      *
-     * @param builder for a target {@code rollcall:///NAME}
-     * @return the same builder
+     * <p>If an interceptor sets a default deadline, add it after calling this method, so that gRPC runs it before
+     * Rollcall's interceptor. Otherwise your interceptor would see the deadline of the incoming request already set on
+     * the call.
+     *
+     * @param builder a builder whose target is {@code rollcall:///NAME}
+     * @return {@code builder}
      */
     public static <B extends ManagedChannelBuilder<?>> B balance(B builder, Rollcall rollcall) {
         builder.setNameResolverArg(ServiceResolverProvider.ROLLCALL, rollcall);
@@ -85,20 +91,20 @@ public final class RollcallGrpc {
     }
 
     /**
-     * For servers: calls of other services that a handler makes, by HTTP or by gRPC, end with the deadline of the call
-     * being served. Binds it as {@link io.rollcall.call.Deadline#current()}.
+     * Returns a server interceptor that propagates the deadline of each incoming call. The interceptor binds the
+     * deadline as {@link io.rollcall.call.Deadline#current()}, so it limits the handler's outgoing HTTP and gRPC calls.
      */
     public static ServerInterceptor deadlines() {
         return DeadlineInterceptor.INSTANCE;
     }
 
     /**
-     * For servers: balanced gRPC calls that a handler makes take these metadata from the call being served, such as the
-     * one that names its lane. They are in gRPC's {@link io.grpc.Context}, so work on another thread has them if it
-     * runs in that context.
+     * Returns a server interceptor that copies the named metadata from each incoming call to the handler's outgoing
+     * balanced gRPC calls. The values are stored in gRPC's {@link io.grpc.Context}, so they reach other threads that
+     * run in the same context.
      *
-     * @param names such as {@code x-lane}
-     * @throws IllegalArgumentException if gRPC permits no such name, or only bytes under it
+     * @param names the metadata keys, such as {@code x-lane}
+     * @throws IllegalArgumentException if a name is not a valid key for ASCII metadata
      */
     public static ServerInterceptor propagation(String... names) {
         return new PropagatedMetadata(names);

@@ -1,4 +1,7 @@
-/** Discovery and balancing for grpc-java: {@link io.rollcall.grpc.RollcallGrpc} builds the channels. */
+/**
+ * Service discovery and load balancing for grpc-java. Start with {@link io.rollcall.grpc.RollcallGrpc}, which creates
+ * the channels.
+ */
 @NullMarked
 package io.rollcall.grpc;
 

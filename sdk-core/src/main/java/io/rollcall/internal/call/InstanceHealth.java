@@ -89,7 +89,7 @@ final class InstanceHealth {
     }
 
     private static IOException status(Selection selection, Outcome outcome) {
-        return new IOException("The response of " + selection.instance().id() + " was a " + outcome + ".");
+        return new IOException("Instance " + selection.instance().id() + " responded with the outcome " + outcome + ".");
     }
 
     void responded() {

@@ -83,8 +83,8 @@ public record RetryDecision(
                 ? new RetryDecision(other, Duration.ZERO, null)
                 : fail(
                         attempt.selection().isFailingEverywhere()
-                                ? "such requests fail at all instances"
-                                : "the retry budget of the service is spent");
+                                ? "similar requests are failing on all instances, so retries are suspended"
+                                : "the retry budget of the service is exhausted");
     }
 
     /** Retries on the same instance, which may accept a rejected request after a delay or on a new connection. */

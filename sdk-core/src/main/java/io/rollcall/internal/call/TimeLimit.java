@@ -49,7 +49,7 @@ public record TimeLimit(@Nullable Duration bound, @Nullable Duration timeout, bo
     /** Returns the message for a call that exceeded this limit. */
     public String describe() {
         return timeout == null
-                ? "the deadline of the request being served has passed"
+                ? "the deadline of the incoming request has expired"
                 : "the timeout of " + timeout + " has expired";
     }
 }

@@ -81,7 +81,7 @@ record BalancingInterceptor(
         String why = switch (reason) {
             case BULKHEAD_FULL -> Bulkheads.FULL;
             case CLOSED -> OutgoingCalls.CLOSED;
-            default -> "its time ran out while it waited in the queue of the bulkhead";
+            default -> "the call timed out in the bulkhead's queue";
         };
         String service = caller.service();
         if (service == null) {

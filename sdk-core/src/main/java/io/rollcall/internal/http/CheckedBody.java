@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class CheckedBody extends RequestBody {
     private static final String OKHTTPS_OWN = RequestBody.Companion.getClass().getName();
 
-    private static final String OTHER = "The request's body gave other bytes when it was written again.";
+    private static final String OTHER = "The request body cannot be replayed, because it produced different bytes the second time.";
 
     private final RequestBody body;
     private final Call call;

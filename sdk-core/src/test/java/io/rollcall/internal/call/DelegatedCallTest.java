@@ -61,7 +61,7 @@ class DelegatedCallTest extends DelegatedCalls {
 
         Throwable failure = failure(call, fail(attempt, AttemptFailure.TIMED_OUT));
         assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.CANCELLED);
-        assertThat(failure).hasMessageContaining("the deadline of the request being served has passed");
+        assertThat(failure).hasMessageContaining("the deadline of the incoming request has expired");
     }
 
     @Test

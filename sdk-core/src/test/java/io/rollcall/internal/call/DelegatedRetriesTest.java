@@ -65,7 +65,7 @@ class DelegatedRetriesTest extends DelegatedCalls {
         }
         DelegatedCall refused = call();
         assertThat(failure(refused, fail(refused.first(), AttemptFailure.TIMED_OUT)))
-                .hasMessageContaining("the retry budget of the service is spent.");
+                .hasMessageContaining("the retry budget of the service is exhausted.");
     }
 
     @Test

@@ -125,7 +125,7 @@ class BalancedCallTest {
                 .build());
         offer(start("u-1", HttpInstance::breakOff), start("u-2", HttpInstance::breakOff));
 
-        assertThatThrownBy(() -> get("/")).hasMessageContaining("the retry budget of the service is spent");
+        assertThatThrownBy(() -> get("/")).hasMessageContaining("the retry budget of the service is exhausted");
         assertThat(balancer.explain(RequestContext.empty()).candidates())
                 .allSatisfy(c -> assertThat(c.figures()).contains("0 in flight"));
     }

@@ -74,7 +74,7 @@ class ServedDeadlineTest {
                 .withThrowableThat()
                 .havingCause()
                 .isInstanceOf(SocketTimeoutException.class)
-                .withMessageContaining("the deadline of the request being served has passed");
+                .withMessageContaining("the deadline of the incoming request has expired");
         assertThat(users.outcomes).containsExactly(outcome);
     }
 
@@ -86,7 +86,7 @@ class ServedDeadlineTest {
             assertThatThrownBy(() -> users.text(TestedService.request().build()))
                     .isInstanceOf(SocketTimeoutException.class)
                     .hasCauseInstanceOf(ServiceCallException.class)
-                    .hasMessageEndingWith("the deadline of the request being served has passed.");
+                    .hasMessageEndingWith("the deadline of the incoming request has expired.");
         }
         assertThat(instance.requests()).isEmpty();
         assertThat(users.inFlight()).isZero();

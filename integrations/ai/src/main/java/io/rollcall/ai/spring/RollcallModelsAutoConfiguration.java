@@ -18,10 +18,10 @@ import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 
 /**
- * Balances the calls of Spring AI's clients whose {@code base-url} names a service. These services get the policy for
- * models, except for what the application's properties say.
+ * Load-balances the calls of Spring AI clients whose {@code base-url} is a service name. These services use the policy
+ * for model servers, except for settings that the application's properties override.
  */
-// By name: an application may have Spring AI without the starter.
+// The class is referenced by name, because an application may use Spring AI without Rollcall's starter.
 @AutoConfiguration(afterName = "io.rollcall.spring.RollcallAutoConfiguration")
 @ConditionalOnClass(RollcallBuilderCustomizer.class)
 final class RollcallModelsAutoConfiguration {
@@ -35,7 +35,7 @@ final class RollcallModelsAutoConfiguration {
                         service, Models.policy(rollcall.policies().of(service))));
     }
 
-    /** The service that {@code baseUrl} names: a host without dots and without a port. */
+    /** Returns the service name in {@code baseUrl}. A host is a service name if it has no dots and no port. */
     private static Optional<String> service(@Nullable String baseUrl) {
         return Optional.ofNullable(baseUrl)
                 .map(url -> URI.create(url.strip()))
@@ -49,7 +49,7 @@ final class RollcallModelsAutoConfiguration {
     @ConditionalOnBean(Rollcall.class)
     static class OpenAi {
 
-        /** After the application's own, whose interceptors come first. */
+        /** Runs after the application's customizers, so that their interceptors come first. */
         @Bean
         @Order
         OpenAiHttpClientBuilderCustomizer rollcallOpenAiCustomizer(Rollcall rollcall) {
@@ -62,7 +62,7 @@ final class RollcallModelsAutoConfiguration {
     @ConditionalOnBean(Rollcall.class)
     static class Anthropic {
 
-        /** After the application's own, whose interceptors come first. */
+        /** Runs after the application's customizers, so that their interceptors come first. */
         @Bean
         @Order
         AnthropicHttpClientBuilderCustomizer rollcallAnthropicCustomizer(Rollcall rollcall) {

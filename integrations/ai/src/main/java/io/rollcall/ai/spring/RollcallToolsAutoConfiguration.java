@@ -28,8 +28,8 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
 /**
- * Balances the calls of Spring AI's MCP client to servers whose {@code url} names a service, and asks each server on
- * its own for its tools.
+ * Load-balances the calls of Spring AI's MCP client to servers whose {@code url} is a service name. The tools of each
+ * server are listed independently.
  */
 @AutoConfiguration(
         afterName = "io.rollcall.spring.RollcallAutoConfiguration",
@@ -75,7 +75,10 @@ record RollcallToolsAutoConfiguration(Rollcall rollcall, Environment environment
         });
     }
 
-    /** Spring AI's own provider fails if one server does, and its clients wait for each server at the start. */
+    /**
+     * Replaces Spring AI's tool provider, which fails if any one server fails. Also disables eager client
+     * initialization, which would wait for every server at startup.
+     */
     @Bean
     static BeanPostProcessor rollcallToolProvider(BeanFactory beans) {
         return new BeanPostProcessor() {

@@ -24,21 +24,24 @@ import org.springframework.core.NestedExceptionUtils;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
- * The tools of all servers, as they listed them last. Each server is asked on its own: one that is away, silent or
- * answers nonsense holds up nobody.
+ * Provides the most recently listed tools of all MCP servers. Each server is queried independently, so an unavailable
+ * or faulty server does not delay the others.
  *
- * <p><em>Concurrency:</em> threadsafe. There is a thread for each server, and only one at a time asks it.
+ * <p><em>Concurrency:</em> thread-safe. The pool has one thread per server, and queries to a server never overlap.
  */
 class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceTools.class);
 
-    /** Within the second for which a stopping server drains: its session must end before. */
-    private static final long PAUSE_MILLIS = 500;
-    /** How long questions at the start wait for the first lists: less once one server has answered. */
-    private static final long PATIENCE_SECONDS = 10;
+    /** Shorter than the one-second drain of a stopping server, because the session must be closed within that time. */
+    private static final long REFRESH_INTERVAL_MILLIS = 500;
+    /**
+     * The maximum time that requests wait for the first tool lists at startup. Once a server has responded, they wait
+     * one more second at most.
+     */
+    private static final long STARTUP_TIMEOUT_SECONDS = 10;
 
-    private static final int MOST_TOOLS = 500;
-    private static final int MOST_CHARACTERS = 1_000_000;
+    private static final int MAX_TOOLS = 500;
+    private static final int MAX_CHARACTERS = 1_000_000;
 
     private final Function<McpSyncClient, List<ServiceInstance>> instances;
     private final BiFunction<McpSyncClient, List<Tool>, Stream<ToolCallback>> models;
@@ -47,10 +50,13 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
     private final CompletableFuture<Void> first;
 
     /**
-     * @param instances those of a client's service, or none
-     * @param models makes the tools of models of those that a server lists
+     * Starts listing the tools of each client.
+     *
+     * @param instances returns the instances of a client's service, or an empty list if the client does not use a
+     *     service
+     * @param models converts a server's MCP tools to Spring AI tool callbacks
      */
-    @SuppressWarnings("deprecation") // Its builder makes no subclass.
+    @SuppressWarnings("deprecation") // The builder cannot create a subclass.
     ServiceTools(
             List<McpSyncClient> clients,
             Function<McpSyncClient, List<ServiceInstance>> instances,
@@ -64,8 +70,8 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
         threads = Executors.newScheduledThreadPool(clients.size(), daemons);
         first = CompletableFuture.allOf(
                         servers.stream().map(server -> server.asked).toArray(CompletableFuture[]::new))
-                .completeOnTimeout(null, PATIENCE_SECONDS, TimeUnit.SECONDS);
-        servers.forEach(server -> threads.scheduleWithFixedDelay(server, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS));
+                .completeOnTimeout(null, STARTUP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        servers.forEach(server -> threads.scheduleWithFixedDelay(server, 0, REFRESH_INTERVAL_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     @Override
@@ -74,25 +80,27 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
         return servers.stream().flatMap(server -> server.tools.stream()).toArray(ToolCallback[]::new);
     }
 
-    /** Also called when a server says that it has other tools. */
+    /**
+     * Schedules a refresh of all tool lists. Spring AI also calls this method when a server announces changed tools.
+     */
     @Override
     public void invalidateCache() {
         servers.forEach(server -> server.seen = null);
     }
 
-    /** Ends the sessions, too, while the HTTP client is still there. */
+    /** Stops refreshing, and closes the MCP sessions while the HTTP client is still open. */
     @Override
     public void close() {
         threads.shutdownNow();
         servers.parallelStream().forEach(server -> server.client.closeGracefully());
     }
 
-    /** Asks a server, unless it has answered in the same session, and its instances are still the same. */
+    /** Refreshes the tools of one server whenever its session or its instances change. */
     private final class Server implements Runnable {
         final McpSyncClient client;
         final CompletableFuture<Void> asked = new CompletableFuture<>();
         volatile List<ToolCallback> tools = List.of();
-        /** The instances when it was asked, or null if it must be asked again. */
+        /** The instances at the time of the last refresh, or null if a refresh is due. */
         volatile @Nullable List<ServiceInstance> seen;
 
         private @Nullable InitializeResult session;
@@ -114,7 +122,7 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
                     failures = 0;
                     first.completeOnTimeout(null, 1, TimeUnit.SECONDS);
                 }
-            } catch (RuntimeException | Error e) { // Nonsense may also overflow the stack.
+            } catch (RuntimeException | Error e) { // A malformed response can overflow the stack.
                 seen = null;
                 failed(e);
             }
@@ -122,18 +130,18 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
         }
 
         private void failed(Throwable e) {
-            if (++failures == 2) { // The first may be the end of a session.
+            if (++failures == 2) { // A single failure may just be an expired session.
                 tools = List.of();
                 String cause = NestedExceptionUtils.getMostSpecificCause(e).toString();
                 LOG.warn(
-                        "{} gets no tools until the server answers: {}",
+                        "Failed to list the tools of {}; they are unavailable until the server responds: {}",
                         client.getClientInfo().name(),
                         cause.lines().findFirst().orElse(""));
             }
         }
 
         private List<ToolCallback> listed() {
-            Map<String, ToolCallback> listed = new LinkedHashMap<>(); // Two of one name would fail a question.
+            Map<String, ToolCallback> listed = new LinkedHashMap<>(); // Duplicate names would fail the request.
             int characters = 0;
             String next = null;
             for (int pages = 0; pages == 0 || (next != null && !next.isEmpty()); pages++) {
@@ -141,8 +149,8 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
                 models.apply(client, page.tools())
                         .forEach(tool -> listed.put(tool.getToolDefinition().name(), tool));
                 characters += page.tools().toString().length();
-                if (Math.max(pages, listed.size()) > MOST_TOOLS || characters > MOST_CHARACTERS) {
-                    throw new IllegalStateException("It lists more than " + MOST_TOOLS + " tools, or a megabyte.");
+                if (Math.max(pages, listed.size()) > MAX_TOOLS || characters > MAX_CHARACTERS) {
+                    throw new IllegalStateException("The tool list is too large (expected: at most " + MAX_TOOLS + " tools and 1 MB).");
                 }
                 next = page.nextCursor();
             }

@@ -6,21 +6,24 @@ import org.springframework.ai.mcp.McpConnectionInfo;
 import org.springframework.ai.mcp.McpToolNamePrefixGenerator;
 
 /**
- * Names a tool after its connection and itself: {@code inventory_book}. Models take 64 letters, digits, {@code _} and
- * {@code -}; a part with others, or a longer one, ends with its hash. The first {@code _} ends the connection's part,
- * so no server can take a name of another one.
+ * Builds a tool's name from its connection name and its own name, as in {@code inventory_book}. Models accept names of
+ * up to 64 letters, digits, {@code _} and {@code -}. If a part is too long or has other characters, it is sanitized and
+ * gets a hash suffix. The connection part never contains {@code _}, so one server cannot claim the tool names of
+ * another server.
  */
 class ToolNames implements McpToolNamePrefixGenerator {
-    private static final int LONGEST = 64;
-    private static final int LONGEST_CONNECTION = 31;
+    private static final int MAX_LENGTH = 64;
+    private static final int MAX_CONNECTION_LENGTH = 31;
 
     @Override
     public String prefixedToolName(McpConnectionInfo connection, Tool tool) {
-        String prefix = legal(connectionOf(connection.clientInfo()), "[^a-zA-Z0-9-]", LONGEST_CONNECTION) + "_";
-        return prefix + legal(tool.name(), "[^a-zA-Z0-9_-]", LONGEST - prefix.length());
+        String prefix = legal(connectionOf(connection.clientInfo()), "[^a-zA-Z0-9-]", MAX_CONNECTION_LENGTH) + "_";
+        return prefix + legal(tool.name(), "[^a-zA-Z0-9_-]", MAX_LENGTH - prefix.length());
     }
 
-    /** Spring AI's name for a client is that of the application, " - ", and that of the connection. */
+    /**
+     * Extracts the connection name from Spring AI's client name, which has the form {@code application - connection}.
+     */
     static String connectionOf(Implementation client) {
         return client.name().replaceFirst("^.* - ", "");
     }

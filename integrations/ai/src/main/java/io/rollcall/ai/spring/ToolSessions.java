@@ -25,15 +25,16 @@ import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the requests of an MCP session with the instance that began it. When that leaves, the session goes on with
- * another one, and calls in progress end where they are. When it dies, the client hears that the session is unknown,
- * and begins another one by itself. A rejected request is never retried on another instance, which would not know the
- * session.
+ * Pins the requests of an MCP session to the instance that created the session. A rejected request is never retried on
+ * another instance, because that instance would not know the session.
  *
- * <p>Threadsafe.
+ * <p>If the instance drains or deregisters, the session moves to another instance, and running calls finish on the old
+ * instance. If the instance dies, the MCP client receives a 404 response and starts a new session.
  *
- * @param client for requests of its own
- * @param sessions by the service and the id that the client knows: two services may use the same ids
+ * <p>This class is thread-safe.
+ *
+ * @param client sends the requests that close old sessions
+ * @param sessions the sessions, keyed by service name and by the session ID that the MCP client knows
  */
 record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session> sessions) implements Interceptor {
     private static final String ID = "Mcp-Session-Id";
@@ -42,26 +43,26 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
 
     private static final int NOT_FOUND = 404;
     private static final int NOT_ALLOWED = 405;
-    /** The MCP client has a time limit of its own for each request. */
-    private static final int LONGEST_SILENCE_SECONDS = 600;
+    /** This timeout is long because the MCP client has its own timeout for each request. */
+    private static final int READ_TIMEOUT_SECONDS = 600;
 
     /**
-     * What an instance knows of a session.
+     * A session on one instance.
      *
-     * @param begin the client's request that began it
-     * @param calls those in progress, and maybe others
+     * @param begin the MCP client's request that created the session
+     * @param calls the running calls, and possibly some completed calls
      */
-    record Session(ServiceInstance home, String id, Request begin, Set<Call> calls) {
+    record Session(ServiceInstance instance, String id, Request begin, Set<Call> calls) {
 
         static @Nullable Session begun(Request begin, Response response) {
             String id = response.header(ID);
-            ServiceInstance home = response.request().tag(ServiceInstance.class);
-            return id == null || home == null ? null : new Session(home, id, begin, ConcurrentHashMap.newKeySet());
+            ServiceInstance instance = response.request().tag(ServiceInstance.class);
+            return id == null || instance == null ? null : new Session(instance, id, begin, ConcurrentHashMap.newKeySet());
         }
 
         Request at(Request.Builder request) {
             return request.header(ID, id)
-                    .tag(ServiceInstance.class, home)
+                    .tag(ServiceInstance.class, instance)
                     .tag(Pinned.class, Pinned.TAG)
                     .build();
         }
@@ -81,12 +82,12 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
     public Response intercept(Chain chain) throws IOException {
         Request request = chain.request();
         boolean ends = request.method().equals("DELETE");
-        // The stream of notifications is silent as long as there are none.
-        int silence = ends ? 1 : request.method().equals("GET") ? 0 : LONGEST_SILENCE_SECONDS;
-        Chain patient = chain.withReadTimeout(silence, TimeUnit.SECONDS);
+        // The notification stream (GET) has no timeout, because it may be idle indefinitely.
+        int readTimeout = ends ? 1 : request.method().equals("GET") ? 0 : READ_TIMEOUT_SECONDS;
+        Chain timed = chain.withReadTimeout(readTimeout, TimeUnit.SECONDS);
         String service = request.url().host() + " ";
         if (request.header(ID) == null) {
-            Response response = patient.proceed(request);
+            Response response = timed.proceed(request);
             Session begun = Session.begun(request, response);
             if (begun != null) {
                 sessions.put(service + begun.id(), begun);
@@ -99,34 +100,34 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
             return unknown(name, null, request);
         }
         try {
-            if (!ends && leaves(session.home())) {
+            if (!ends && leaves(session.instance())) {
                 session = moved(name, session, chain);
             }
             if (request.method().equals("POST")) {
                 session.calls().removeIf(this::isOver);
                 session.calls().add(chain.call());
             }
-            Response response = patient.proceed(session.at(request.newBuilder()));
+            Response response = timed.proceed(session.at(request.newBuilder()));
             if (response.code() != NOT_FOUND) {
-                return response.newBuilder().removeHeader(ID).build(); // The client knows the first one.
+                return response.newBuilder().removeHeader(ID).build(); // The client keeps its original ID.
             }
-            response.close(); // Another instance, as the session's own one is gone.
-            return ends || !leaves(session.home()) ? unknown(name, session, request) : intercept(chain);
+            response.close(); // If the session's instance is gone, the 404 came from another instance, so move the session and retry.
+            return ends || !leaves(session.instance()) ? unknown(name, session, request) : intercept(chain);
         } catch (IOException e) {
             if (e instanceof InterruptedIOException || chain.call().isCanceled()) {
                 throw e;
             }
-            return unknown(name, session, request); // Otherwise the next call would fail, too.
+            return unknown(name, session, request); // Otherwise the next call would fail too.
         }
     }
 
-    /** Whether the instance gets no more calls, and others do. */
-    private boolean leaves(ServiceInstance home) {
-        List<String> up = rollcall.service(home.service()).instances().stream()
-                .filter(instance -> instance.status() == InstanceStatus.UP)
+    /** Returns whether the instance is no longer UP while other instances are. */
+    private boolean leaves(ServiceInstance instance) {
+        List<String> up = rollcall.service(instance.service()).instances().stream()
+                .filter(other -> other.status() == InstanceStatus.UP)
                 .map(ServiceInstance::id)
                 .toList();
-        return !up.isEmpty() && !up.contains(home.id());
+        return !up.isEmpty() && !up.contains(instance.id());
     }
 
     private Session moved(String name, Session last, Chain chain) throws IOException {
@@ -135,14 +136,14 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
             if (next != last) {
                 return next;
             }
-            end(last, chain.request()); // First, as the stream of notifications holds up the instance's stop.
+            end(last, chain.request()); // Close first, because the notification stream delays the instance's shutdown.
             Request.Builder begin = last.begin().newBuilder();
             chain.request().headers("Authorization").forEach(latest -> begin.header("Authorization", latest));
             try (Response response = chain.proceed(begin.build())) {
                 next = Session.begun(begin.build(), response);
             }
             if (next == null) {
-                throw new IOException("The next instance has no sessions.");
+                throw new IOException("Failed to move the MCP session: the new instance returned no session ID.");
             }
             chain.proceed(next.at(begin.post(INITIALIZED))).close();
             sessions.replace(name, next);
@@ -150,7 +151,10 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
         }
     }
 
-    /** Ends a session at its instance, but after its calls: servers by the SDK for Python would end them with it. */
+    /**
+     * Closes a session on its instance after its running calls have completed. Servers built with the Python SDK would
+     * otherwise abort those calls.
+     */
     private void end(Session last, Request latest) {
         if (!last.calls().stream().allMatch(this::isOver)) {
             CompletableFuture.delayedExecutor(
@@ -163,7 +167,7 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
         try {
             end.execute().close();
         } catch (IOException e) {
-            // It has stopped.
+            // The instance has already stopped.
         }
     }
 
@@ -172,14 +176,14 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
     }
 
     /**
-     * With each 404 the client begins another session and ends the calls of the one before, so it hears that once, and
-     * not from an instance that the session has left. Its stream of notifications does not matter: with 405, it does
-     * without.
+     * Reports a lost session to the MCP client. On every 404 response, the client starts a new session and aborts the
+     * calls of the old session. Only the first POST for the current session therefore gets a 404. The notification
+     * stream gets a 405, which the client tolerates.
      */
     private Response unknown(String name, @Nullable Session session, Request request) throws IOException {
         if (request.method().equals("POST")) {
             if (session == null || !sessions.remove(name, session)) {
-                throw new IOException("The tools' session has ended with its instance, and another one begins.");
+                throw new IOException("The MCP session was lost with its instance; a new session is being started.");
             }
             end(session, request);
         }
@@ -187,7 +191,7 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
                 .request(request)
                 .protocol(Protocol.HTTP_1_1)
                 .code(request.method().equals("GET") ? NOT_ALLOWED : NOT_FOUND)
-                .message("The session's instance has left")
+                .message("MCP session not found")
                 .build();
     }
 }

@@ -1,4 +1,7 @@
-/** Spring AI's clients of models over the balanced client. */
+/**
+ * Auto-configuration that load-balances Spring AI's model clients and MCP clients. Start with {@code
+ * RollcallModelsAutoConfiguration} for models and {@code RollcallToolsAutoConfiguration} for tools.
+ */
 @NullMarked
 package io.rollcall.ai.spring;
 

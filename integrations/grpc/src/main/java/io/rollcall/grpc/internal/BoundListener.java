@@ -6,7 +6,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import java.util.function.Supplier;
 
-/** Binds something, such as a deadline, to each thread that runs the handler of a call. */
+/** A server call listener that binds thread-local state, such as a deadline, to each thread that runs the handler. */
 public final class BoundListener<Q> extends SimpleForwardingServerCallListener<Q> {
     private final Supplier<Scope> binding;
 
@@ -15,7 +15,7 @@ public final class BoundListener<Q> extends SimpleForwardingServerCallListener<Q
         this.binding = binding;
     }
 
-    /** Serves a call; {@code binding} binds to the thread that asks it. */
+    /** Starts serving a call. {@code binding} is invoked on each thread that runs the handler. */
     public static <Q, R> ServerCall.Listener<Q> serve(
             Supplier<Scope> binding, ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         try (Scope scope = binding.get()) {
@@ -44,7 +44,7 @@ public final class BoundListener<Q> extends SimpleForwardingServerCallListener<Q
         }
     }
 
-    /** Ends what is bound to this thread. */
+    /** A thread-local binding, which is removed on close. */
     @FunctionalInterface
     public interface Scope extends AutoCloseable {
         @Override

@@ -17,16 +17,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each call what its picks need to know, the timeout of its service's policy, and the deadline and propagated
- * metadata of the request being served. Threadsafe.
+ * Prepares each outgoing call for load balancing. It attaches the state that the picker needs, applies the policy's
+ * timeout, and propagates the deadline and metadata of the incoming request. Thread-safe.
  */
 public final class CallInterceptor implements ClientInterceptor {
-    /** The argument through which a channel's resolver tells its interceptor the name of the service. */
+    /** The name resolver argument through which the resolver passes the service name to the channel's interceptor. */
     public static final NameResolver.Args.Key<CallInterceptor> KEY =
             NameResolver.Args.Key.create("rollcall-interceptor");
 
-    /** As for HTTP: an instance that exceeds less is not at fault. */
-    private static final long ENOUGH_NANOS = Duration.ofSeconds(1).toNanos();
+    /**
+     * If the propagated deadline is shorter than this, a timeout does not count against the instance. HTTP calls use
+     * the same rule.
+     */
+    private static final long MIN_DEADLINE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Rollcall rollcall;
     private volatile @Nullable String service;
@@ -47,18 +50,21 @@ public final class CallInterceptor implements ClientInterceptor {
         if (served == null || (own != null && own.isBefore(served))) {
             return begin(method, options, new GrpcCall(method, options, false), next);
         }
-        boolean hurried = served.timeRemaining(TimeUnit.NANOSECONDS) < ENOUGH_NANOS;
-        return begin(method, options.withDeadline(served), new GrpcCall(method, options, hurried), next);
+        boolean shortDeadline = served.timeRemaining(TimeUnit.NANOSECONDS) < MIN_DEADLINE_NANOS;
+        return begin(method, options.withDeadline(served), new GrpcCall(method, options, shortDeadline), next);
     }
 
-    /** Shortens the deadline to the policy's timeout. That is not for streams, which a deadline would cut off. */
+    /**
+     * Shortens the deadline to the policy's timeout. This applies only to unary calls, because a deadline would cut off
+     * a stream.
+     */
     private CallOptions withTimeout(CallOptions options) {
         Duration timeout;
         try {
             timeout =
                     service == null ? null : rollcall.service(service).policy().timeout();
         } catch (IllegalStateException closed) {
-            return options; // The channel reports that with a status.
+            return options; // The channel reports this as a status.
         }
         if (timeout == null) {
             return options;
@@ -86,7 +92,7 @@ public final class CallInterceptor implements ClientInterceptor {
         };
     }
 
-    /** When the caller of the request being served leaves, by HTTP or by gRPC. */
+    /** Returns the deadline of the incoming HTTP or gRPC request, or null if there is none. */
     private static io.grpc.@Nullable Deadline served() {
         Duration left = Deadline.current().left();
         return left == null

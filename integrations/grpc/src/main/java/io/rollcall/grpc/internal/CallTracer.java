@@ -11,13 +11,15 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports one attempt to Rollcall: its latency when the response begins, its outcome when it ends. docs/integrations/grpc.md has the
- * table of {@link #outcome}, which follows the HTTP statuses that {@code google.rpc.Code} names.
+ * Reports one attempt to Rollcall. The latency is reported when the response headers arrive, and the outcome when the
+ * stream closes. Outcomes follow the HTTP status mapping in {@code google.rpc.Code}, as listed in
+ * docs/integrations/grpc.md.
  *
- * <p><em>Concurrency:</em> gRPC calls it on its transport's thread, except for the end of an attempt that was not sent.
+ * <p><em>Concurrency:</em> gRPC calls the tracer on its transport thread, except when it closes an attempt that was
+ * never sent.
  */
 final class CallTracer extends ClientStreamTracer {
-    /** The instance asks for a pause before the next attempt, as {@code Retry-After} does. */
+    /** The trailer in which a server requests a delay before a retry, like HTTP's {@code Retry-After}. */
     private static final String PUSHBACK = "grpc-retry-pushback-ms";
 
     private final GrpcCall call;
@@ -49,13 +51,13 @@ final class CallTracer extends ClientStreamTracer {
 
     @Override
     public void inboundWireSize(long bytes) {
-        connection.heard();
+        connection.dataReceived();
         selection.transferred(bytes);
     }
 
     @Override
     public void inboundHeaders() {
-        connection.heard();
+        connection.dataReceived();
         call.answered(this);
         responded = true;
         selection.responded(Outcome.SUCCESS);
@@ -63,7 +65,7 @@ final class CallTracer extends ClientStreamTracer {
 
     @Override
     public void inboundTrailers(Metadata received) {
-        connection.heard();
+        connection.dataReceived();
         call.answered(this);
         trailers = received;
         LoadHeaders.report(name -> MetadataValues.get(received, name), selection);
@@ -83,7 +85,7 @@ final class CallTracer extends ClientStreamTracer {
         }
     }
 
-    /** The outcome of a status that the instance sent. */
+    /** Returns the outcome for a status that the instance sent. */
     private Outcome stated(Status.Code code, Metadata received) {
         Duration pause = pushback(received);
         return switch (code) {
@@ -93,13 +95,13 @@ final class CallTracer extends ClientStreamTracer {
             case UNKNOWN, INTERNAL, DATA_LOSS, UNIMPLEMENTED -> Outcome.SERVER_ERROR;
             case CANCELLED -> unanswered(code);
             case UNAUTHENTICATED, PERMISSION_DENIED, NOT_FOUND -> Outcome.REJECTED;
-            default -> Outcome.SUCCESS; // The caller's mistake, as 4xx are.
+            default -> Outcome.SUCCESS; // A client error, like HTTP 4xx.
         };
     }
 
     /**
-     * The outcome of an attempt that the instance did not end by a status. When the deadline passes, and when the
-     * caller gives up, gRPC may say CANCELLED; but so does a server that stops.
+     * Returns the outcome of an attempt that received no final status from the instance. gRPC may report CANCELLED for
+     * an expired deadline, for a cancellation by the caller, and for a server shutdown.
      */
     private Outcome unanswered(Status.Code code) {
         if (!sent) {
@@ -113,9 +115,12 @@ final class CallTracer extends ClientStreamTracer {
         return isBroken && !call.hasDropped(this) ? Outcome.CONNECTION_ERROR : Outcome.CANCELLED;
     }
 
-    /** A stream may last until its deadline. */
+    /**
+     * Returns the outcome for an expired deadline. A stream that has already responded may legitimately run until its
+     * deadline.
+     */
     private Outcome tooLate() {
-        return responded || call.isHurried() ? Outcome.CANCELLED : Outcome.TIMEOUT;
+        return responded || call.hasShortDeadline() ? Outcome.CANCELLED : Outcome.TIMEOUT;
     }
 
     private Outcome overloaded(@Nullable Duration pause) {

@@ -24,27 +24,34 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A channel's connection to one instance. It is made when a call needs it, and after a failure by a new subchannel:
- * gRPC would wait for up to two minutes before it tries the old one again, while Rollcall learns within seconds that
- * the instance is back.
+ * A channel's connection to one instance, which is opened when a call first needs it. After a failure, the connection
+ * uses a new subchannel. The old subchannel would back off for up to two minutes, whereas Rollcall detects a recovered
+ * instance within seconds.
  *
- * <p><em>Concurrency:</em> changes in the channel's synchronization context; any thread reads the volatile fields.
+ * <p><em>Concurrency:</em> the state changes only in the channel's synchronization context. Any thread may read the
+ * volatile fields.
  */
 final class Connection extends ClientStreamTracer.Factory {
-    /** If no instance can be reached, calls would otherwise try all of them again and again. */
-    private static final long PAUSE_MILLIS = 1_000;
     /**
-     * A new instance may be chosen seldom at first, so that the call that opens its connection should have it. Then
-     * others may be chosen for the call, but for a second none of its route's fallbacks.
+     * The delay before reconnecting after a failure. Without it, calls would retry unreachable instances in a tight
+     * loop.
      */
-    private static final long PATIENCE_MILLIS = 100;
-    /** How long silence means nothing if no call has run into its deadline. */
-    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RECONNECT_DELAY_MILLIS = 1_000;
     /**
-     * How long one late call is no reason for another new connection: a server that is only slow is as silent as a dead
-     * connection. Two in a row are one, unless nothing has ever arrived on the new one.
+     * How long the call that opens a connection waits for it before picking again. The wait ensures that a rarely
+     * chosen new instance gets that call. The route's fallbacks are used only after one second.
      */
-    private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long CONNECT_WAIT_MILLIS = 100;
+    /**
+     * How long a connection may receive nothing before it counts as unresponsive, unless a call exceeds its deadline
+     * first.
+     */
+    private static final long UNRESPONSIVE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /**
+     * For this long after a reconnect, a single timeout does not cause another reconnect, because the server may just
+     * be slow. Two consecutive timeouts do, provided that the new connection has received data before.
+     */
+    private static final long MIN_RECONNECT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final Deadline.Ticker TIME = Deadline.getSystemTicker();
 
@@ -55,14 +62,14 @@ final class Connection extends ClientStreamTracer.Factory {
     private final EquivalentAddressGroup address;
     private @Nullable Subchannel subchannel;
     private boolean hasFailed;
-    private long renewedNanos = TIME.nanoTime() - KEPT_NANOS;
-    private long doubtedNanos;
+    private long renewedNanos = TIME.nanoTime() - MIN_RECONNECT_INTERVAL_NANOS;
+    private long suspectedNanos;
     private volatile ConnectivityState state = ConnectivityState.IDLE;
     private volatile Status failure = Status.UNAVAILABLE;
     private volatile @Nullable PickResult ready;
     private volatile boolean late;
-    /** When the first call was sent since something arrived, or when silence was noticed after that; or 0. */
-    private volatile long silentNanos;
+    /** The start of the current period without a response, or 0 if no call has been sent since data last arrived. */
+    private volatile long unansweredSinceNanos;
 
     Connection(
             InstanceBalancer balancer,
@@ -75,24 +82,24 @@ final class Connection extends ClientStreamTracer.Factory {
         this.service = service;
         this.instance = instance;
         this.address = address;
-        // Otherwise calls would wait for hosts that DNS does not know, one after the other. There may be a thousand.
+        // Report unknown hosts immediately. Otherwise calls would wait for each of them in turn.
         if (address.getAddresses().get(0) instanceof InetSocketAddress host && host.isUnresolved()) {
             report(new UnknownHostException(host.getHostString()));
         }
     }
 
-    /** What a pick returns, or null while there is no connection. */
+    /** Returns the pick result for this connection, or null if it is not connected. */
     @Nullable
     PickResult ready() {
         return ready;
     }
 
-    /** TRANSIENT_FAILURE for a second after a failure, then IDLE. */
+    /** Returns the connectivity state. After a failure, the state is TRANSIENT_FAILURE for one second and then IDLE. */
     ConnectivityState state() {
         return state;
     }
 
-    /** Whether a call should wait for it, and not go elsewhere. */
+    /** Returns whether a call should wait for this connection instead of using another instance. */
     boolean connectsSoon() {
         return state == ConnectivityState.IDLE || (state == ConnectivityState.CONNECTING && !late);
     }
@@ -101,7 +108,7 @@ final class Connection extends ClientStreamTracer.Factory {
         return call.hasTried(instance.id());
     }
 
-    /** Why there is no connection. */
+    /** Returns the status of the last connection failure. */
     Status failure() {
         return failure;
     }
@@ -116,7 +123,7 @@ final class Connection extends ClientStreamTracer.Factory {
         return group.getAttributes().get(EquivalentAddressGroup.ATTR_AUTHORITY_OVERRIDE);
     }
 
-    /** Connects soon, unless it has just failed. */
+    /** Starts connecting if the connection is idle. */
     void request() {
         if (state == ConnectivityState.IDLE) {
             helper.getSynchronizationContext().execute(this::connect);
@@ -139,8 +146,8 @@ final class Connection extends ClientStreamTracer.Factory {
         late = false;
         state = ConnectivityState.CONNECTING;
         current.requestConnection();
-        schedule(balancer::publish, PATIENCE_MILLIS);
-        schedule(this::late, PAUSE_MILLIS);
+        schedule(balancer::publish, CONNECT_WAIT_MILLIS);
+        schedule(this::late, RECONNECT_DELAY_MILLIS);
     }
 
     private void schedule(Runnable step, long millis) {
@@ -148,7 +155,7 @@ final class Connection extends ClientStreamTracer.Factory {
                 .schedule(step, millis, TimeUnit.MILLISECONDS, helper.getScheduledExecutorService());
     }
 
-    /** Calls that wait for this connection may go elsewhere. A process that stands still accepts one, and is silent. */
+    /** Lets waiting calls use other instances. A frozen process can accept a connection and then never respond. */
     private void late() {
         if (state == ConnectivityState.CONNECTING) {
             late = true;
@@ -162,7 +169,7 @@ final class Connection extends ClientStreamTracer.Factory {
         }
         state = now.getState();
         if (state == ConnectivityState.IDLE || state == ConnectivityState.TRANSIENT_FAILURE) {
-            helper.refreshNameResolution(); // The host may have another address by now.
+            helper.refreshNameResolution(); // The host's address may have changed.
         }
         ready = state == ConnectivityState.READY ? PickResult.withSubchannel(from, this) : null;
         if (state == ConnectivityState.READY) {
@@ -173,7 +180,7 @@ final class Connection extends ClientStreamTracer.Factory {
             if (hasFailed || failure.getCause() != null) {
                 fail();
             }
-            hasFailed = true; // Else it is probably connected, to a server that will say when it serves again.
+            hasFailed = true; // Without a cause, the server is probably connected but not serving.
         }
         balancer.publish();
     }
@@ -181,10 +188,10 @@ final class Connection extends ClientStreamTracer.Factory {
     private void fail() {
         disconnect();
         report(failure.getCause());
-        schedule(this::rested, PAUSE_MILLIS);
+        schedule(this::endBackoff, RECONNECT_DELAY_MILLIS);
     }
 
-    private void rested() {
+    private void endBackoff() {
         if (state == ConnectivityState.TRANSIENT_FAILURE) {
             state = ConnectivityState.IDLE;
             balancer.publish();
@@ -192,8 +199,8 @@ final class Connection extends ClientStreamTracer.Factory {
     }
 
     /**
-     * Otherwise Rollcall, which does not see connections, would go on choosing the instance. Without a cause, there was
-     * a connection, but the server ended it or says that it is not serving.
+     * Reports a failure to connect, so that Rollcall stops choosing the instance. A null cause is ignored, because it
+     * means that the server closed the connection or reported that it is not serving.
      */
     private void report(@Nullable Throwable cause) {
         if (cause == null) {
@@ -205,51 +212,57 @@ final class Connection extends ClientStreamTracer.Factory {
                 .ifPresent(selection -> selection.complete(refused ? Outcome.CONNECTION_REFUSED : Outcome.UNREACHABLE));
     }
 
-    /** A call is sent; returns since when calls get no answer. Any thread may call this. */
+    /**
+     * Records that a call was sent, and returns the start of the current period without a response. Any thread may call
+     * this method.
+     */
     long sent() {
-        long since = silentNanos;
+        long since = unansweredSinceNanos;
         if (since == 0) {
             since = TIME.nanoTime();
-            silentNanos = since;
+            unansweredSinceNanos = since;
         }
         return since;
     }
 
-    /** Something arrives. Any thread may call this. */
-    void heard() {
-        silentNanos = 0;
+    /** Records that data has arrived. Any thread may call this method. */
+    void dataReceived() {
+        unansweredSinceNanos = 0;
     }
 
     /**
-     * A call ended on this side, without an answer. If nothing has arrived since it was sent, somebody may have
-     * forgotten the connection without closing it: then new calls go over another one, and those that run go on. Any
-     * thread may call this.
+     * Records that the client ended a call that had no response. If nothing has arrived since the call was sent, the
+     * connection may be half-open. New calls then use a new connection, while running calls continue on the old
+     * connection. Any thread may call this method.
      *
-     * @param since what {@link #sent} returned
-     * @param late whether the call ran into its deadline, so that silence counts at once
+     * @param since the result of {@link #sent}
+     * @param late whether the call exceeded its deadline, in which case there is no grace period
      */
     void unanswered(long since, boolean late) {
         helper.getSynchronizationContext().execute(() -> {
             long now = TIME.nanoTime();
-            boolean isLong = late || now - since >= SILENCE_NANOS;
-            if (!isLong || since != silentNanos || state != ConnectivityState.READY) {
+            boolean isLong = late || now - since >= UNRESPONSIVE_NANOS;
+            if (!isLong || since != unansweredSinceNanos || state != ConnectivityState.READY) {
                 return;
             }
-            if (since == doubtedNanos || now - renewedNanos >= KEPT_NANOS) {
+            if (since == suspectedNanos || now - renewedNanos >= MIN_RECONNECT_INTERVAL_NANOS) {
                 renewedNanos = now;
-                silentNanos = now;
+                unansweredSinceNanos = now;
                 close();
                 state = ConnectivityState.IDLE;
                 helper.refreshNameResolution();
                 balancer.publish();
             } else if (since != renewedNanos) {
-                doubtedNanos = now;
-                silentNanos = now;
+                suspectedNanos = now;
+                unansweredSinceNanos = now;
             }
         });
     }
 
-    /** Counts an attempt from here on: not every pick becomes a stream. */
+    /**
+     * Starts tracking an attempt. Tracking starts here instead of in the picker, because not every pick results in a
+     * stream.
+     */
     @Override
     public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
         GrpcCall call = GrpcCall.of(info.getCallOptions(), headers);
@@ -260,7 +273,7 @@ final class Connection extends ClientStreamTracer.Factory {
                 : new CallTracer(call, selection, info.getCallOptions().getDeadline(), this);
     }
 
-    /** Takes no new streams; those that run go on. */
+    /** Stops accepting new streams. Running streams continue. */
     void close() {
         state = ConnectivityState.SHUTDOWN;
         ready = null;

@@ -11,9 +11,9 @@ import io.rollcall.call.Deadline;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Binds the deadline of the call being served to the threads that serve it. Stateless. */
+/** Binds the deadline of an incoming call to the threads that handle the call. Stateless. */
 public final class DeadlineInterceptor implements ServerInterceptor {
-    /** The only one. */
+    /** The singleton instance. */
     public static final DeadlineInterceptor INSTANCE = new DeadlineInterceptor();
 
     private DeadlineInterceptor() {}

@@ -14,14 +14,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call, with all its attempts: what routes and hash strategies read of it, and the instances that it has had. The
- * interceptor puts it into the call's options, as gRPC tells a picker nothing about earlier attempts; so picks need no
- * object of their own.
+ * The routing attributes of one gRPC call and the instances that it has tried. The interceptor stores this object in
+ * the call options, because gRPC gives a picker no information about earlier attempts. Picks therefore need no
+ * allocation.
  *
- * <p><em>Concurrency:</em> threadsafe. Attempts may run at the same time, if gRPC hedges.
+ * <p><em>Concurrency:</em> thread-safe. Attempts may run concurrently if gRPC hedges.
  */
 public final class GrpcCall implements RequestContext {
-    /** What the caller states of the call beside its metadata. */
+    /** The call option for the hash key and routing attributes that the caller provides in addition to the metadata. */
     public static final CallOptions.Key<RequestContext> CONTEXT = CallOptions.Key.create("rollcall-context");
 
     static final CallOptions.Key<GrpcCall> KEY = CallOptions.Key.create("rollcall-call");
@@ -31,8 +31,11 @@ public final class GrpcCall implements RequestContext {
     private final MethodDescriptor<?, ?> method;
     private final @Nullable RequestContext stated;
     private final Context context = Context.current();
-    private final boolean hurried;
-    /** Written by each thread before it reads this, so that a pick needs no fence. */
+    private final boolean shortDeadline;
+    /**
+     * The metadata of the current attempt. The field need not be volatile, because each thread writes it before reading
+     * it.
+     */
     private @Nullable Metadata metadata;
 
     private volatile List<String> tried = List.of();
@@ -41,14 +44,18 @@ public final class GrpcCall implements RequestContext {
     private volatile boolean cancelled;
     private volatile @Nullable CallTracer answered;
 
-    /** @param hurried whether its deadline leaves too little time to say anything about the instance */
-    GrpcCall(MethodDescriptor<?, ?> method, CallOptions options, boolean hurried) {
+    /**
+     * Creates the state of a call.
+     *
+     * @param shortDeadline whether the deadline is too short to blame a timeout on the instance
+     */
+    GrpcCall(MethodDescriptor<?, ?> method, CallOptions options, boolean shortDeadline) {
         this.method = method;
         this.stated = options.getOption(CONTEXT);
-        this.hurried = hurried;
+        this.shortDeadline = shortDeadline;
     }
 
-    /** The call with these options, of which an attempt sends this metadata. */
+    /** Returns the call that is stored in {@code options}, and records the metadata of its current attempt. */
     static GrpcCall of(CallOptions options, Metadata sent) {
         GrpcCall call = Objects.requireNonNull(options.getOption(KEY), "The channel was not built by RollcallGrpc.");
         call.metadata = sent;
@@ -74,7 +81,9 @@ public final class GrpcCall implements RequestContext {
         return stated == null ? null : stated.key();
     }
 
-    /** Has {@code observer} follow the call with these options, if it is balanced: each attempt, with its instance. */
+    /**
+     * Notifies {@code observer} of the instance of each attempt. Does nothing if the call is not balanced by Rollcall.
+     */
     public static void observe(CallOptions options, Consumer<ServiceInstance> observer) {
         GrpcCall call = options.getOption(KEY);
         if (call != null) {
@@ -82,7 +91,7 @@ public final class GrpcCall implements RequestContext {
         }
     }
 
-    /** An attempt begins. The next one waits for a connection of its own, and is dropped by no earlier answer. */
+    /** Records the start of an attempt, and resets the state of the previous attempt. */
     void begin(ServiceInstance instance) {
         synchronized (this) {
             List<String> more = new ArrayList<>(tried);
@@ -98,7 +107,10 @@ public final class GrpcCall implements RequestContext {
         return tried.contains(instance);
     }
 
-    /** Whether it waits for {@code connection}, because it was the first to need it; once for each attempt. */
+    /**
+     * Makes this call wait for {@code connection}. Returns false if the current attempt has already opened a
+     * connection.
+     */
     boolean opens(Connection connection) {
         boolean isFirst = opened == null;
         if (isFirst) {
@@ -107,33 +119,36 @@ public final class GrpcCall implements RequestContext {
         return isFirst;
     }
 
-    /** What a pick returns if the connection that it opened is ready. */
+    /** Returns the pick result for the connection that this call opened, or null if that connection is not ready. */
     @Nullable
     PickResult opened() {
         Connection own = opened;
         return own == null ? null : own.ready();
     }
 
-    /** The caller gives up. */
+    /** Records that the caller cancelled the call. */
     void cancel() {
         cancelled = true;
     }
 
-    /** The instance of {@code attempt} answers: gRPC now drops other attempts. */
+    /** Records that {@code attempt} got a response, after which gRPC cancels the other attempts. */
     void answered(CallTracer attempt) {
         if (answered == null) {
             answered = attempt;
         }
     }
 
-    /** Whether an attempt was ended on this side; if not, a cancelled one was ended by a server that stops. */
+    /**
+     * Returns whether the client cancelled the attempt. Any other cancellation comes from a server that is shutting
+     * down.
+     */
     boolean hasDropped(CallTracer attempt) {
         CallTracer first = answered;
         return cancelled || context.isCancelled() || (first != null && first != attempt);
     }
 
-    boolean isHurried() {
-        return hurried;
+    boolean hasShortDeadline() {
+        return shortDeadline;
     }
 
     @Override

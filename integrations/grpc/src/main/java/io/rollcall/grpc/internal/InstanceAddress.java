@@ -10,26 +10,29 @@ import java.net.SocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Where an instance serves gRPC: one group of addresses for each instance, which it has as an attribute. */
+/** Converts an instance to a gRPC address group, which carries the instance as an attribute. */
 final class InstanceAddress {
     static final Attributes.Key<ServiceInstance> INSTANCE = Attributes.Key.create("rollcall-instance");
 
     private static final String GRPC = "grpc";
-    /** As other starters register the port in Consul, Eureka and Nacos. */
-    private static final String OF_OTHERS = "gRPC_port";
+    /** The metadata key under which other gRPC starters register the port in Consul, Eureka and Nacos. */
+    private static final String THIRD_PARTY_PORT = "gRPC_port";
 
     private static final String TLS_NAME = "tls.name";
 
     private InstanceAddress() {}
 
-    /** Whether the instance says which of its ports speaks gRPC. */
-    static boolean statesPort(ServiceInstance instance) {
-        return statedPort(instance) != null;
+    /** Returns whether the instance declares a gRPC port. */
+    static boolean declaresPort(ServiceInstance instance) {
+        return declaredPort(instance) != null;
     }
 
-    /** An unknown host is tried all the same, so that it fails as one that cannot be reached. */
+    /**
+     * Returns the address group of the instance. An unknown host yields an unresolved address, so that the instance is
+     * reported as unreachable.
+     */
     static EquivalentAddressGroup of(ServiceInstance instance, List<InetAddress> known) {
-        Integer stated = statedPort(instance);
+        Integer stated = declaredPort(instance);
         Attributes.Builder attributes = Attributes.newBuilder().set(INSTANCE, instance);
         String name = instance.metadata(TLS_NAME);
         if (name != null) {
@@ -44,8 +47,8 @@ final class InstanceAddress {
         return new EquivalentAddressGroup(addresses, attributes.build());
     }
 
-    private static @Nullable Integer statedPort(ServiceInstance instance) {
-        String other = instance.metadata(OF_OTHERS);
+    private static @Nullable Integer declaredPort(ServiceInstance instance) {
+        String other = instance.metadata(THIRD_PARTY_PORT);
         try {
             Integer own = instance.port(GRPC);
             return own != null || other == null
@@ -54,7 +57,7 @@ final class InstanceAddress {
                             .metadata(Metadata.PORT_PREFIX + GRPC, other)
                             .build()
                             .port(GRPC);
-        } catch (IllegalArgumentException e) { // Not a port: as if it were not there.
+        } catch (IllegalArgumentException e) { // Ignore an invalid port.
             return null;
         }
     }

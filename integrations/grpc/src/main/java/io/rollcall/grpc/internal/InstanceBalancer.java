@@ -24,14 +24,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a channel's connections, one for each instance that Rollcall has chosen. What has left the list gets no new
- * call; its streams go on.
+ * Manages a channel's connections, one per instance. An instance that is removed receives no new calls, but its running
+ * streams continue.
  *
  * <p><em>Concurrency:</em> runs in the channel's synchronization context.
  */
 final class InstanceBalancer extends LoadBalancer {
-    private static final long PAUSE_MILLIS = 1_000;
-    /** For each connection, so that few share one: a pick would search it, by branches that no processor predicts. */
+    private static final long REPICK_DELAY_MILLIS = 1_000;
+    /**
+     * The number of hash buckets per connection. A sparse table avoids collisions, which cause branch mispredictions in
+     * picks.
+     */
     private static final int SLOTS = 8;
 
     private final Helper channel;
@@ -44,15 +47,17 @@ final class InstanceBalancer extends LoadBalancer {
     private boolean isShutDown;
 
     /**
-     * @param channel receives the pickers
-     * @param helper makes the connections; if it checks their health, its pickers would copy each result
+     * Creates the load balancer of one channel.
+     *
+     * @param channel receives the pickers directly, because a health-checking helper would copy every pick result
+     * @param helper creates the subchannels
      */
     InstanceBalancer(Helper channel, Helper helper) {
         this.channel = channel;
         this.helper = helper;
     }
 
-    /** Rollcall has its reasons for an empty list, and calls for which there is no instance say them. */
+    /** Accepts empty address lists, so that calls fail with Rollcall's explanation of why there is no instance. */
     @Override
     public boolean canHandleEmptyAddressListFromNameResolution() {
         return true;
@@ -62,7 +67,7 @@ final class InstanceBalancer extends LoadBalancer {
     public Status acceptResolvedAddresses(ResolvedAddresses resolved) {
         DiscoveredService from = resolved.getAttributes().get(ServiceResolver.SERVICE);
         if (from == null) {
-            Status status = Status.UNAVAILABLE.withDescription("The load balancing policy rollcall does not know "
+            Status status = Status.UNAVAILABLE.withDescription("The load balancing policy rollcall cannot be used for "
                     + helper.getAuthority() + " (expected: a channel to rollcall:///NAME).");
             handleNameResolutionError(status);
             return status;
@@ -91,7 +96,7 @@ final class InstanceBalancer extends LoadBalancer {
         return Status.OK;
     }
 
-    /** What was known stays in use. */
+    /** Fails calls only if no instances have been resolved yet. Otherwise the last known instances stay in use. */
     @Override
     public void handleNameResolutionError(Status error) {
         if (service == null) {
@@ -99,7 +104,7 @@ final class InstanceBalancer extends LoadBalancer {
         }
     }
 
-    /** Somebody wants the channel to connect before there is a call, maybe before there is a list. */
+    /** Connects before the first call. If the instances are not known yet, connects as soon as they are. */
     @Override
     public void requestConnection() {
         connectsSoon = connections.isEmpty();
@@ -109,12 +114,14 @@ final class InstanceBalancer extends LoadBalancer {
             if (chosen != null) {
                 chosen.request();
             }
-        } catch (RuntimeException e) { // Such as NoInstanceException. The next call will say so.
+        } catch (RuntimeException e) { // The next call reports the problem, such as a missing instance.
             publishLater();
         }
     }
 
-    /** Has all calls that wait pick anew: once for all changes that are known by then, since there may be many. */
+    /**
+     * Publishes a new picker, which makes all waiting calls pick again. Multiple pending changes result in one update.
+     */
     void publish() {
         if (!publishes) {
             publishes = true;
@@ -137,9 +144,9 @@ final class InstanceBalancer extends LoadBalancer {
     }
 
     /**
-     * A call broke: by its connection, or because the caller has closed the channel, which is not the instance's fault.
-     * Then gRPC may end calls first, and tell this balancer in the step after the present one. Any thread may call
-     * this.
+     * Reports a call that failed because its connection was closed. The failure does not count against the instance if
+     * the application closed the channel. The report is deferred by one step, because gRPC may fail calls before it
+     * shuts down this balancer. Any thread may call this method.
      */
     void broken(Selection call) {
         SynchronizationContext context = helper.getSynchronizationContext();
@@ -148,8 +155,8 @@ final class InstanceBalancer extends LoadBalancer {
     }
 
     /**
-     * Does the same a second later, for calls that wait although there is no instance: no change may follow that would
-     * wake them. Any thread may call this.
+     * Publishes a new picker after one second. This wakes waiting calls even if no change occurs. Any thread may call
+     * this method.
      */
     void publishLater() {
         helper.getSynchronizationContext().execute(() -> {
@@ -157,7 +164,7 @@ final class InstanceBalancer extends LoadBalancer {
                 later = helper.getSynchronizationContext()
                         .schedule(
                                 this::publish,
-                                PAUSE_MILLIS,
+                                REPICK_DELAY_MILLIS,
                                 TimeUnit.MILLISECONDS,
                                 helper.getScheduledExecutorService());
             }

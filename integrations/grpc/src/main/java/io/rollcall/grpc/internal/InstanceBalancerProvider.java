@@ -4,12 +4,14 @@ import io.grpc.LoadBalancer;
 import io.grpc.LoadBalancerProvider;
 import io.grpc.protobuf.services.HealthCheckingLoadBalancerUtil;
 
-/** The load balancing policy {@value #POLICY}, which grpc-java finds through {@code ServiceLoader}. Stateless. */
+/**
+ * Provides the {@value #POLICY} load balancing policy, which grpc-java finds through {@code ServiceLoader}. Stateless.
+ */
 public final class InstanceBalancerProvider extends LoadBalancerProvider {
-    /** The policy's name. */
+    /** The name of the policy. */
     public static final String POLICY = "rollcall";
 
-    /** Created by grpc-java. */
+    /** Creates the provider. Called by grpc-java. */
     public InstanceBalancerProvider() {}
 
     @Override
@@ -27,7 +29,7 @@ public final class InstanceBalancerProvider extends LoadBalancerProvider {
         return POLICY;
     }
 
-    /** With gRPC's own health checks, for channels that ask for them, if the application has grpc-services. */
+    /** Creates a load balancer. If grpc-services is on the class path, it supports gRPC's client-side health checks. */
     @Override
     public LoadBalancer newLoadBalancer(LoadBalancer.Helper channel) {
         LoadBalancer.Factory balancers = new LoadBalancer.Factory() {

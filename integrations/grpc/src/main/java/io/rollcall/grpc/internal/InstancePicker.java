@@ -15,14 +15,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks Rollcall for an instance for each attempt of a call. If the chosen one is connected, which is the rule, that
- * takes neither a lock nor garbage. If not, the first such call opens the connection and waits for it, a little; for
- * others Rollcall chooses again, and they wait only while no instance that they may go to is connected.
+ * Picks an instance for each attempt of a call. If the chosen instance is connected, the pick takes no lock and
+ * allocates nothing. Otherwise the first call opens the connection and waits briefly for it. Other calls choose again,
+ * and they wait only if no eligible instance is connected.
  *
- * <p>Never blocks, for a channel has a picker only once there is a list, and never throws. Threadsafe.
+ * <p>The picker never throws. It never blocks either, because it is created only after the instances are known.
+ * Thread-safe.
  */
 final class InstancePicker extends SubchannelPicker {
-    /** How many instances a pick considers. */
+    /** The maximum number of times that one pick asks the load balancing strategy. */
     private static final int MAX_CHOICES = 10;
 
     private final InstanceBalancer balancer;
@@ -30,7 +31,9 @@ final class InstancePicker extends SubchannelPicker {
     private final Map<String, Connection> connections;
 
     /**
-     * @param connections by the instance's id; a HashMap that nobody changes, as it is quicker than an immutable one
+     * Creates a picker.
+     *
+     * @param connections the connections by instance ID; an unchanging HashMap, which is faster than {@code Map.copyOf}
      */
     InstancePicker(InstanceBalancer balancer, DiscoveredService service, Map<String, Connection> connections) {
         this.balancer = balancer;
@@ -51,13 +54,13 @@ final class InstancePicker extends SubchannelPicker {
             PickResult ready = connection == null || call.hasTried(chosen.id()) ? null : connection.ready();
             return ready == null ? pickOther(call, chosen) : ready;
         } catch (RuntimeException e) {
-            // Such as NoInstanceException. If it left this method, the channel would be useless for good.
+            // An exception that escapes from a picker would permanently break the channel.
             balancer.publishLater();
             return PickResult.withError(unavailable(e.getMessage(), e));
         }
     }
 
-    /** For a call whose chosen instance is not connected, or has had an attempt of it. */
+    /** Picks again because the chosen instance is not connected or was already tried by this call. */
     private PickResult pickOther(GrpcCall call, ServiceInstance first) {
         ServiceInstance chosen = first;
         boolean connectsSoon = false;
@@ -78,14 +81,14 @@ final class InstancePicker extends SubchannelPicker {
         return connectsSoon ? await() : search(call);
     }
 
-    /** Whether the call now waits for this connection. If not, it may still be of use to others. */
+    /** Starts connecting, and returns whether this call should wait for the connection. */
     private static boolean opens(GrpcCall call, Connection connection) {
         boolean isFirst = connection.state() == IDLE && call.opens(connection);
         connection.request();
         return isFirst;
     }
 
-    /** In all instances that the call may go to: some strategies choose the same one each time. */
+    /** Searches all eligible instances, because some strategies always choose the same instance. */
     private PickResult search(GrpcCall call) {
         PickResult untried = search(call, connection -> !connection.isTriedBy(call));
         PickResult found = untried == null ? search(call, connection -> true) : untried;
@@ -101,14 +104,16 @@ final class InstancePicker extends SubchannelPicker {
                 : PickResult.withError(failed.failure());
     }
 
-    /** Whether an instance that is not in the channel's list follows, maybe as soon as its host is looked up. */
+    /**
+     * Returns whether an eligible instance serves gRPC. Such an instance joins the channel once its host is resolved.
+     */
     private boolean speaksGrpc(GrpcCall call) {
-        return service.instances().stream().noneMatch(InstanceAddress::statesPort)
-                || service.choose(call, instance -> !InstanceAddress.statesPort(instance))
+        return service.instances().stream().noneMatch(InstanceAddress::declaresPort)
+                || service.choose(call, instance -> !InstanceAddress.declaresPort(instance))
                         .isPresent();
     }
 
-    /** Null if none of them is connected, or will be soon. */
+    /** Picks among the matching connections. Returns null if none of them is ready or about to be ready. */
     private @Nullable PickResult search(GrpcCall call, Predicate<Connection> among) {
         Connection connected = find(call, among.and(connection -> connection.ready() != null));
         PickResult ready = connected == null ? null : connected.ready();
@@ -136,15 +141,18 @@ final class InstancePicker extends SubchannelPicker {
         return PickResult.withNoResult();
     }
 
-    /** gRPC writes a cause with its stack into messages, which only helps if it is a mistake in code. */
+    /**
+     * Returns an UNAVAILABLE status. The cause is attached only if it is unexpected, because gRPC prints its stack
+     * trace in messages.
+     */
     static Status unavailable(@Nullable String reason, Throwable cause) {
         Status status = Status.UNAVAILABLE.withDescription(reason);
         return cause instanceof RollcallException ? status : status.withCause(cause);
     }
 
     private Status noPort() {
-        return Status.UNAVAILABLE.withDescription("None of the instances of " + service.name()
-                + " that may take the call states a port for gRPC, as others do. Next: have the policy require"
-                + " port.grpc.");
+        return Status.UNAVAILABLE.withDescription("No eligible instance of " + service.name()
+                + " declares a gRPC port, although other instances do. Next: require the metadata port.grpc in the"
+                + " service's policy.");
     }
 }

@@ -15,35 +15,41 @@ import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 
 /**
- * The addresses of a service's hosts, by their names. An address holds until DNS gives another: a look-up that fails
- * changes nothing.
+ * A cache of the DNS addresses of a service's hosts. If a lookup fails, the previous addresses stay in use.
  *
- * <p><em>Concurrency:</em> the channel's synchronization context guards the fields. Look-ups block, each for up to a
- * minute, so the executor runs several at a time, and no thread for each of a thousand names.
+ * <p><em>Concurrency:</em> the channel's synchronization context guards the fields. A lookup can block for up to a
+ * minute, so a bounded number of lookups run concurrently on the executor.
  */
 class KnownHosts {
-    private static final int LOOKUPS = 64;
-    /** What Java never asks DNS for: four bytes, or anything with a colon that begins like IPv6. */
+    private static final int MAX_LOOKUPS = 64;
+    /** Matches IPv4 and IPv6 literals, which Java resolves without DNS. */
     private static final Pattern LITERAL =
             Pattern.compile("((25[0-5]|2[0-4]\\d|1\\d\\d|\\d?\\d)(\\.(?!$)|$)){4}|[0-9A-Fa-f]*:.*");
 
     private final Executor context;
     private final Executor lookups;
     private final Runnable found;
-    /** An empty list for a name that DNS does not know. */
+    /** The addresses by host name. The list is empty for a host that has never been resolved. */
     private final Map<String, List<InetAddress>> known = new HashMap<>();
 
     private final Set<String> running = new HashSet<>();
     private final Queue<String> waiting = new ArrayDeque<>();
 
-    /** @param found runs in the context after each look-up */
+    /**
+     * Creates an empty cache.
+     *
+     * @param found runs in the synchronization context after each lookup
+     */
     KnownHosts(Executor context, Executor lookups, Runnable found) {
         this.context = context;
         this.lookups = lookups;
         this.found = found;
     }
 
-    /** Nothing while the first look-up runs; an empty list if DNS has never known the host. */
+    /**
+     * Returns the addresses of {@code host}, or an empty Optional during the first lookup. The list is empty if the
+     * host has never been resolved.
+     */
     Optional<List<InetAddress>> of(String host) {
         return Optional.ofNullable(known.get(host));
     }
@@ -56,7 +62,10 @@ class KnownHosts {
         return List.of().equals(known.get(host));
     }
 
-    /** Looks up these hosts, new ones first and unknown ones last, and forgets others. */
+    /**
+     * Resolves the given hosts and evicts all other hosts. New hosts are resolved first, and previously unknown hosts
+     * last.
+     */
     void lookUp(Set<String> hosts) {
         known.keySet().retainAll(hosts);
         waiting.clear();
@@ -71,9 +80,12 @@ class KnownHosts {
         begin();
     }
 
-    /** Names that had no address the last time leave room for others, since DNS may be slow to say so again. */
+    /**
+     * Starts the waiting lookups. Previously unknown hosts may use only 50% of the slots, because their lookups can be
+     * slow.
+     */
     private void begin() {
-        while (!waiting.isEmpty() && running.size() < (isUnknown(waiting.element()) ? LOOKUPS / 2 : LOOKUPS)) {
+        while (!waiting.isEmpty() && running.size() < (isUnknown(waiting.element()) ? MAX_LOOKUPS / 2 : MAX_LOOKUPS)) {
             String host = waiting.remove();
             running.add(host);
             lookups.execute(() -> {
@@ -86,7 +98,7 @@ class KnownHosts {
     private void found(String host, List<InetAddress> now) {
         running.remove(host);
         List<InetAddress> before = known.get(host);
-        // DNS often gives the same addresses in another order.
+        // DNS often returns the same addresses in a different order.
         if (before == null || (!now.isEmpty() && !Set.copyOf(now).equals(Set.copyOf(before)))) {
             known.put(host, now);
         }
@@ -94,7 +106,7 @@ class KnownHosts {
         found.run();
     }
 
-    /** Blocks. */
+    /** Resolves {@code host} with a blocking lookup. Returns an empty list on failure. */
     List<InetAddress> ask(String host) {
         try {
             return List.of(InetAddress.getAllByName(host));

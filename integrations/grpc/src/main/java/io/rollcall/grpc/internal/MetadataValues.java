@@ -8,16 +8,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Metadata as headers: several values are joined by commas, and binary ones are in Base64. */
+/**
+ * Reads and writes gRPC metadata like HTTP headers. Multiple values are joined with commas, and binary values are
+ * Base64-encoded.
+ */
 public final class MetadataValues {
     private static final Pattern NAME = Pattern.compile("[0-9a-z_.-]+");
 
-    /** Only policies and the SDK name them, so there are few. */
+    /** A cache of metadata keys. It stays small, because the names come only from policies and from Rollcall itself. */
     private static final Map<String, Metadata.Key<String>> KEYS = new ConcurrentHashMap<>();
 
     private MetadataValues() {}
 
-    /** @param name in lower case; if gRPC permits no such name, there is no value */
+    /**
+     * Returns the value of a metadata entry, or null if the entry is absent or the name is invalid.
+     *
+     * @param name the key in lower case
+     */
     public static @Nullable String get(Metadata metadata, String name) {
         if (name.endsWith(Metadata.BINARY_HEADER_SUFFIX)) {
             byte[] value = metadata.get(Metadata.Key.of(name, Metadata.BINARY_BYTE_MARSHALLER));
@@ -28,7 +35,7 @@ public final class MetadataValues {
         return values == null ? null : joined(values.iterator());
     }
 
-    /** Adds a text, unless gRPC permits no such name, or only bytes under it. */
+    /** Adds a string value. Does nothing if {@code name} is not a valid key for ASCII metadata. */
     public static void put(Metadata metadata, String name, String value) {
         Metadata.Key<String> key = name.endsWith(Metadata.BINARY_HEADER_SUFFIX) ? null : key(name);
         if (key != null) {

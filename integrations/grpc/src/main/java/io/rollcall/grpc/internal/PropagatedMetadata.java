@@ -14,11 +14,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Metadata that a call takes from the request being served, such as its lane. A server keeps it in gRPC's context,
- * which follows a handler's work to other threads if the handler asks for that. Threadsafe.
+ * Propagates metadata from an incoming call to outgoing calls. The values are stored in gRPC's context, which a handler
+ * can pass on to other threads. Thread-safe.
  */
 public final class PropagatedMetadata implements ServerInterceptor {
-    /** The metadata, by name, of a call that is made while another request is served than one of gRPC. */
+    /** The call option for metadata that is propagated from a non-gRPC request, such as an HTTP request. */
     public static final CallOptions.Key<Map<String, String>> STATED = CallOptions.Key.create("rollcall-propagated");
 
     private static final Context.Key<Map<String, String>> SERVED =
@@ -26,7 +26,11 @@ public final class PropagatedMetadata implements ServerInterceptor {
 
     private final List<String> names;
 
-    /** @throws IllegalArgumentException if gRPC permits no such name, or only bytes under it */
+    /**
+     * Creates an interceptor that propagates the named metadata.
+     *
+     * @throws IllegalArgumentException if a name is not a valid key for ASCII metadata
+     */
     public PropagatedMetadata(String... names) {
         this.names = Arrays.stream(names)
                 .map(name ->
@@ -47,7 +51,7 @@ public final class PropagatedMetadata implements ServerInterceptor {
         return serve(served, call, headers, next);
     }
 
-    /** Serves a call whose handler's own calls take {@code values}. */
+    /** Starts serving a call, and propagates {@code values} to the handler's outgoing calls. */
     public static <Q, R> ServerCall.Listener<Q> serve(
             Map<String, String> values, ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         return values.isEmpty()
@@ -55,13 +59,13 @@ public final class PropagatedMetadata implements ServerInterceptor {
                 : Contexts.interceptCall(Context.current().withValue(SERVED, values), call, headers, next);
     }
 
-    /** What a call takes that this thread makes. */
+    /** Returns the metadata to propagate to a call that the current thread makes. */
     static Map<String, String> of(CallOptions options) {
         @Nullable Map<String, String> stated = options.getOption(STATED);
         return stated == null ? SERVED.get() : stated;
     }
 
-    /** Adds {@code values} to the metadata of a call, except for names that it has. */
+    /** Adds {@code values} to the metadata of a call, without overriding existing entries. */
     static void add(Map<String, String> values, Metadata sent) {
         values.forEach((name, value) -> {
             if (MetadataValues.get(sent, name) == null) {

@@ -20,20 +20,22 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a channel the instances of a service, first and after each change. It sends no service config, which would
- * replace the user's own. If no instance states a port for gRPC, but the service {@code grpc-NAME} has instances, as a
- * starter for Consul registers them, it tells those.
+ * Provides a channel with the instances of a service, initially and after each change. The resolver provides no service
+ * config, because that would replace the user's config.
  *
- * <p>A list waits a moment for the names of its hosts, and then goes without those that are not looked up yet.
+ * <p>If no instance declares a gRPC port, the resolver uses the instances of the service {@code grpc-NAME} if there are
+ * any. A gRPC starter for Consul registers servers under that name.
+ *
+ * <p>An update waits up to 100 ms for DNS lookups. Hosts that are still unresolved follow in a later update.
  *
  * <p><em>Concurrency:</em> the channel's synchronization context guards the fields.
  */
 final class ServiceResolver extends NameResolver {
-    /** The service whose instances a channel received. */
+    /** The attribute that holds the service to which the resolved instances belong. */
     static final Attributes.Key<DiscoveredService> SERVICE = Attributes.Key.create("rollcall-service");
 
     private static final String SECOND_SERVICE = "grpc-";
-    private static final long PATIENCE_MILLIS = 100;
+    private static final long DNS_WAIT_MILLIS = 100;
 
     private final Rollcall rollcall;
     private final DiscoveredService service;
@@ -54,10 +56,10 @@ final class ServiceResolver extends NameResolver {
         this.source = service;
         this.args = args;
         Executor lookups = Objects.requireNonNullElse(args.getOffloadExecutor(), Runnable::run);
-        this.hosts = new KnownHosts(this::inContext, lookups, this::tellSoon);
+        this.hosts = new KnownHosts(this::inContext, lookups, this::publishSoon);
     }
 
-    /** The host that servers see, and the name that certificates are expected to have. */
+    /** Returns the authority that servers see and that certificates must match. */
     @Override
     public String getServiceAuthority() {
         return service.name().replaceAll("[@:]", "-");
@@ -70,7 +72,10 @@ final class ServiceResolver extends NameResolver {
         refresh();
     }
 
-    /** A host may have another address after a connection has ended. Once for all that end at the same time. */
+    /**
+     * Resolves the hosts again, because an address may have changed after a connection closed. Concurrent refreshes are
+     * merged.
+     */
     @Override
     public void refresh() {
         if (!refreshes) {
@@ -84,11 +89,11 @@ final class ServiceResolver extends NameResolver {
         refreshes = false;
         List<ServiceInstance> all = service.instances();
         List<ServiceInstance> stating =
-                all.stream().filter(InstanceAddress::statesPort).toList();
+                all.stream().filter(InstanceAddress::declaresPort).toList();
         if (!stating.isEmpty()) {
-            lookUp(service, stating); // The others do not speak gRPC.
+            lookUp(service, stating); // The other instances do not serve gRPC.
         } else if (second == null) {
-            followSecond();
+            watchSecond();
         } else if (ofSecond.isEmpty()) {
             lookUp(service, all);
         } else {
@@ -96,7 +101,7 @@ final class ServiceResolver extends NameResolver {
         }
     }
 
-    private void followSecond() {
+    private void watchSecond() {
         DiscoveredService other = rollcall.service(SECOND_SERVICE + service.name());
         second = other;
         Runnable changed = () -> {
@@ -111,33 +116,36 @@ final class ServiceResolver extends NameResolver {
         source = from;
         instances = all.stream().filter(ServiceResolver::takesCalls).toList();
         hosts.lookUp(instances.stream().map(ServiceInstance::host).collect(Collectors.toSet()));
-        tellSoon();
+        publishSoon();
     }
 
-    private void tellSoon() {
+    private void publishSoon() {
         if (hosts.isComplete()) {
-            tell();
+            publish();
         } else if (later == null || !later.isPending()) {
             later = args.getSynchronizationContext()
                     .schedule(
-                            () -> inContext(this::tell),
-                            PATIENCE_MILLIS,
+                            () -> inContext(this::publish),
+                            DNS_WAIT_MILLIS,
                             TimeUnit.MILLISECONDS,
                             args.getScheduledExecutorService());
         }
     }
 
-    private void tell() {
+    private void publish() {
         List<EquivalentAddressGroup> addresses = instances.stream()
                 .flatMap(instance ->
                         hosts.of(instance.host()).map(known -> InstanceAddress.of(instance, known)).stream())
                 .toList();
         if (!addresses.isEmpty() || instances.isEmpty()) {
-            tell(StatusOr.fromValue(addresses));
+            publish(StatusOr.fromValue(addresses));
         }
     }
 
-    /** Rollcall chooses no others, but gRPC's own policies would. */
+    /**
+     * Returns whether the instance accepts calls. The filter is needed for gRPC's built-in policies, which ignore
+     * status and weight.
+     */
     private static boolean takesCalls(ServiceInstance instance) {
         InstanceStatus status = instance.status();
         return instance.weight() > 0 && (status == InstanceStatus.UP || status == InstanceStatus.DRAINING);
@@ -147,10 +155,10 @@ final class ServiceResolver extends NameResolver {
         refreshes = false;
         Status status = InstancePicker.unavailable(
                 "The instances of " + service.name() + " are not known: " + failure.getMessage(), failure);
-        tell(StatusOr.fromStatus(status));
+        publish(StatusOr.fromStatus(status));
     }
 
-    private void tell(StatusOr<List<EquivalentAddressGroup>> addresses) {
+    private void publish(StatusOr<List<EquivalentAddressGroup>> addresses) {
         if (listener != null) {
             listener.onResult2(ResolutionResult.newBuilder()
                     .setAddressesOrError(addresses)
@@ -159,7 +167,10 @@ final class ServiceResolver extends NameResolver {
         }
     }
 
-    /** Runs it unless this is shut down. An exception that left it would end the channel for good. */
+    /**
+     * Runs {@code step} in the synchronization context unless the resolver is shut down. Exceptions are caught, because
+     * they would permanently break the channel.
+     */
     private void inContext(Runnable step) {
         args.getSynchronizationContext().execute(() -> {
             if (listener != null) {

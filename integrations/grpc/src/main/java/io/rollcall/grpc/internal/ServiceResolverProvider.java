@@ -7,17 +7,17 @@ import java.net.URI;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves targets such as {@code rollcall:///greeter}. grpc-java finds it through {@code ServiceLoader}, and each
- * channel hands it the {@link Rollcall} to ask, so that a process may have several. Stateless.
+ * Resolves targets such as {@code rollcall:///greeter}. grpc-java finds this provider through {@code ServiceLoader}.
+ * Each channel passes its {@link Rollcall} as an argument, so a process can use several of them. Stateless.
  */
 public final class ServiceResolverProvider extends NameResolverProvider {
-    /** The scheme of targets. */
+    /** The URI scheme of channel targets. */
     public static final String SCHEME = "rollcall";
 
-    /** The argument of a channel that says whom to ask. */
+    /** The name resolver argument that holds the channel's {@link Rollcall}. */
     public static final NameResolver.Args.Key<Rollcall> ROLLCALL = NameResolver.Args.Key.create(SCHEME);
 
-    /** Created by grpc-java. */
+    /** Creates the provider. Called by grpc-java. */
     public ServiceResolverProvider() {}
 
     @Override
@@ -25,7 +25,7 @@ public final class ServiceResolverProvider extends NameResolverProvider {
         return true;
     }
 
-    /** The lowest: a target without a scheme, as other libraries have them, is never ours. */
+    /** Returns the lowest priority, so that targets without a scheme are left to other resolvers. */
     @Override
     protected int priority() {
         return 0;
@@ -48,7 +48,7 @@ public final class ServiceResolverProvider extends NameResolverProvider {
         Rollcall rollcall = args.getArg(ROLLCALL);
         if (rollcall == null) {
             throw new IllegalArgumentException("target: " + target + " (expected: a channel that has a Rollcall). Next:"
-                    + " build it by RollcallGrpc.channel(rollcall, \"" + path.substring(1)
+                    + " create the channel with RollcallGrpc.channel(rollcall, \"" + path.substring(1)
                     + "\"), or pass its builder to RollcallGrpc.balance(builder, rollcall). With Spring Boot, add"
                     + " rollcall-spring-boot-starter, and do not set rollcall.enabled=false.");
         }

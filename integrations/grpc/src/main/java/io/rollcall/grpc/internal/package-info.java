@@ -1,7 +1,7 @@
 /**
- * What grpc-java's channels call: {@link io.rollcall.grpc.internal.ServiceResolver} brings the instances,
- * {@link io.rollcall.grpc.internal.InstanceBalancer} connects to them, and
- * {@link io.rollcall.grpc.internal.InstancePicker} asks Rollcall for each call.
+ * The name resolver and load balancer for grpc-java. {@link io.rollcall.grpc.internal.ServiceResolver} provides the
+ * instances, {@link io.rollcall.grpc.internal.InstanceBalancer} connects to them, and {@link
+ * io.rollcall.grpc.internal.InstancePicker} picks an instance for each call.
  */
 @NullMarked
 package io.rollcall.grpc.internal;

@@ -12,8 +12,8 @@ import org.springframework.grpc.client.GrpcChannelBuilderCustomizer;
 import org.springframework.grpc.client.interceptor.DefaultDeadlineSetupClientInterceptor;
 
 /**
- * Has Rollcall balance the channels to its targets. The service config that the properties state is kept, with its
- * retries; a load balancing policy in it holds. Threadsafe.
+ * Configures Spring Boot's channels with a {@code rollcall:} target to use Rollcall. The service config from the
+ * properties is kept, including its retries and any load balancing policy. Thread-safe.
  */
 class BalancedChannels<B extends ManagedChannelBuilder<B>> implements GrpcChannelBuilderCustomizer<B> {
     private final Rollcall rollcall;
@@ -26,7 +26,11 @@ class BalancedChannels<B extends ManagedChannelBuilder<B>> implements GrpcChanne
         this.environment = environment;
     }
 
-    /** @param name of the channel in the properties, or its target */
+    /**
+     * Configures the channel if its target uses the {@code rollcall} scheme.
+     *
+     * @param name the channel's name in the properties, or its target
+     */
     @Override
     public void customize(String name, B builder) {
         Map<String, Channel> channels = properties.getChannel();
@@ -37,7 +41,8 @@ class BalancedChannels<B extends ManagedChannelBuilder<B>> implements GrpcChanne
             Channel settings = channel == null ? channels.getOrDefault("default", new Channel()) : channel;
             Duration deadline = settings.getDefault().getDeadline();
             if (deadline != null && deadline.toMillis() > 0) {
-                // Boot's own comes too late: the call has the deadline of the request being served by then.
+                // Spring Boot's own interceptor runs too late, after the deadline of the incoming request has been
+                // applied.
                 builder.intercept(new DefaultDeadlineSetupClientInterceptor(deadline));
             }
         }

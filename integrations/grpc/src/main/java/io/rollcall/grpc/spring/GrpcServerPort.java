@@ -14,9 +14,9 @@ import org.springframework.grpc.server.lifecycle.GrpcServerShutdownEvent;
 import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
 
 /**
- * The ports of the web server, if there is one, and that of Boot's gRPC server.
+ * Provides the ports of Spring Boot's gRPC server and of the web server, if there is one.
  *
- * <p><em>Concurrency:</em> the port is written by the thread that starts the context, and read by any.
+ * <p><em>Concurrency:</em> the thread that starts the context writes the port, and any thread may read it.
  */
 final class GrpcServerPort implements ListeningPorts {
     private final ObjectProvider<ListeningPorts> all;
@@ -24,7 +24,11 @@ final class GrpcServerPort implements ListeningPorts {
     private final ObjectProvider<RollcallRegistration> registration;
     private volatile int port;
 
-    /** @param all this bean among them */
+    /**
+     * Creates the port provider.
+     *
+     * @param all all {@code ListeningPorts} beans, including this one
+     */
     GrpcServerPort(
             ObjectProvider<ListeningPorts> all,
             GrpcServerProperties server,
@@ -34,7 +38,7 @@ final class GrpcServerPort implements ListeningPorts {
         this.registration = registration;
     }
 
-    /** A server for calls within the process has no port. */
+    /** Records the server's port. An in-process server has no port and is ignored. */
     @EventListener
     void started(GrpcServerStartedEvent event) {
         if (event.getPort() > 0) {
@@ -42,7 +46,9 @@ final class GrpcServerPort implements ListeningPorts {
         }
     }
 
-    /** Boot is about to stop the server, before all else: it waits until callers know. */
+    /**
+     * Drains and deregisters the instance before Spring Boot stops the gRPC server, which it stops before other beans.
+     */
     @EventListener
     void stopping(GrpcServerShutdownEvent event) {
         if (event.getServer().getPort() > 0) {
@@ -75,7 +81,7 @@ final class GrpcServerPort implements ListeningPorts {
         return web().main() == 0 ? ssl.getBundle() != null && !Boolean.FALSE.equals(ssl.getEnabled()) : web().secure();
     }
 
-    /** With the port as {@code instance.port("grpc")} reads it. */
+    /** Returns the web server's metadata plus the gRPC port, which {@code instance.port("grpc")} reads. */
     @Override
     public Map<String, String> actuator() {
         Map<String, String> metadata = new HashMap<>(web().actuator());

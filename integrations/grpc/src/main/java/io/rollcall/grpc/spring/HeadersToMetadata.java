@@ -8,7 +8,7 @@ import io.grpc.MethodDescriptor;
 import io.rollcall.grpc.internal.PropagatedMetadata;
 import io.rollcall.spring.internal.propagation.PropagatedHeaders;
 
-/** Calls take the propagated headers of the request being served, such as its lane, as metadata. Stateless. */
+/** Copies the propagated headers of the incoming request to the metadata of outgoing gRPC calls. Stateless. */
 enum HeadersToMetadata implements ClientInterceptor {
     INSTANCE;
 

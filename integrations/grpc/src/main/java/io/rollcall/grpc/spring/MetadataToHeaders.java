@@ -11,8 +11,8 @@ import io.rollcall.spring.internal.propagation.PropagatedHeaders;
 import java.util.List;
 
 /**
- * Balanced calls that a handler makes, by gRPC or HTTP, take the propagated headers from the metadata of the call that
- * it serves. Threadsafe.
+ * Reads the propagated headers from the metadata of an incoming call, and passes them to the handler's outgoing gRPC
+ * and HTTP calls. Thread-safe.
  */
 record MetadataToHeaders(PropagatedHeaders.Names names) implements ServerInterceptor {
     @Override

@@ -12,7 +12,7 @@ import io.micrometer.observation.ObservationRegistry;
 import io.rollcall.grpc.internal.GrpcCall;
 import io.rollcall.model.ServiceInstance;
 
-/** Adds to the observation of a balanced call which instance serves it: the one of the last attempt. Threadsafe. */
+/** Adds the instance of the last attempt to the Micrometer observation of a balanced call. Thread-safe. */
 record ObservedInstance(ObservationRegistry observations) implements ClientInterceptor {
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {

@@ -13,7 +13,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.grpc.client.GrpcChannelBuilderCustomizer;
 
 /**
- * Balances Boot's channels whose target is {@code rollcall:///NAME}:
+ * Load-balances Spring Boot's gRPC channels whose target is {@code rollcall:///NAME}. For example:
  *
  * <pre>{@code
  * spring.grpc.client.channel.greeter.target: rollcall:///greeter
@@ -24,7 +24,7 @@ import org.springframework.grpc.client.GrpcChannelBuilderCustomizer;
 @ConditionalOnSingleCandidate(Rollcall.class)
 final class RollcallGrpcClientAutoConfiguration {
 
-    /** After Boot's own customizers, which set {@code round_robin}. */
+    /** Runs after Spring Boot's customizers, which set the {@code round_robin} policy. */
     @Bean
     <B extends ManagedChannelBuilder<B>> GrpcChannelBuilderCustomizer<B> rollcallChannels(
             Rollcall rollcall, GrpcClientProperties properties, Environment environment) {

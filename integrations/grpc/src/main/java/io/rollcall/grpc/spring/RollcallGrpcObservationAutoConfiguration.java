@@ -12,8 +12,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.grpc.client.GlobalClientInterceptor;
 
 /**
- * Gives Boot's observation of each gRPC call the names that OpenTelemetry has for it, and the instance that served it.
- * A convention of the application's own takes precedence.
+ * Applies OpenTelemetry's naming conventions to Spring Boot's gRPC observations, and adds the instance that served each
+ * call. A convention bean that the application defines takes precedence.
  */
 @AutoConfiguration(
         afterName = {
@@ -36,7 +36,7 @@ final class RollcallGrpcObservationAutoConfiguration {
         return new RpcServerConvention();
     }
 
-    /** Within Boot's own interceptor, which has been defined before. */
+    /** Runs inside Spring Boot's observation interceptor, which is defined earlier. */
     @Bean
     @GlobalClientInterceptor
     ClientInterceptor rollcallObservedInstance(ObservationRegistry observations) {

@@ -14,15 +14,15 @@ import org.springframework.core.annotation.Order;
 import org.springframework.grpc.server.GlobalServerInterceptor;
 
 /**
- * What balanced calls take from the gRPC call being served, as they do from an HTTP request: its deadline and the
- * propagated headers. For each of Boot's gRPC servers, also the one within a web server.
+ * Propagates the deadline and the configured headers from incoming gRPC calls to outgoing balanced calls. This applies
+ * to all of Spring Boot's gRPC servers, including one that runs inside the web server.
  */
 @AutoConfiguration(after = RollcallPropagationAutoConfiguration.class)
 @ConditionalOnClass({GrpcServerProperties.class, RollcallPropagationAutoConfiguration.class})
 @ConditionalOnBean(PropagatedHeaders.Names.class)
 final class RollcallGrpcPropagationAutoConfiguration {
 
-    /** Before other interceptors, which may call services, too. */
+    /** Runs before other interceptors, because they may also call services. */
     @Bean
     @Order(Ordered.HIGHEST_PRECEDENCE)
     @GlobalServerInterceptor

@@ -15,8 +15,8 @@ import org.springframework.context.annotation.Primary;
 import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
 
 /**
- * Registers the port of Boot's gRPC server: as {@code port.grpc} beside the port of the web server, or as the
- * instance's own port without one. The application drains and deregisters before the server stops.
+ * Registers the port of Spring Boot's gRPC server in the {@code port.grpc} metadata. If there is no web server, the
+ * gRPC port is also the instance's main port. The application drains and deregisters before the gRPC server stops.
  */
 @AutoConfiguration(after = {GrpcServerAutoConfiguration.class, RollcallRegistrationAutoConfiguration.class})
 @ConditionalOnClass({GrpcServerLifecycle.class, GrpcServerProperties.class, RollcallRegistration.class})
@@ -37,7 +37,10 @@ final class RollcallGrpcServerAutoConfiguration {
         return new RegistrationAfterServer();
     }
 
-    /** Boot starts its gRPC server after everything else, but the registration needs its port. */
+    /**
+     * Makes the registration depend on the gRPC server. Spring Boot would start the server last, but the registration
+     * needs its port.
+     */
     private static final class RegistrationAfterServer extends AbstractDependsOnBeanFactoryPostProcessor {
         RegistrationAfterServer() {
             super(RollcallRegistration.class, GrpcServerLifecycle.class);

@@ -6,15 +6,20 @@ import io.micrometer.common.KeyValues;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attributes of a remote procedure call.
+ * Builds the OpenTelemetry attributes of a gRPC call.
  *
- * @see <a href="https://opentelemetry.io/docs/specs/semconv/rpc/">OpenTelemetry's conventions, stable since 1.45</a>
+ * @see <a href="https://opentelemetry.io/docs/specs/semconv/rpc/">OpenTelemetry's RPC conventions, stable since
+ *     1.45</a>
  */
 final class RpcAttributes {
 
     private RpcAttributes() {}
 
-    /** @param method with its service, as in {@code greeter.Greeter/Greet} */
+    /**
+     * Returns the attributes of one call.
+     *
+     * @param method the full method name, as in {@code greeter.Greeter/Greet}
+     */
     static KeyValues of(String method, Status.@Nullable Code status, boolean isError) {
         String code = status == null ? KeyValue.NONE_VALUE : status.name();
         return KeyValues.of(

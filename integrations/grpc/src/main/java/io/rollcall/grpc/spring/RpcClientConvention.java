@@ -6,7 +6,7 @@ import io.micrometer.common.KeyValues;
 import io.micrometer.core.instrument.binder.grpc.GrpcClientObservationContext;
 import io.micrometer.core.instrument.binder.grpc.GrpcClientObservationConvention;
 
-/** A call, by OpenTelemetry's names. */
+/** Names the observations of outgoing gRPC calls according to OpenTelemetry's conventions. */
 final class RpcClientConvention implements GrpcClientObservationConvention {
     @Override
     public String getName() {

@@ -6,9 +6,9 @@ import io.micrometer.core.instrument.binder.grpc.GrpcServerObservationContext;
 import io.micrometer.core.instrument.binder.grpc.GrpcServerObservationConvention;
 import java.util.Set;
 
-/** A served call, by OpenTelemetry's names. */
+/** Names the observations of incoming gRPC calls according to OpenTelemetry's conventions. */
 final class RpcServerConvention implements GrpcServerObservationConvention {
-    /** Others are the caller's mistakes. */
+    /** The statuses that count as server errors. All other failures are client errors. */
     private static final Set<Status.Code> ERRORS = Set.of(
             Status.Code.UNKNOWN,
             Status.Code.DEADLINE_EXCEEDED,

@@ -15,15 +15,15 @@ import okio.ForwardingSource;
 import okio.Okio;
 
 /**
- * Lets a stream begin with its first byte, not with its headers, which servers such as vLLM send before they compute:
- * if the server dies in between, the question goes elsewhere.
+ * Delays a streaming response until its first byte arrives. Servers such as vLLM send the headers before they start
+ * computing. If such a server dies before the first byte, the request can still be retried on another instance.
  *
- * <p>A stream is cancelled if its server has left the registry and says nothing: llama.cpp's often leaves its streams
- * open when it stops. Other servers may be silent for longer, because models think.
+ * <p>An idle stream is cancelled if its server has left the registry, because llama.cpp often leaves streams open when
+ * it stops. Streams of registered servers may stay idle for longer, because a model can take a long time to respond.
  *
- * @param silence after which it is looked whether the server has left, again and again
+ * @param checkInterval the interval at which an idle stream checks whether its server is still registered
  */
-record FirstByte(Rollcall rollcall, Duration silence) implements Interceptor {
+record StreamInterceptor(Rollcall rollcall, Duration checkInterval) implements Interceptor {
 
     @Override
     public Response intercept(Chain chain) throws IOException {
@@ -35,12 +35,12 @@ record FirstByte(Rollcall rollcall, Duration silence) implements Interceptor {
         ForwardingSource stream = new ForwardingSource(body.source()) {
             @Override
             public long read(Buffer sink, long byteCount) throws IOException {
-                CompletableFuture<Boolean> heard = new CompletableFuture<>();
-                watch(heard, chain);
+                CompletableFuture<Boolean> received = new CompletableFuture<>();
+                watch(received, chain);
                 try {
                     return super.read(sink, byteCount);
                 } finally {
-                    heard.complete(true);
+                    received.complete(true);
                 }
             }
         };
@@ -50,25 +50,25 @@ record FirstByte(Rollcall rollcall, Duration silence) implements Interceptor {
             return response.newBuilder().body(watched).build();
         } catch (IOException e) {
             response.close();
-            // How OkHttp calls a body that breaks off.
+            // OkHttp reports a truncated body as a ProtocolException, which would not be retried.
             throw e instanceof ProtocolException
-                    ? new IOException("The stream broke off before its first byte.", e)
+                    ? new IOException("The stream was closed before its first byte.", e)
                     : e;
         }
     }
 
-    private void watch(CompletableFuture<Boolean> heard, Chain attempt) {
-        heard.copy()
-                .completeOnTimeout(false, silence.toNanos(), TimeUnit.NANOSECONDS)
-                .thenAccept(isHeard -> {
-                    if (!isHeard) {
-                        endIfLeft(attempt);
-                        watch(heard, attempt);
+    private void watch(CompletableFuture<Boolean> received, Chain attempt) {
+        received.copy()
+                .completeOnTimeout(false, checkInterval.toNanos(), TimeUnit.NANOSECONDS)
+                .thenAccept(hasData -> {
+                    if (!hasData) {
+                        cancelIfDeregistered(attempt);
+                        watch(received, attempt);
                     }
                 });
     }
 
-    private void endIfLeft(Chain attempt) {
+    private void cancelIfDeregistered(Chain attempt) {
         ServiceInstance server = attempt.request().tag(ServiceInstance.class);
         if (server != null) {
             rollcall.service(server.service()).ready().thenAccept(known -> {

@@ -19,29 +19,30 @@ import okhttp3.Request;
 import okhttp3.Response;
 
 /**
- * Asks one server how many requests it has, and reports that to the balancer: in the background, from a question until
- * a minute after the last one. vLLM and llama.cpp tell it at {@code /metrics}, llama.cpp also at {@code /slots}; others
- * are seldom asked. Without a queue, only this caller's own calls count, so that conversations return to their server.
+ * Polls the load of one model server and reports it to the load balancer. Polling runs in the background until one
+ * minute after the last inference request. vLLM and llama.cpp report their load at {@code /metrics}, and llama.cpp also
+ * at {@code /slots}. Servers with neither endpoint are polled rarely. A server without a queue is reported as idle, so
+ * that conversations return to it.
  *
- * <p>A poll carries the credentials of the latest question. So it is sent only while the server could receive that
- * question itself, and it follows no redirect.
+ * <p>A poll carries the credentials of the latest inference request. It is therefore sent only to a server that could
+ * receive that request, and it does not follow redirects.
  *
- * <p><em>Concurrency:</em> threadsafe. There is one round at a time. Requests to the server may overlap: llama.cpp's
- * begins with one that has waited when the next one comes.
+ * <p><em>Concurrency:</em> thread-safe. Rounds run one at a time, but their HTTP requests may overlap. The overlap
+ * helps with llama.cpp, which starts a waiting request when the next request arrives.
  */
-final class ServerLoad implements Runnable, Callback {
-    /** The balancer forgets a report after a second, however long the next answer takes. */
+final class LoadPoller implements Runnable, Callback {
+    /** The load is reported in every round, because the load balancer discards a report after one second. */
     private static final long ROUND_MILLIS = 250;
 
     private static final int ROUNDS = 240;
-    private static final int OFTEN = 2;
-    private static final int SELDOM = 40;
+    private static final int ROUNDS_PER_POLL = 2;
+    private static final int ROUNDS_PER_RARE_POLL = 40;
 
-    private static final int LONGEST_PAGE = 1 << 20;
-    private static final int MOST = 1_000_000;
+    private static final int MAX_RESPONSE_BYTES = 1 << 20;
+    private static final int MAX_LOAD = 1_000_000;
     private static final int UNKNOWN = -1;
-    /** Where a queue can only be guessed. */
-    private static final int MOST_GUESSED = 100;
+    /** The maximum load to report if the queue length can only be estimated. */
+    private static final int MAX_ESTIMATED_LOAD = 100;
 
     private static final Pattern SLOT = Pattern.compile("\"is_processing\":(true|false)");
     private static final Pattern RUNNING = metric("llamacpp:requests_processing|vllm:num_requests_running");
@@ -52,31 +53,35 @@ final class ServerLoad implements Runnable, Callback {
     private final OkHttpClient client;
     private final Runnable end;
     private final AtomicInteger rounds = new AtomicInteger();
-    private final AtomicInteger pause = new AtomicInteger(1);
+    private final AtomicInteger roundsUntilPoll = new AtomicInteger(1);
     private final CompletableFuture<?> known = new CompletableFuture<>();
     private volatile String page = "/metrics";
-    /** Full, until the server says something else. */
-    private volatile int load = MOST_GUESSED;
+    /** The server is assumed to be fully loaded until it reports its load. */
+    private volatile int load = MAX_ESTIMATED_LOAD;
 
-    private volatile HttpRequestContext question;
+    private volatile HttpRequestContext inference;
 
-    /** @param end runs when nobody has asked for a minute */
-    ServerLoad(
+    /**
+     * Creates a poller.
+     *
+     * @param end runs when there has been no inference request for one minute
+     */
+    LoadPoller(
             DiscoveredService service,
             ServiceInstance instance,
-            HttpRequestContext question,
+            HttpRequestContext inference,
             OkHttpClient client,
             Runnable end) {
         this.service = service;
         this.server = new OnlyInstance(instance);
-        this.question = question;
+        this.inference = inference;
         this.client = client.newBuilder().followRedirects(false).build();
         this.end = end;
     }
 
-    /** Returns the servers that could receive {@code question} now. */
-    static Stream<ServiceInstance> recipients(DiscoveredService service, HttpRequestContext question) {
-        return service.eligibleInstances(question).stream().filter(server -> server.secure() || !question.isSecure());
+    /** Returns the servers that are currently eligible for the request. */
+    static Stream<ServiceInstance> recipients(DiscoveredService service, HttpRequestContext inference) {
+        return service.eligibleInstances(inference).stream().filter(server -> server.secure() || !inference.isSecure());
     }
 
     private static Pattern metric(String names) {
@@ -84,13 +89,13 @@ final class ServerLoad implements Runnable, Callback {
     }
 
     /**
-     * A question is asked, whose credentials are good for the page, too.
+     * Records an inference request, whose credentials the following polls use. Starts polling if necessary.
      *
-     * @param latest the question's request without its body
-     * @return completes when the server has told its load for the first time, or does not
+     * @param latest the request without its body
+     * @return a future that completes when the first poll succeeds or fails
      */
-    CompletableFuture<?> asked(HttpRequestContext latest) {
-        question = latest;
+    CompletableFuture<?> onRequest(HttpRequestContext latest) {
+        inference = latest;
         if (rounds.getAndSet(ROUNDS) == 0) {
             run();
         }
@@ -106,12 +111,12 @@ final class ServerLoad implements Runnable, Callback {
         CompletableFuture.delayedExecutor(
                         ROUND_MILLIS, TimeUnit.MILLISECONDS, client.dispatcher().executorService())
                 .execute(this);
-        if (load != UNKNOWN) { // Otherwise the server's answers may tell it.
+        if (load != UNKNOWN) { // Otherwise response headers may report the load.
             report();
         }
-        if (pause.decrementAndGet() == 0) {
-            pause.set(OFTEN);
-            ask();
+        if (roundsUntilPoll.decrementAndGet() == 0) {
+            roundsUntilPoll.set(ROUNDS_PER_POLL);
+            sendPoll();
         }
     }
 
@@ -119,8 +124,8 @@ final class ServerLoad implements Runnable, Callback {
         service.reportedLoad(server.instance(), Math.max(0, load));
     }
 
-    private void ask() {
-        HttpRequestContext latest = question;
+    private void sendPoll() {
+        HttpRequestContext latest = inference;
         if (recipients(service, latest).noneMatch(server.instance()::equals)) {
             load = UNKNOWN;
             known.complete(null);
@@ -131,12 +136,12 @@ final class ServerLoad implements Runnable, Callback {
         call.enqueue(this);
     }
 
-    /** Over a connection that ends with it: some servers keep a thread for each. */
-    private Request poll(Request question) {
+    /** Builds the poll request. It closes its connection, because some servers keep a thread per connection. */
+    private Request poll(Request inference) {
         String scheme = server.instance().secure() ? "https://" : "http://";
-        return question.newBuilder()
+        return inference.newBuilder()
                 .get()
-                .url(scheme + question.url().host() + page)
+                .url(scheme + inference.url().host() + page)
                 .header("Connection", "close")
                 .tag(OnlyInstance.class, server)
                 .build();
@@ -145,16 +150,16 @@ final class ServerLoad implements Runnable, Callback {
     @Override
     public void onResponse(Call call, Response response) {
         try (response) {
-            int stated = load(response.peekBody(LONGEST_PAGE).string(), load);
+            int stated = load(response.peekBody(MAX_RESPONSE_BYTES).string(), load);
             if (stated == UNKNOWN && call.request().url().encodedPath().equals("/metrics")) {
                 page = "/slots";
-                ask();
+                sendPoll();
                 return;
             }
             load = stated;
             if (load == UNKNOWN) {
                 page = "/metrics";
-                pause.set(SELDOM);
+                roundsUntilPoll.set(ROUNDS_PER_RARE_POLL);
             }
             report();
             known.complete(null);
@@ -165,26 +170,28 @@ final class ServerLoad implements Runnable, Callback {
 
     @Override
     public void onFailure(Call call, IOException e) {
-        // All its threads may wait for the model.
-        load = e instanceof InterruptedIOException ? Math.max(load, MOST_GUESSED) : UNKNOWN;
+        // After a timeout, assume that all server threads are busy with inference.
+        load = e instanceof InterruptedIOException ? Math.max(load, MAX_ESTIMATED_LOAD) : UNKNOWN;
         report();
         known.complete(null);
     }
 
     /**
-     * The load that a page states, 0 without a queue. Running requests count twice: then bounded loads pass a full
-     * server over as long as another one has a place. Slots tell of no queue, but the longer all are taken, the longer
-     * it probably is.
+     * Parses the load from a {@code /metrics} or {@code /slots} response. The load is 0 if the server has no queue.
+     *
+     * <p>Running requests count twice, so that bounded-load hashing skips a full server while another server has
+     * capacity. The {@code /slots} endpoint reports no queue length, so the estimate grows for as long as all slots
+     * stay busy.
      */
     static int load(String page, int before) {
         List<String> slots =
                 SLOT.matcher(page).results().map(slot -> slot.group(1)).toList();
         if (!slots.isEmpty()) {
-            return slots.contains("false") ? 0 : Math.min(MOST_GUESSED, Math.max(0, before) + 2 * slots.size());
+            return slots.contains("false") ? 0 : Math.min(MAX_ESTIMATED_LOAD, Math.max(0, before) + 2 * slots.size());
         }
         long waiting = sum(WAITING, page);
         return waiting > 0
-                ? (int) Math.min(MOST, 2 * sum(RUNNING, page) + waiting)
+                ? (int) Math.min(MAX_LOAD, 2 * sum(RUNNING, page) + waiting)
                 : RUNNING.matcher(page).find() ? 0 : UNKNOWN;
     }
 

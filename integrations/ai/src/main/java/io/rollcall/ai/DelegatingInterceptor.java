@@ -10,8 +10,11 @@ import okhttp3.Interceptor;
 import okhttp3.OkHttpClient;
 import okhttp3.Response;
 
-/** Sends the calls to services through another client. They end with the caller's own. Threadsafe. */
-record Detour(Rollcall rollcall, OkHttpClient client) implements Interceptor {
+/**
+ * Sends calls to services through the balanced client. Cancelling the original call also cancels the balanced call.
+ * Thread-safe.
+ */
+record DelegatingInterceptor(Rollcall rollcall, OkHttpClient client) implements Interceptor {
 
     @Override
     public Response intercept(Chain chain) throws IOException {
@@ -23,7 +26,8 @@ record Detour(Rollcall rollcall, OkHttpClient client) implements Interceptor {
                 .writeTimeout(Duration.ofMillis(chain.writeTimeoutMillis()))
                 .build()
                 .newCall(chain.request());
-        // The caller's call ends for OkHttp where this interceptor returns, though its limit holds for the body, too.
+        // Copy the call timeout so that it also covers the body. OkHttp stops timing the original call when this
+        // interceptor returns.
         balanced.timeout().timeout(chain.call().timeout().timeoutNanos(), TimeUnit.NANOSECONDS);
         chain.call().addEventListener(new EventListener() {
             @Override

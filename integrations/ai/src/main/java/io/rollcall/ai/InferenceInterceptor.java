@@ -24,24 +24,24 @@ import okio.BufferedSink;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Marks questions to models before they are balanced: with the key of their conversation, and as repeatable, since a
- * model that answers twice does no harm. Other requests, such as uploads, stay as they are.
+ * Prepares inference requests for load balancing. Each request gets the hash key of its conversation. It is also marked
+ * as idempotent, because running an inference twice has no side effects. Other requests, such as uploads, are not
+ * changed.
  *
- * <p>The vendors' SDKs repeat failed requests by themselves, after a wait. So that attempts do not multiply, such a
- * repetition is not repeatable here, and a failure that came from several servers tells the SDK to give up. A refusal
- * by all servers (429, or 503 while they load a model) does not, unless they ask for a long wait: then a quota is
- * spent.
+ * <p>The vendors' SDKs have their own retries, which would multiply with Rollcall's. A retry by an SDK is therefore not
+ * marked as idempotent. After a 502 or 504 response, a header tells the SDK not to retry. After a 429 or 503 response,
+ * the SDK may retry, unless a long {@code Retry-After} indicates an exhausted quota.
  */
-record Questions(Rollcall rollcall, Map<ServiceInstance, ServerLoad> loads) implements Interceptor {
-    /** How often the SDKs of OpenAI and Anthropic have sent a request before. */
-    private static final String REPETITIONS = "X-Stainless-Retry-Count";
-    /** What these SDKs obey. */
+record InferenceInterceptor(Rollcall rollcall, Map<ServiceInstance, LoadPoller> loads) implements Interceptor {
+    /** The header in which the OpenAI and Anthropic SDKs send their retry count. */
+    private static final String RETRY_COUNT = "X-Stainless-Retry-Count";
+    /** The response header that tells the OpenAI and Anthropic SDKs whether to retry. */
     private static final String SHOULD_RETRY = "X-Should-Retry";
 
-    /** After a longer {@code Retry-After}, openai-java asks too early, and anthropic-java sleeps for hours. */
-    private static final int LONGEST_WAIT_SECONDS = 8;
+    /** With a longer {@code Retry-After}, openai-java retries too early, and anthropic-java may sleep for hours. */
+    private static final int MAX_RETRY_AFTER_SECONDS = 8;
 
-    private static final int MOST_SERVERS = 100;
+    private static final int MAX_POLLED_SERVERS = 100;
 
     private static final int TOO_MANY_REQUESTS = 429;
     private static final int BAD_GATEWAY = 502;
@@ -58,20 +58,20 @@ record Questions(Rollcall rollcall, Map<ServiceInstance, ServerLoad> loads) impl
         HttpRequestContext routed = withoutBody(request, chain.getCookieJar());
         rollcall.serviceOf(request.url().uri())
                 .ifPresent(service -> awaitLoads(service, routed, Cancellation.futureOf(chain.call())));
-        Request.Builder question = request.newBuilder().tag(Questions.class, this);
+        Request.Builder inference = request.newBuilder().tag(InferenceInterceptor.class, this);
         if (request.tag(RequestContext.class) == null) {
-            question.tag(RequestContext.class, RequestContext.keyed(conversation));
+            inference.tag(RequestContext.class, RequestContext.keyed(conversation));
         }
         if (request.header(Idempotency.KEY) == null && isFirst(request)) {
-            question.header(Idempotency.KEY, UUID.randomUUID().toString());
+            inference.header(Idempotency.KEY, UUID.randomUUID().toString());
         }
-        Response response = chain.proceed(question.build());
+        Response response = chain.proceed(inference.build());
         return isFinal(response)
                 ? response.newBuilder().header(SHOULD_RETRY, "false").build()
                 : response;
     }
 
-    /** Drops the body, which may be large, and keeps what routes can match. */
+    /** Returns the routing attributes of the request without retaining its body, which may be large. */
     private static HttpRequestContext withoutBody(Request request, CookieJar cookies) throws IOException {
         RequestBody body = Objects.requireNonNull(request.body());
         Request dropped = request.newBuilder()
@@ -81,36 +81,39 @@ record Questions(Rollcall rollcall, Map<ServiceInstance, ServerLoad> loads) impl
     }
 
     /**
-     * While nothing is known of the servers' queues, as at the start or after a long pause, this waits for their pages:
-     * not much longer than for the first one, as those of full servers may never come.
+     * Waits for the first load reports of the servers, which are missing at startup and after a long idle period. The
+     * wait ends 300 ms after the first report, because an overloaded server may never respond.
      *
-     * @param end ends the wait of this caller
+     * @param end completes when this caller should stop waiting
      */
-    private void awaitLoads(DiscoveredService service, HttpRequestContext question, CompletableFuture<?> end) {
+    private void awaitLoads(DiscoveredService service, HttpRequestContext inference, CompletableFuture<?> end) {
         service.ready()
                 .thenCompose(known -> {
-                    CompletableFuture<?>[] pages = ServerLoad.recipients(service, question)
-                            .limit(MOST_SERVERS)
-                            .map(server -> load(service, server, question).asked(question))
+                    CompletableFuture<?>[] reports = LoadPoller.recipients(service, inference)
+                            .limit(MAX_POLLED_SERVERS)
+                            .map(server -> load(service, server, inference).onRequest(inference))
                             .toArray(CompletableFuture<?>[]::new);
-                    CompletableFuture.anyOf(pages)
+                    CompletableFuture.anyOf(reports)
                             .thenRun(() -> end.completeOnTimeout(null, 300, TimeUnit.MILLISECONDS));
-                    return CompletableFuture.allOf(pages);
+                    return CompletableFuture.allOf(reports);
                 })
                 .whenComplete((all, failure) -> end.complete(null));
         end.completeOnTimeout(null, 2, TimeUnit.SECONDS).join();
     }
 
-    private ServerLoad load(DiscoveredService service, ServiceInstance server, HttpRequestContext question) {
+    private LoadPoller load(DiscoveredService service, ServiceInstance server, HttpRequestContext inference) {
         return loads.computeIfAbsent(
                 server,
-                added -> new ServerLoad(service, added, question, rollcall.httpClient(), () -> loads.remove(added)));
+                added -> new LoadPoller(service, added, inference, rollcall.httpClient(), () -> loads.remove(added)));
     }
 
-    /** For each attempt: a server that answers a question by 503 is full or loads its model, in whatever words. */
-    static Response marked(Chain attempt) throws IOException {
+    /**
+     * Marks a 503 response to an inference request as a rejection. Model servers send 503 when they are overloaded or
+     * still loading the model.
+     */
+    static Response markRejection(Chain attempt) throws IOException {
         Response response = attempt.proceed(attempt.request());
-        return response.code() == UNAVAILABLE && attempt.request().tag(Questions.class) != null
+        return response.code() == UNAVAILABLE && attempt.request().tag(InferenceInterceptor.class) != null
                 ? response.newBuilder().header(RefusedRequest.HEADER, "true").build()
                 : response;
     }
@@ -119,15 +122,15 @@ record Questions(Rollcall rollcall, Map<ServiceInstance, ServerLoad> loads) impl
         String wait = String.valueOf(response.header("Retry-After"));
         return switch (response.code()) {
             case TOO_MANY_REQUESTS, UNAVAILABLE ->
-                wait.matches("[0-9]{1,9}") && Integer.parseInt(wait) > LONGEST_WAIT_SECONDS;
+                wait.matches("[0-9]{1,9}") && Integer.parseInt(wait) > MAX_RETRY_AFTER_SECONDS;
             case BAD_GATEWAY, GATEWAY_TIMEOUT -> true;
             default -> false;
         };
     }
 
     private static boolean isFirst(Request request) {
-        String repetitions = request.header(REPETITIONS);
-        return repetitions == null || repetitions.equals("0");
+        String retries = request.header(RETRY_COUNT);
+        return retries == null || retries.equals("0");
     }
 
     private @Nullable String conversation(Request request) throws IOException {

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Servers hold back questions when their places are full, and only their own pages tell. */
-class ServerLoadTest {
+class LoadPollerTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final int QUESTIONS = 24;
 
@@ -56,7 +56,7 @@ class ServerLoadTest {
             1000000, 'vllm:num_requests_running 999999\nvllm:num_requests_waiting 999999\n'
             """)
     void readsQueues(int load, String page) {
-        assertThat(ServerLoad.load(page.replace("\\n", "\n"), -1)).isEqualTo(load);
+        assertThat(LoadPoller.load(page.replace("\\n", "\n"), -1)).isEqualTo(load);
     }
 
     @Test
