@@ -11,7 +11,7 @@ import io.rollcall.health.HealthCheck;
 import io.rollcall.http.PortInUrl;
 import io.rollcall.internal.DurationChecks;
 import io.rollcall.internal.address.OwnAddress;
-import io.rollcall.internal.call.CallConfig;
+import io.rollcall.internal.call.shared.CallConfig;
 import io.rollcall.internal.health.HealthConfig;
 import io.rollcall.internal.lease.RegistrationConfig;
 import io.rollcall.internal.runtime.SdkThreads;

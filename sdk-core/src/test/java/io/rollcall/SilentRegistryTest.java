@@ -110,12 +110,12 @@ class SilentRegistryTest {
             assertThatThrownBy(() -> rollcall.httpClient().newCall(to("orders")).execute())
                     .isInstanceOf(SocketTimeoutException.class)
                     .hasCauseInstanceOf(ServiceCallException.class)
-                    .hasMessageContaining("the deadline of the request being served");
+                    .hasMessageContaining("the deadline of the incoming request");
             assertThatThrownBy(() -> rollcall.service("orders").choose()).isInstanceOf(RegistryException.class);
             assertThatThrownBy(() -> call(rollcall, "orders"))
                     .isInstanceOf(SocketTimeoutException.class)
                     .hasCauseInstanceOf(ServiceCallException.class)
-                    .hasMessageContaining("the deadline of the request being served");
+                    .hasMessageContaining("the deadline of the incoming request");
         }
     }
 

@@ -39,7 +39,7 @@ public final class Deadline {
     public static final String HEADER = "x-envoy-expected-rq-timeout-ms";
 
     /** Larger header values are ignored as mistakes, such as a timestamp sent instead of a duration. */
-    private static final Duration LONGEST = Duration.ofDays(1);
+    private static final Duration MAX_DURATION = Duration.ofDays(1);
 
     private static final Pattern MILLIS = Pattern.compile("[0-9]{1,8}");
     private static final Deadline NONE = new Deadline(TimeSource.system(), 0, null);
@@ -93,7 +93,7 @@ public final class Deadline {
             return null;
         }
         Duration left = Duration.ofMillis(Long.parseLong(millis));
-        return left.compareTo(LONGEST) > 0 ? null : left;
+        return left.compareTo(MAX_DURATION) > 0 ? null : left;
     }
 
     /** Returns the remaining time, or zero if the deadline has expired. Returns null if there is no limit. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>{@code OPEN}: no adaptive limit applies until the latency is twice the baseline for two consecutive windows.
  *   <li>{@code FULL}: measures the throughput at the current limit, which starts above the observed concurrency.
- *   <li>{@code FEWER}: measures the throughput at a reduced limit. The more throughput is lost, the higher the next
+ *   <li>{@code REDUCED}: measures the throughput at a reduced limit. The more throughput is lost, the higher the next
  *       limit is. A larger loss is accepted if the latency is far above the baseline.
  * </ol>
  *
@@ -29,24 +29,24 @@ final class AdaptiveLimit {
     private enum Phase {
         OPEN,
         FULL,
-        FEWER
+        REDUCED
     }
 
     private static final double WINDOW = 0.25;
-    private static final int ENDS_FOR_LATENCY = 30;
-    private static final int ENDS_FOR_THROUGHPUT = 200;
+    private static final int LATENCY_SAMPLES = 30;
+    private static final int THROUGHPUT_SAMPLES = 200;
     /** The maximum time that a phase waits for requests to complete when throughput is low. */
-    private static final double PATIENCE = 5;
+    private static final double MAX_PHASE_SECONDS = 5;
     /**
      * Older requests are no longer counted. They are blocked on something else, or their completion was never reported.
      */
-    private static final double FORGOTTEN = 60;
+    private static final double MAX_AGE_SECONDS = 60;
 
     private static final double NEVER = Double.MAX_VALUE;
 
     private final int initial;
     private final int max;
-    private final Set<Place> open = new LinkedHashSet<>();
+    private final Set<Permit> open = new LinkedHashSet<>();
     private Phase phase = Phase.OPEN;
     private double limit;
     private int found;
@@ -54,7 +54,7 @@ final class AdaptiveLimit {
     private boolean slow;
     private boolean suspected;
     /** The baseline latency, which is the mean latency without queueing. */
-    private double usual;
+    private double baseline;
 
     // The start time of the current phase. The following fields hold its counts and its total latency.
     private double began;
@@ -69,7 +69,7 @@ final class AdaptiveLimit {
     private double latency;
 
     /** One admitted request. */
-    record Place(double began, long number) {}
+    record Permit(double began, long number) {}
 
     AdaptiveLimit(int initial, int max) {
         this.initial = initial;
@@ -77,25 +77,25 @@ final class AdaptiveLimit {
     }
 
     /** Admits a request, or returns null if the request is rejected. */
-    synchronized @Nullable Place begin(double now, Priority priority) {
+    synchronized @Nullable Permit begin(double now, Priority priority) {
         advance(now);
-        forget(now);
-        boolean admitted = open.size() < priority.places(atOnce());
-        if (phase == Phase.FEWER ? admitted && countFrom == NEVER : phase == Phase.FULL && !admitted && refused == 0) {
-            count(now + 2 * stay()); // Skip requests admitted under the previous limit.
+        evictOld(now);
+        boolean admitted = open.size() < priority.places(currentLimit());
+        if (phase == Phase.REDUCED ? admitted && countFrom == NEVER : phase == Phase.FULL && !admitted && refused == 0) {
+            count(now + 2 * expectedLatency()); // Skip requests admitted under the previous limit.
         }
         if (!admitted) {
             refused++;
             return null;
         }
-        Place place = new Place(now, ++admissions);
-        open.add(place);
-        return place;
+        Permit permit = new Permit(now, ++admissions);
+        open.add(permit);
+        return permit;
     }
 
-    synchronized double end(double now, Place place) {
-        open.remove(place);
-        double taken = now - place.began;
+    synchronized double end(double now, Permit permit) {
+        open.remove(permit);
+        double taken = now - permit.began;
         if (countFrom == NEVER || now >= countFrom) {
             ended++;
             busy += taken;
@@ -105,7 +105,7 @@ final class AdaptiveLimit {
     }
 
     synchronized int inProgress(double now) {
-        forget(now);
+        evictOld(now);
         return open.size();
     }
 
@@ -114,28 +114,28 @@ final class AdaptiveLimit {
         return found;
     }
 
-    private int atOnce() {
-        return phase == Phase.OPEN ? max : (int) Math.min(max, Math.round(phase == Phase.FEWER ? fewer() : limit));
+    private int currentLimit() {
+        return phase == Phase.OPEN ? max : (int) Math.min(max, Math.round(phase == Phase.REDUCED ? reducedLimit() : limit));
     }
 
     /**
      * Returns the reduced limit. It is 2/3 of the current limit, or the concurrency at which Little's law predicts 1.5
      * times the baseline latency if that is lower.
      */
-    private double fewer() {
-        double share = Math.min(1 / 1.5, 1.5 * usual / latency);
+    private double reducedLimit() {
+        double share = Math.min(1 / 1.5, 1.5 * baseline / latency);
         return Math.max(1, Math.min(limit - 1, limit * Math.max(1 / 8.0, share)));
     }
 
     /** Estimates the latency at the current limit with Little's law. */
-    private double stay() {
-        return Math.min(PATIENCE, limit / throughput);
+    private double expectedLatency() {
+        return Math.min(MAX_PHASE_SECONDS, limit / throughput);
     }
 
     /** Stops counting requests that take much longer than the rest, because they are not part of the same queue. */
-    private void forget(double now) {
-        double oldest = now - (phase == Phase.OPEN ? FORGOTTEN : 4 * stay());
-        for (Iterator<Place> places = open.iterator(); places.hasNext() && places.next().began < oldest; ) {
+    private void evictOld(double now) {
+        double oldest = now - (phase == Phase.OPEN ? MAX_AGE_SECONDS : 4 * expectedLatency());
+        for (Iterator<Permit> places = open.iterator(); places.hasNext() && places.next().began < oldest; ) {
             places.remove();
         }
     }
@@ -144,28 +144,28 @@ final class AdaptiveLimit {
         double passed = now - began;
         double counting = now - countFrom;
         if (phase == Phase.OPEN) {
-            if (passed >= WINDOW && ended >= ENDS_FOR_LATENCY) {
+            if (passed >= WINDOW && ended >= LATENCY_SAMPLES) {
                 watch(now, busy / ended);
             }
-        } else if (passed > FORGOTTEN) {
+        } else if (passed > MAX_AGE_SECONDS) {
             enter(Phase.OPEN, now);
-        } else if (phase == Phase.FEWER) {
+        } else if (phase == Phase.REDUCED) {
             if (counting >= counted) {
                 decide(now, 1 - ended / (throughput * counting));
-            } else if (countFrom == NEVER && passed > WINDOW / 2 + 4 * stay()) {
+            } else if (countFrom == NEVER && passed > WINDOW / 2 + 4 * expectedLatency()) {
                 decide(now, 1); // No request completes, so the requests are not queueing.
             }
-        } else if (counting >= (refused == 0 ? 2 : 1) * Math.max(WINDOW, stay())
-                && (ended >= ENDS_FOR_THROUGHPUT
-                        || counting > Math.min(PATIENCE, 4 * ENDS_FOR_THROUGHPUT / throughput))) {
+        } else if (counting >= (refused == 0 ? 2 : 1) * Math.max(WINDOW, expectedLatency())
+                && (ended >= THROUGHPUT_SAMPLES
+                        || counting > Math.min(MAX_PHASE_SECONDS, 4 * THROUGHPUT_SAMPLES / throughput))) {
             measured(now, counting);
         }
     }
 
     private void watch(double now, double mean) {
-        usual = usual == 0 ? mean : usual + 0.03 * Math.min(0, mean - usual);
+        baseline = baseline == 0 ? mean : baseline + 0.03 * Math.min(0, mean - baseline);
         boolean slowBefore = slow;
-        slow = mean > 2 * usual && open.size() > initial;
+        slow = mean > 2 * baseline && open.size() > initial;
         if (slow && slowBefore) {
             throughput = ended / (now - began);
             limit = 1.5 * Math.max(open.size(), throughput * mean);
@@ -180,16 +180,16 @@ final class AdaptiveLimit {
         counted = counting;
         latency = ended == 0 ? latency : busy / ended;
         boolean reached = 50 * refused > ended;
-        usual = reached ? Math.min(usual, 0.4 * usual + 0.6 * latency) : Math.max(usual, latency);
-        enter(reached && !others ? Phase.FEWER : Phase.OPEN, now);
+        baseline = reached ? Math.min(baseline, 0.4 * baseline + 0.6 * latency) : Math.max(baseline, latency);
+        enter(reached && !others ? Phase.REDUCED : Phase.OPEN, now);
     }
 
     /** Sets the next limit. {@code lost} is the fraction of the throughput that was lost under the reduced limit. */
     private void decide(double now, double lost) {
-        boolean needed = lost > 0.8 * (1 - fewer() / limit);
-        usual = Math.max(usual, needed ? latency : lost > 0.15 ? busy / Math.max(1, ended) : 0);
-        double worth = Math.min(1, 0.015 * Math.pow(latency / usual, 2));
-        limit = Math.max(2, Math.max(fewer(), limit * (1 + lost - worth)));
+        boolean needed = lost > 0.8 * (1 - reducedLimit() / limit);
+        baseline = Math.max(baseline, needed ? latency : lost > 0.15 ? busy / Math.max(1, ended) : 0);
+        double worth = Math.min(1, 0.015 * Math.pow(latency / baseline, 2));
+        limit = Math.max(2, Math.max(reducedLimit(), limit * (1 + lost - worth)));
         found = needed ? found : (int) Math.round(limit);
         enter(needed && suspected ? Phase.OPEN : Phase.FULL, now);
         suspected = false;
@@ -199,7 +199,7 @@ final class AdaptiveLimit {
         phase = next;
         began = now;
         refused = 0;
-        count(next == Phase.FEWER ? NEVER : now);
+        count(next == Phase.REDUCED ? NEVER : now);
     }
 
     private void count(double from) {

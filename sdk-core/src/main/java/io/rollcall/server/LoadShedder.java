@@ -2,7 +2,7 @@ package io.rollcall.server;
 
 import io.rollcall.http.LoadHeaders;
 import io.rollcall.http.RefusedRequest;
-import io.rollcall.internal.call.LastingRequest;
+import io.rollcall.internal.call.LongLivedRequests;
 import io.rollcall.time.TimeSource;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -54,13 +54,13 @@ public final class LoadShedder {
     private final int initialLimit;
     private final AtomicLongArray refused = new AtomicLongArray(Priority.values().length);
 
-    /** Creates a load shedder that never treats 20 or fewer concurrent requests as an overload. */
+    /** Creates a load shedder that never treats 20 or reducedLimit concurrent requests as an overload. */
     public LoadShedder() {
         this(INITIAL, TimeSource.system());
     }
 
     /**
-     * Creates a load shedder that never treats {@code initialLimit} or fewer concurrent requests as an overload. During
+     * Creates a load shedder that never treats {@code initialLimit} or reducedLimit concurrent requests as an overload. During
      * an overload, the limit may drop below {@code initialLimit}.
      *
      * @throws IllegalArgumentException if {@code initialLimit} is not positive
@@ -104,19 +104,19 @@ public final class LoadShedder {
      * @param headers returns the value of a request header, or null if it is absent
      */
     public Optional<Admitted> admit(Function<String, @Nullable String> headers) {
-        if (LastingRequest.is(headers)) {
+        if (LongLivedRequests.is(headers)) {
             return Optional.of(status -> {});
         }
         Priority priority = Priority.of(headers.apply(Priority.HEADER));
-        AdaptiveLimit.Place place = limit.begin(now(), priority);
-        if (place == null) {
+        AdaptiveLimit.Permit permit = limit.begin(now(), priority);
+        if (permit == null) {
             refused.incrementAndGet(priority.ordinal());
             return Optional.empty();
         }
         AtomicBoolean ended = new AtomicBoolean();
         return Optional.of(status -> {
             if (!ended.getAndSet(true)) {
-                load.served(limit.end(now(), place), status >= FIRST_ERROR);
+                load.served(limit.end(now(), permit), status >= FIRST_ERROR);
             }
         });
     }

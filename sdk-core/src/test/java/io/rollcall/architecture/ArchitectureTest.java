@@ -27,7 +27,7 @@ class ArchitectureTest {
             .dependOnClassesThat(resideInAnyPackage(
                     "io.rollcall.internal.lease..",
                     "io.rollcall.internal.discovery..",
-                    "io.rollcall.internal.http..",
+                    "io.rollcall.internal.okhttp..",
                     "io.rollcall.internal.registry.."));
 
     @ArchTest

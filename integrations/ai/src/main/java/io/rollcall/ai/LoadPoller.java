@@ -1,8 +1,8 @@
 package io.rollcall.ai;
 
 import io.rollcall.DiscoveredService;
-import io.rollcall.internal.http.HttpRequestContext;
-import io.rollcall.internal.http.OnlyInstance;
+import io.rollcall.internal.okhttp.request.HttpRequestContext;
+import io.rollcall.internal.okhttp.request.OnlyInstance;
 import io.rollcall.model.ServiceInstance;
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -1,8 +1,8 @@
 package io.rollcall.ai;
 
 import io.rollcall.Rollcall;
-import io.rollcall.internal.http.ServerAddress;
-import io.rollcall.internal.http.jdk.BalancedHttpClient;
+import io.rollcall.internal.okhttp.request.HostHeaderInterceptor;
+import io.rollcall.internal.jdkclient.BalancedHttpClient;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.strategy.Strategies;
 import java.net.http.HttpClient;
@@ -91,7 +91,7 @@ public final class Models {
                 .writeTimeout(SOCKET_TIMEOUT)
                 .addInterceptor(new InferenceInterceptor(rollcall, new ConcurrentHashMap<>()))
                 .addNetworkInterceptor(InferenceInterceptor::markRejection)
-                .addNetworkInterceptor(new ServerAddress())
+                .addNetworkInterceptor(new HostHeaderInterceptor())
                 .addNetworkInterceptor(new StreamInterceptor(rollcall, Duration.ofSeconds(30)))
                 .build());
     }

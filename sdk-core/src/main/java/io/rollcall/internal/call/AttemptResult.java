@@ -1,6 +1,7 @@
 package io.rollcall.internal.call;
 
 import io.rollcall.call.AttemptFailure;
+import io.rollcall.internal.call.failure.ConnectErrors;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.model.Outcome;
 import java.time.Duration;
@@ -64,4 +65,9 @@ public interface AttemptResult {
 
     /** Returns the exception of an attempt without a response. */
     Throwable failure();
+
+    /** Returns whether the attempt timed out while connecting or while waiting for the response. */
+    default boolean isTimeout() {
+        return kindOfFailure() == AttemptFailure.TIMED_OUT || ConnectErrors.isTimedOut(failure());
+    }
 }

@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  * attempt is still running.
  */
 public final class CallHistory {
-    private final List<AttemptReport> attempts = new ArrayList<>(1);
+    private final List<OutcomeReporter> attempts = new ArrayList<>(1);
     private volatile boolean redirected;
 
-    synchronized void add(AttemptReport attempt) {
+    synchronized void add(OutcomeReporter attempt) {
         attempts.add(attempt);
     }
 
-    synchronized List<AttemptReport> attempts() {
+    synchronized List<OutcomeReporter> attempts() {
         return List.copyOf(attempts);
     }
 
@@ -61,10 +61,10 @@ public final class CallHistory {
      */
     ServiceCallException failure(
             String service, Reason reason, String summary, @Nullable Throwable cause, @Nullable Throwable omitted) {
-        List<AttemptReport> all = attempts();
+        List<OutcomeReporter> all = attempts();
         Outcome unfinished = reason == Reason.CLOSED ? Outcome.CANCELLED : Outcome.TIMEOUT;
-        boolean processed = redirected || all.stream().anyMatch(AttemptReport::mayHaveBeenProcessed);
-        String tried = all.stream().map(AttemptReport::toString).collect(joining("; ", " Tried ", "."));
+        boolean processed = redirected || all.stream().anyMatch(OutcomeReporter::mayHaveBeenProcessed);
+        String tried = all.stream().map(OutcomeReporter::toString).collect(joining("; ", " Tried ", "."));
         ServiceCallException failure = new ServiceCallException(
                 service,
                 reason,
@@ -75,7 +75,7 @@ public final class CallHistory {
                         + (processed ? " The request may have been processed." : ""),
                 cause);
         all.stream()
-                .map(AttemptReport::failure)
+                .map(OutcomeReporter::failure)
                 .filter(Objects::nonNull)
                 .filter(earlier -> earlier != omitted)
                 .forEach(failure::addSuppressed);

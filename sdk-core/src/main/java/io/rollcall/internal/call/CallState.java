@@ -8,6 +8,8 @@ import io.rollcall.call.ObservedCall;
 import io.rollcall.event.CallAttemptEvent.Kind;
 import io.rollcall.http.ServiceCallException;
 import io.rollcall.http.ServiceCallException.Reason;
+import io.rollcall.internal.call.failure.ConnectionFailures;
+import io.rollcall.internal.call.shared.CallEnvironment;
 import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
@@ -41,7 +43,7 @@ public final class CallState {
     private final CallHistory history;
     private final @Nullable ObservedCall observed;
     private final ServicePolicy policy;
-    private final Admission admission;
+    private final InstanceSelector selector;
     private final boolean timed;
     private volatile int attempts;
     private volatile @Nullable Selection last;
@@ -66,7 +68,7 @@ public final class CallState {
         this.history = history;
         this.observed = observed;
         this.policy = balancer.policy();
-        this.admission = new Admission(this);
+        this.selector = new InstanceSelector(this);
         this.timed = calls.config().attempts() != null
                 || calls.config().circuitBreaker() != null
                 || policy.hedging().percentile() > 0;
@@ -84,8 +86,8 @@ public final class CallState {
         return policy;
     }
 
-    public Admission admission() {
-        return admission;
+    public InstanceSelector selector() {
+        return selector;
     }
 
     /** Records that the call has left the bulkhead's queue. */
@@ -124,7 +126,7 @@ public final class CallState {
      * Adds this call's exception as a suppressed exception to the failure of the last attempt. Returns false if that
      * failure has suppression disabled, as Netty's timeout exceptions do.
      */
-    boolean attachFailure(AttemptResult last, String why) {
+    public boolean attachFailure(AttemptResult last, String why) {
         Throwable carrier = last.failure();
         ServiceCallException failure = history.failure(balancer.service(), reason(last), summary(why), null, carrier);
         carrier.addSuppressed(failure);
@@ -136,7 +138,7 @@ public final class CallState {
     }
 
     private boolean isTimeout(AttemptResult last) {
-        return bounds.isMissed() || ConnectionFailures.isTimeout(last);
+        return bounds.isMissed() || last.isTimeout();
     }
 
     private Reason reason(AttemptResult last) {
@@ -154,7 +156,7 @@ public final class CallState {
     List<AttemptResult> results() {
         return history.attempts().stream()
                 .filter(attempt -> attempt.belongsTo(this))
-                .map(AttemptReport::result)
+                .map(OutcomeReporter::result)
                 .filter(Objects::nonNull)
                 .toList();
     }
@@ -180,7 +182,7 @@ public final class CallState {
         return calls;
     }
 
-    CallBounds bounds() {
+    public CallBounds bounds() {
         return bounds;
     }
 
@@ -200,7 +202,7 @@ public final class CallState {
      *
      * @param headers sets a header on the attempt's request; null if Rollcall cannot modify the request
      */
-    public AttemptReport begin(Selection selection, Kind kind, @Nullable BiConsumer<String, String> headers) {
+    public OutcomeReporter begin(Selection selection, Kind kind, @Nullable BiConsumer<String, String> headers) {
         calls.openResponses().endDropped();
         ATTEMPTS.incrementAndGet(this);
         last = selection;
@@ -209,15 +211,15 @@ public final class CallState {
         }
         ObservedAttempt attempt =
                 observed == null ? ObservedAttempt.IGNORED : observed.attempted(selection.instance(), kind, headers);
-        AttemptReport report = new AttemptReport(this, selection, kind, attempt);
+        OutcomeReporter report = new OutcomeReporter(this, selection, kind, attempt);
         history.add(report);
         return report;
     }
 
     /** Returns the deadline headers for an attempt that starts now. */
-    Map<String, String> timeLeft() {
+    public Map<String, String> timeLeft() {
         Duration left = calls.config().deadlineHeaders().isEmpty() ? null : bounds.attemptTimeout();
-        if (left == null || LastingRequest.is(request.context()::attribute)) {
+        if (left == null || LongLivedRequests.is(request.context()::attribute)) {
             return Map.of();
         }
         Map<String, String> headers = new HashMap<>();
@@ -249,7 +251,7 @@ public final class CallState {
     }
 
     /** Reports the result of {@code attempt} to the observer as the result of the call. */
-    void ended(AttemptResult attempt) {
+    public void ended(AttemptResult attempt) {
         if (attempt.hasResponse()) {
             responded(attempt.status());
         } else {

@@ -3,6 +3,8 @@ package io.rollcall.internal.call;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker.State;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
+import io.rollcall.internal.call.shared.CallEnvironment;
+import io.rollcall.internal.call.shared.CircuitBreakers;
 import io.rollcall.internal.registry.guard.MonotonicClock;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.model.Outcome;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Concurrency:</em> thread-safe. The circuit breaker synchronizes itself. The running probe is guarded by this
  * object's monitor.
  */
-final class InstanceHealth {
+public final class InstanceHealth {
     private final @Nullable CircuitBreaker breaker;
     private volatile boolean opened;
     private CompletableFuture<Boolean> probe = CompletableFuture.completedFuture(true);
@@ -92,14 +94,14 @@ final class InstanceHealth {
         return new IOException("Instance " + selection.instance().id() + " responded with the outcome " + outcome + ".");
     }
 
-    void responded() {
+    public void responded() {
         if (broken.get() != 0) {
             broken.set(0);
         }
     }
 
     /** Records a lost connection, and returns the number of connections lost since the last response. */
-    int broke() {
+    public int broke() {
         return broken.incrementAndGet();
     }
 
@@ -107,7 +109,7 @@ final class InstanceHealth {
      * Tests on a background thread whether the instance accepts connections. Concurrent callers share one probe. The
      * result is true if the probe cannot run.
      */
-    synchronized CompletableFuture<Boolean> connects(BooleanSupplier how, Executor background) {
+    public synchronized CompletableFuture<Boolean> connects(BooleanSupplier how, Executor background) {
         if (probe.isDone()) {
             try {
                 probe = CompletableFuture.supplyAsync(how::getAsBoolean, background)

@@ -2,6 +2,7 @@ package io.rollcall.internal.call;
 
 import io.rollcall.call.AttemptFailure;
 import io.rollcall.call.CallRequest;
+import io.rollcall.internal.call.failure.ConnectErrors;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.loadbalancer.policy.RetryPolicy;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
@@ -63,11 +64,11 @@ public record RetryDecision(
         }
         boolean refused = call.policy().retry().isOn()
                 && attempt.isUnconnected()
-                && UnmadeConnection.isRefusal(attempt.failure());
+                && ConnectErrors.isRefusal(attempt.failure());
         if (!refused && !hasAttemptsLeft(call)) {
             return tooManyAttempts(call);
         }
-        Selection other = call.admission().other(call.last());
+        Selection other = call.selector().other(call.last());
         if (other == null) {
             return attempt.kindOfFailure() == AttemptFailure.REFUSED
                     ? onSameInstance(attempt, call)
@@ -76,7 +77,7 @@ public record RetryDecision(
         if (refused && !other.isUnreachable()) {
             call.uncount();
         } else if (!hasAttemptsLeft(call)) {
-            call.admission().release(other);
+            call.selector().release(other);
             return tooManyAttempts(call);
         }
         return attempt.isUnconnected() || isGranted(other, attempt.kindOfFailure() != AttemptFailure.TIMED_OUT, call)
@@ -90,7 +91,7 @@ public record RetryDecision(
     /** Retries on the same instance, which may accept a rejected request after a delay or on a new connection. */
     private static RetryDecision onSameInstance(AttemptResult attempt, CallState call) {
         Duration wait = backoff(call);
-        Selection again = call.bounds().hasRoomFor(wait) ? call.admission().again(attempt.selection()) : null;
+        Selection again = call.bounds().hasRoomFor(wait) ? call.selector().again(attempt.selection()) : null;
         return again != null && isGranted(again, false, call)
                 ? new RetryDecision(again, wait, null)
                 : fail("there is no other instance");
@@ -106,17 +107,17 @@ public record RetryDecision(
             return FINAL;
         }
         boolean overloaded = attempt.outcome() == Outcome.OVERLOADED;
-        Selection other = call.admission().other(call.last());
+        Selection other = call.selector().other(call.last());
         Duration wait = other == null ? waitForSame(attempt) : overloaded ? Duration.ZERO : backoff(call);
         if (wait == null || (other == null && wait.compareTo(policy.maxRetryAfter()) > 0)) {
             return FINAL;
         }
-        Selection next = other != null ? other : call.admission().again(attempt.selection());
+        Selection next = other != null ? other : call.selector().again(attempt.selection());
         if (next == null) {
             return FINAL;
         }
         if (!call.bounds().hasRoomFor(wait)) {
-            call.admission().release(next);
+            call.selector().release(next);
             return FINAL;
         }
         return isGranted(next, overloaded, call) ? new RetryDecision(next, wait, null) : FINAL;
@@ -138,7 +139,7 @@ public record RetryDecision(
 
     /** Decides whether to send a hedge to a second instance because the first attempt is slow. */
     public static RetryDecision hedge(Selection first, CallState call) {
-        Selection other = hasAttemptsLeft(call) ? call.admission().other(first) : null;
+        Selection other = hasAttemptsLeft(call) ? call.selector().other(first) : null;
         return other != null && isGranted(other, false, call) ? new RetryDecision(other, Duration.ZERO, null) : FINAL;
     }
 
@@ -168,7 +169,7 @@ public record RetryDecision(
         return call.request().isReplayable() ? null : BODY_IS_CONSUMED;
     }
 
-    static boolean isRepeatable(CallRequest request) {
+    public static boolean isRepeatable(CallRequest request) {
         return request.isIdempotent() && request.isReplayable();
     }
 
@@ -180,7 +181,7 @@ public record RetryDecision(
         boolean granted =
                 !next.isFailingEverywhere() && call.balancer().retryBudget().acquire(burst);
         if (!granted) {
-            call.admission().release(next);
+            call.selector().release(next);
         }
         return granted;
     }

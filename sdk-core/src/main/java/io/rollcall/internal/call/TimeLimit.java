@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *     configured timeout, or one second if no timeout is configured.
  */
 public record TimeLimit(@Nullable Duration bound, @Nullable Duration timeout, boolean isTooShort) {
-    private static final Duration ENOUGH = Duration.ofSeconds(1);
+    private static final Duration MIN_TIME = Duration.ofSeconds(1);
 
     /** Returns the limit of a call that starts now. */
     public static TimeLimit of(@Nullable Duration timeout, Deadline served) {
@@ -34,7 +34,7 @@ public record TimeLimit(@Nullable Duration bound, @Nullable Duration timeout, bo
 
     /** Returns the minimum time that an instance must be given before a timeout counts against it. */
     static Duration enough(@Nullable Duration timeout) {
-        return timeout == null ? ENOUGH : timeout.dividedBy(2);
+        return timeout == null ? MIN_TIME : timeout.dividedBy(2);
     }
 
     public boolean isOver() {

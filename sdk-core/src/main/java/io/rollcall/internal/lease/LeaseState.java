@@ -1,6 +1,6 @@
 package io.rollcall.internal.lease;
 
-import io.rollcall.internal.call.UnmadeConnection;
+import io.rollcall.internal.call.failure.ConnectErrors;
 import io.rollcall.internal.lease.LeaseRequest.Kind;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
@@ -180,7 +180,7 @@ final class LeaseState {
         lastError = failure;
         if (request.kind() == Kind.REGISTER
                 && failure.kind().isTransient()
-                && !UnmadeConnection.isWholeCauseOf(failure)) {
+                && !ConnectErrors.isWholeCauseOf(failure)) {
             validity.maybeRegistered();
         }
         boolean neverListed = phase != Phase.OPEN && !validity.mayBeListed();

@@ -1,3 +1,4 @@
+/** Tests of the call logic that all clients share. */
 @NullMarked
 package io.rollcall.internal.call;
 

@@ -1,6 +1,6 @@
 package io.rollcall.spring.http;
 
-import io.rollcall.internal.http.jdk.BalancedHttpClient;
+import io.rollcall.internal.jdkclient.BalancedHttpClient;
 import io.rollcall.model.ServiceInstance;
 import java.io.IOException;
 import java.net.http.HttpClient;

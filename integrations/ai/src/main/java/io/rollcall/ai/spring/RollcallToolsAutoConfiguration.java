@@ -4,7 +4,7 @@ import io.modelcontextprotocol.client.McpSyncClient;
 import io.modelcontextprotocol.client.transport.HttpClientStreamableHttpTransport;
 import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
-import io.rollcall.internal.http.jdk.BalancedHttpClient;
+import io.rollcall.internal.jdkclient.BalancedHttpClient;
 import io.rollcall.model.ServiceInstance;
 import java.net.URI;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.rollcall.ai.spring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rollcall.Rollcall;
-import io.rollcall.internal.http.Pinned;
-import io.rollcall.internal.http.ServerAddress;
+import io.rollcall.internal.okhttp.request.Pinned;
+import io.rollcall.internal.okhttp.request.HostHeaderInterceptor;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import java.io.IOException;
@@ -71,7 +71,7 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
     static OkHttpClient client(Rollcall rollcall) {
         OkHttpClient client = rollcall.httpClient()
                 .newBuilder()
-                .addNetworkInterceptor(new ServerAddress())
+                .addNetworkInterceptor(new HostHeaderInterceptor())
                 .build();
         return rollcall.httpClient(client.newBuilder()
                 .addInterceptor(new ToolSessions(rollcall, client, new ConcurrentHashMap<>()))

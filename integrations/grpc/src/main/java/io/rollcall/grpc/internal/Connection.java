@@ -16,7 +16,7 @@ import io.rollcall.loadbalancer.Selection;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
-import java.net.ConnectException;
+import io.rollcall.internal.call.failure.ConnectErrors;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.Objects;
@@ -206,8 +206,7 @@ final class Connection extends ClientStreamTracer.Factory {
         if (cause == null) {
             return;
         }
-        boolean refused = cause instanceof ConnectException
-                && String.valueOf(cause.getMessage()).contains("refused");
+        boolean refused = ConnectErrors.isRefusal(cause);
         service.select(RequestContext.empty(), instance)
                 .ifPresent(selection -> selection.complete(refused ? Outcome.CONNECTION_REFUSED : Outcome.UNREACHABLE));
     }

@@ -2,8 +2,8 @@ package io.rollcall.spring.cloud.loadbalancer;
 
 import io.rollcall.http.LoadHeaders;
 import io.rollcall.http.RefusedRequest;
-import io.rollcall.internal.call.ConnectionFailures;
-import io.rollcall.internal.call.UnmadeConnection;
+import io.rollcall.internal.call.failure.ConnectionFailures;
+import io.rollcall.internal.call.failure.ConnectErrors;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.model.Outcome;
 import io.rollcall.spring.internal.call.BalancedByRollcall;
@@ -67,7 +67,7 @@ class SelectionLifecycle implements LoadBalancerLifecycle<Object, Object, Servic
         if (e == null) {
             return Outcome.CANCELLED;
         }
-        return UnmadeConnection.isRefusal(e)
+        return ConnectErrors.isRefusal(e)
                 ? Outcome.CONNECTION_REFUSED
                 : ConnectionFailures.outcome(ConnectionFailures.of(e));
     }

@@ -2,8 +2,8 @@ package io.rollcall.spring.internal.call;
 
 import io.rollcall.call.AttemptFailure;
 import io.rollcall.call.CallAttempt;
-import io.rollcall.internal.call.ConnectionFailures;
-import io.rollcall.internal.call.UnmadeConnection;
+import io.rollcall.internal.call.failure.ConnectionFailures;
+import io.rollcall.internal.call.failure.ConnectErrors;
 import io.rollcall.model.ServiceInstance;
 import java.net.URI;
 import java.time.Duration;
@@ -116,7 +116,7 @@ public final class SpringAttempt implements AutoCloseable {
     void failed(Throwable cause) {
         if (body != Body.UNKNOWN
                 && ConnectionFailures.of(cause) == AttemptFailure.NOT_SENT
-                && !UnmadeConnection.isAboutOther(cause, instance())) {
+                && !ConnectErrors.isAboutOther(cause, instance())) {
             attempt.failed(body == Body.WRITTEN ? AttemptFailure.BROKEN : AttemptFailure.NOT_SENT, cause);
         }
         if (complete.compareAndSet(false, true)) {

@@ -3,7 +3,7 @@ package io.rollcall.spring.internal.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.call.AttemptFailure;
-import io.rollcall.internal.call.ConnectionFailures;
+import io.rollcall.internal.call.failure.ConnectionFailures;
 import java.net.URI;
 import java.nio.channels.ClosedChannelException;
 import org.junit.jupiter.api.Test;

@@ -1,0 +1,114 @@
+package io.rollcall.internal.call;
+
+import io.rollcall.call.CallRequest;
+import io.rollcall.http.ServiceCallException;
+import io.rollcall.http.ServiceCallException.Reason;
+import io.rollcall.loadbalancer.LoadBalancer;
+import io.rollcall.loadbalancer.NoInstanceException;
+import io.rollcall.loadbalancer.Selection;
+import io.rollcall.model.Outcome;
+import io.rollcall.model.ServiceInstance;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects the instances for one call. It skips insecure instances for https requests, and instances whose circuit
+ * breaker is open. A selection that is not used for an attempt must be {@linkplain #release released}.
+ *
+ * <p><em>Concurrency:</em> thread-safe.
+ */
+public final class InstanceSelector {
+    private final CallState call;
+
+    InstanceSelector(CallState call) {
+        this.call = call;
+    }
+
+    /** Selects the instance for the first attempt. Fails immediately if the call has already timed out. */
+    public Selection first() throws IOException {
+        if (call.bounds().isMissed()) {
+            throw call.timedOut(null);
+        }
+        LoadBalancer balancer = call.balancer();
+        Selection selection;
+        try {
+            selection = select(balancer, call.request());
+        } catch (NoInstanceException e) {
+            throw call.failure(Reason.NO_INSTANCE, String.valueOf(e.getMessage()), e);
+        }
+        Selection admitted = firstAdmitted(selection);
+        if (admitted == null) {
+            throw noneAdmitted();
+        }
+        return admitted;
+    }
+
+    private static Selection select(LoadBalancer balancer, CallRequest request) {
+        ServiceInstance chosen = request.chosen();
+        Optional<Selection> selection = chosen == null ? Optional.empty() : balancer.select(request.context(), chosen);
+        return selection.orElseGet(() -> balancer.select(request.context()));
+    }
+
+    private ServiceCallException noneAdmitted() {
+        boolean anySecure = call.balancer().snapshot().instances().stream().anyMatch(ServiceInstance::secure);
+        if (!call.request().isSecure() || (anySecure && isBreaking())) {
+            return call.failure(Reason.CIRCUIT_OPEN, "the circuit breakers of all eligible instances are open", null);
+        }
+        return call.failure(
+                Reason.NO_INSTANCE,
+                "the request is for https, but no eligible instance is registered as secure. Next: call http://"
+                        + call.balancer().service() + "/, or register the instances with secure(true)",
+                null);
+    }
+
+    /**
+     * Selects an instance that the call has not tried yet. Returns null if there is none, or if the request is pinned.
+     */
+    @Nullable
+    Selection other(Selection tried) {
+        Optional<Selection> next = call.request().isPinned() ? Optional.empty() : tried.next();
+        return next.isEmpty() ? null : firstAdmitted(next.get());
+    }
+
+    /** Selects the same instance again. Returns null if its circuit breaker is open. */
+    @Nullable
+    Selection again(Selection tried) {
+        Selection again = tried.again();
+        if (isBreaking() && !health(again).permits()) {
+            again.complete(Outcome.CANCELLED);
+            return null;
+        }
+        return again;
+    }
+
+    private @Nullable Selection firstAdmitted(Selection selected) {
+        @Nullable Selection selection = selected;
+        while (selection != null && !isAdmitted(selection)) {
+            selection.complete(Outcome.CANCELLED);
+            selection = selection.next().orElse(null);
+        }
+        return selection;
+    }
+
+    private boolean isAdmitted(Selection selection) {
+        return (!call.request().isSecure() || selection.instance().secure())
+                && (!isBreaking() || health(selection).permits());
+    }
+
+    /** Releases a selection that will not be used for an attempt. */
+    public void release(Selection selection) {
+        if (isBreaking()) {
+            health(selection).release();
+        }
+        selection.complete(Outcome.CANCELLED);
+    }
+
+    private boolean isBreaking() {
+        return call.calls().config().circuitBreaker() != null;
+    }
+
+    private InstanceHealth health(Selection selection) {
+        return InstanceHealth.of(selection, call.calls());
+    }
+}

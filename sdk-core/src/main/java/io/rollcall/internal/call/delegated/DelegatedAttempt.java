@@ -1,0 +1,312 @@
+package io.rollcall.internal.call.delegated;
+
+import io.rollcall.call.AttemptFailure;
+import io.rollcall.call.CallAttempt;
+import io.rollcall.http.RefusedRequest;
+import io.rollcall.internal.call.AttemptResult;
+import io.rollcall.internal.call.CallState;
+import io.rollcall.internal.call.OutcomeReporter;
+import io.rollcall.internal.call.RetryAfterHeader;
+import io.rollcall.internal.call.RetryDecision;
+import io.rollcall.internal.call.failure.ConnectErrors;
+import io.rollcall.internal.call.failure.ConnectErrors.Target;
+import io.rollcall.internal.call.failure.ConnectionFailures;
+import io.rollcall.internal.call.shared.OpenResponses;
+import io.rollcall.internal.call.shared.Probe;
+import io.rollcall.loadbalancer.Selection;
+import io.rollcall.model.Outcome;
+import io.rollcall.model.ServiceInstance;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An attempt that is sent by the application's own client. The outcome and latency are reported when the response
+ * headers arrive. The attempt stays in flight until it is closed or garbage-collected.
+ *
+ * <p><em>Concurrency:</em> thread-safe. The result is set atomically, and the thread that sets it also reports it. A
+ * response may be closed before it is added to {@link OpenResponses}. To handle that race, each thread writes its own
+ * field before it reads the other thread's field.
+ */
+final class DelegatedAttempt implements CallAttempt, AttemptResult {
+    private static final int OK = 200;
+    /**
+     * The number of consecutive lost connections that count as an instance failure. Fewer losses can happen when a
+     * server closes idle pooled connections.
+     */
+    private static final int MAX_BROKEN = 3;
+
+    private static final Result CLOSED = new Result(0, null, false, AttemptFailure.CALLER, null);
+
+    private final CallState call;
+    private final OutcomeReporter report;
+    private final Map<String, String> headers;
+    private final AtomicReference<@Nullable Result> result = new AtomicReference<>();
+    private final AtomicLong transferred = new AtomicLong();
+    private volatile OpenResponses.@Nullable Entry unread;
+    private volatile boolean closed;
+    private volatile boolean kept;
+
+    /** Whether the connection failure was attributed to the instance without confirmation by a probe. */
+    private volatile boolean unverified;
+
+    private volatile @Nullable Throwable thrown;
+
+    /** Either a response status, or a failure and its cause. */
+    private record Result(
+            int status,
+            @Nullable Duration retryAfter,
+            boolean refused,
+            @Nullable AttemptFailure failure,
+            @Nullable Throwable cause) {}
+
+    DelegatedAttempt(CallState call, OutcomeReporter report) {
+        this.call = call;
+        this.report = report;
+        this.headers = call.timeLeft();
+        call.calls().outgoing().begun();
+    }
+
+    /** Sets the result and returns true, unless the attempt already has a result. */
+    private boolean settle(Result first) {
+        boolean isFirst = result.compareAndSet(null, first);
+        if (isFirst) {
+            report.finished(this);
+            call.calls().outgoing().answered();
+        }
+        return isFirst;
+    }
+
+    @Override
+    public ServiceInstance instance() {
+        return selection().instance();
+    }
+
+    @Override
+    public Map<String, String> headers() {
+        return headers;
+    }
+
+    @Override
+    public @Nullable Duration timeout() {
+        return call.bounds().attemptTimeout();
+    }
+
+    /** Records a success if the sender returned a reply without reporting a result. */
+    void replied() {
+        if (result.get() == null) {
+            responded(OK);
+        }
+    }
+
+    @Override
+    public void responded(int status, Function<String, @Nullable String> headers) {
+        Duration retryAfter = RetryAfterHeader.parse(
+                headers.apply(RetryAfterHeader.HEADER), call.calls().runtime().time());
+        boolean refused = headers.apply(RefusedRequest.HEADER) != null;
+        if (settle(new Result(status, retryAfter, refused, null, null))) {
+            report.health().responded();
+            report.responded(this, headers);
+            begin(status, headers.apply("Content-Type"));
+        }
+    }
+
+    private void begin(int status, @Nullable String contentType) {
+        OpenResponses.Entry entry = call.calls().openResponses().begin(this, selection(), status, contentType);
+        entry.read();
+        unread = entry;
+        if (closed) {
+            call.calls().openResponses().end(entry);
+        }
+    }
+
+    @Override
+    public @Nullable String shorterRetryAfter() {
+        return call.shorterRetryAfter(this);
+    }
+
+    @Override
+    public void transferred(long bytes) {
+        transferred.addAndGet(bytes);
+    }
+
+    @Override
+    public void failed(AttemptFailure failure, Throwable cause) {
+        thrown = cause;
+        if (settle(new Result(0, null, false, failure, cause))) {
+            end(failure, cause);
+        } else if (!closed && hasResponse() && failure != AttemptFailure.CALLER) {
+            selection().complete(ConnectionFailures.outcome(failure));
+        }
+        close();
+    }
+
+    /**
+     * Classifies an exception that the sender threw without reporting it. The returned future completes when the
+     * attempt has a result.
+     *
+     * <p>A client that follows redirects throws the same exception for an unreachable instance and for an unreachable
+     * redirect target. In the second case, the instance has already processed the request. The request therefore counts
+     * as unsent only if the exception names no other address and a probe of the instance also fails. Requests that are
+     * safe to retry skip the probe if the exception names the instance or if the probe could be slow.
+     */
+    CompletableFuture<?> threw(Throwable cause) {
+        thrown = cause;
+        AttemptFailure failure = ConnectionFailures.of(cause);
+        if (failure != AttemptFailure.NOT_SENT || result.get() != null) {
+            failed(failure, cause);
+            return CompletableFuture.completedFuture(null);
+        }
+        Target target = ConnectErrors.target(cause, instance());
+        if (target == Target.OTHER) {
+            failedAfterSending(cause);
+        } else if (RetryDecision.isRepeatable(call.request())
+                && (target == Target.INSTANCE || !ConnectErrors.isRefusal(cause))) {
+            unverified = target == Target.UNKNOWN;
+            failed(failure, cause);
+        } else {
+            return report.health().connects(probe(), call.calls().background()).thenAccept(connects -> {
+                if (connects) {
+                    failedAfterSending(cause);
+                } else {
+                    failed(failure, cause);
+                }
+            });
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /**
+     * Records a connection failure after which the request may have been sent. Does nothing if the attempt already has
+     * a result.
+     */
+    void failedAfterSending(Throwable cause) {
+        if (!settle(new Result(0, null, false, AttemptFailure.BROKEN, cause))) {
+            return;
+        }
+        // A successful TCP probe proves nothing if TLS handshakes fail or the instance accepts connections too slowly.
+        if (!ConnectErrors.isAboutOther(cause, instance())
+                && (ConnectErrors.isHandshake(cause) || ConnectErrors.isTimedOut(cause))) {
+            report.ended(Outcome.CONNECTION_ERROR, cause);
+        } else {
+            report.connectionLost(probe(), cause);
+        }
+        close();
+    }
+
+    private Probe probe() {
+        return Probe.of(instance(), call.calls().config().networks());
+    }
+
+    private void end(AttemptFailure failure, Throwable cause) {
+        if (failure == AttemptFailure.TIMED_OUT
+                && call.hadTooLittleTime()
+                && call.bounds().isMissed()) {
+            report.ended(Outcome.CANCELLED, cause);
+        } else if (failure == AttemptFailure.BROKEN && report.health().broke() < MAX_BROKEN) {
+            report.connectionLost(probe(), cause);
+        } else if (isUnconnected()) {
+            report.unconnected(probe(), cause);
+        } else {
+            report.ended(ConnectionFailures.outcome(failure), cause);
+        }
+    }
+
+    /**
+     * Returns the last exception that the client threw, even after it reported a response. Returns null if the client
+     * threw none.
+     */
+    @Nullable
+    Throwable thrown() {
+        return thrown;
+    }
+
+    @Override
+    public void keepOpen() {
+        kept = true;
+    }
+
+    /** Closes the attempt when its reply is returned to the caller, unless the sender called {@link #keepOpen}. */
+    void release() {
+        if (!kept) {
+            close();
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        selection().transferred(transferred.getAndSet(0));
+        if (settle(CLOSED)) {
+            report.ended(Outcome.CANCELLED, null);
+        } else if (hasResponse()) {
+            selection().close();
+        }
+        OpenResponses.Entry entry = unread;
+        if (entry != null) {
+            call.calls().openResponses().end(entry);
+        }
+    }
+
+    private Result result() {
+        Result known = result.get();
+        return known == null ? CLOSED : known;
+    }
+
+    @Override
+    public Selection selection() {
+        return report.selection();
+    }
+
+    @Override
+    public boolean hasResponse() {
+        return result().failure() == null;
+    }
+
+    @Override
+    public int status() {
+        return result().status();
+    }
+
+    @Override
+    public @Nullable Duration retryAfter() {
+        return result().retryAfter();
+    }
+
+    @Override
+    public boolean isMarkedAsRefused() {
+        return result().refused();
+    }
+
+    @Override
+    public boolean isSent() {
+        return result().failure() != AttemptFailure.NOT_SENT;
+    }
+
+    @Override
+    public boolean mayHaveBeenProcessed() {
+        return unverified || AttemptResult.super.mayHaveBeenProcessed();
+    }
+
+    @Override
+    public AttemptFailure kindOfFailure() {
+        AttemptFailure failure = result().failure();
+        return failure == null ? AttemptFailure.CALLER : failure;
+    }
+
+    @Override
+    public boolean isUnconnected() {
+        return kindOfFailure() == AttemptFailure.NOT_SENT && ConnectErrors.isCauseOf(failure());
+    }
+
+    @Override
+    public Throwable failure() {
+        Throwable cause = result().cause();
+        return cause == null ? new CancellationException("The attempt was closed without a result.") : cause;
+    }
+}

@@ -1,0 +1,287 @@
+package io.rollcall.internal.call.delegated;
+
+import io.rollcall.call.AttemptSender;
+import io.rollcall.call.CallObserver;
+import io.rollcall.call.CallRequest;
+import io.rollcall.call.ObservedCall;
+import io.rollcall.event.CallAttemptEvent.Kind;
+import io.rollcall.http.ServiceCallException.Reason;
+import io.rollcall.internal.Pause;
+import io.rollcall.internal.call.CallHistory;
+import io.rollcall.internal.call.CallState;
+import io.rollcall.internal.call.LongLivedRequests;
+import io.rollcall.internal.call.RetryDecision;
+import io.rollcall.internal.call.shared.Bulkheads;
+import io.rollcall.internal.call.shared.CallEnvironment;
+import io.rollcall.internal.call.shared.OutgoingCalls;
+import io.rollcall.loadbalancer.LoadBalancer;
+import io.rollcall.loadbalancer.Selection;
+import io.rollcall.registry.RegistryException;
+import io.rollcall.registry.internal.http.Interruptions;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A call whose attempts are sent by the application's own client. This class runs blocking calls on the caller's
+ * thread. {@link PendingCall} builds asynchronous calls on top of it.
+ *
+ * <p><em>Concurrency:</em> used by one thread at a time. Each thread sees the changes of the previous thread.
+ */
+public final class DelegatedCall {
+    private static final Logger LOG = LoggerFactory.getLogger(DelegatedCall.class);
+
+    private final CallState call;
+    private final PolicyBounds bounds;
+
+    public DelegatedCall(LoadBalancer balancer, CallRequest request, CallEnvironment calls) {
+        this.bounds = new PolicyBounds(balancer.policy(), calls.runtime().time());
+        CallObserver observer = calls.config().observer();
+        ObservedCall observed = observer == null ? null : observer.caller().begin(balancer.service(), request, null);
+        this.call = new CallState(balancer, request, calls, bounds, new CallHistory(), observed);
+    }
+
+    /**
+     * Runs the call with retries and returns the final reply.
+     *
+     * @throws IOException as {@link io.rollcall.DiscoveredService#call} describes
+     */
+    public <R extends @Nullable Object> R execute(AttemptSender<R> sender) throws IOException {
+        try (Bulkheads.Ticket ticket = enterBulkhead()) {
+            if (!ticket.isAdmitted()) {
+                await(ticket.admitted());
+                dequeued();
+            }
+            checkAdmitted(ticket);
+            return attempts(sender);
+        }
+    }
+
+    @SuppressWarnings("NullAway") // A reply may be null.
+    private <R extends @Nullable Object> R attempts(AttemptSender<R> sender) throws IOException {
+        DelegatedAttempt attempt = first();
+        while (true) {
+            R reply = null;
+            try {
+                reply = sender.send(attempt);
+            } catch (Throwable e) {
+                try {
+                    await(attempt.threw(e));
+                } finally {
+                    attempt.failedAfterSending(e); // No effect unless the probe was not awaited.
+                }
+            }
+            RetryDecision decision = next(attempt);
+            Selection next = decision.next();
+            if (next == null) {
+                check(failure(attempt, decision.reason()));
+                return reply;
+            }
+            discard(reply);
+            pause(decision.delay(), next);
+            attempt = begin(next, Kind.RETRY);
+        }
+    }
+
+    /** Waits until {@code event} completes or the call times out. */
+    private void await(CompletableFuture<?> event) throws IOException {
+        if (event.isDone()) {
+            return;
+        }
+        Duration left = timeLeft();
+        try {
+            event.get(left == null ? Long.MAX_VALUE : left.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException | ExecutionException e) {
+            LOG.trace("Stopped waiting for a probe or a bulkhead permit; continuing the call.", e);
+        } catch (InterruptedException e) {
+            cancelled();
+            Interruptions.check(e);
+        }
+    }
+
+    Bulkheads.Ticket enterBulkhead() {
+        return call.calls()
+                .bulkheads()
+                .enter(call.balancer().service(), call.policy().bulkhead());
+    }
+
+    void dequeued() {
+        call.dequeued();
+    }
+
+    /** Fails the call if the bulkhead rejected it, or if it timed out in the queue. */
+    void checkAdmitted(Bulkheads.Ticket ticket) throws IOException {
+        if (!ticket.isAdmitted()) {
+            throw failed(
+                    ticket.isRejected()
+                            ? call.failure(Reason.BULKHEAD_FULL, Bulkheads.FULL, null)
+                            : call.timedOut(null));
+        }
+    }
+
+    private IOException failed(IOException failure) {
+        call.failed(failure);
+        return failure;
+    }
+
+    DelegatedAttempt first() throws IOException {
+        call.balancer().retryBudget().called();
+        try {
+            return begin(call.selector().first(), Kind.FIRST);
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    DelegatedAttempt begin(Selection selection, Kind kind) {
+        return new DelegatedAttempt(call, call.begin(selection, kind, null));
+    }
+
+    private void check(@Nullable Throwable failure) throws IOException {
+        if (failure == null) {
+            return;
+        }
+        Interruptions.check(failure);
+        if (failure instanceof RuntimeException unchecked) {
+            throw unchecked;
+        }
+        if (failure instanceof Error error) {
+            throw error;
+        }
+        throw failure instanceof IOException declared ? declared : new IOException(failure);
+    }
+
+    /** Decides whether to retry after the sender has returned or thrown an exception. */
+    RetryDecision next(DelegatedAttempt ended) {
+        ended.replied();
+        RetryDecision decision = RetryDecision.after(ended, call);
+        if (decision.next() == null) {
+            call.ended(ended);
+            ended.release();
+        } else {
+            ended.close();
+        }
+        return decision;
+    }
+
+    /**
+     * Returns the exception to throw after the last attempt, or null if the call has a reply. A client-specific timeout
+     * exception is rethrown so that the application's catch blocks still match.
+     */
+    @Nullable
+    Throwable failure(DelegatedAttempt last, @Nullable String reason) {
+        Throwable thrown = last.thrown();
+        if (thrown == null || reason == null) {
+            return thrown;
+        }
+        Throwable cause = last.failure();
+        boolean isClientsTimeout = last.isTimeout()
+                && cause.getClass() != SocketTimeoutException.class
+                && (cause instanceof IOException || cause instanceof RuntimeException);
+        return isClientsTimeout && call.attachFailure(last, reason) ? cause : call.failure(last, reason);
+    }
+
+    private void pause(Duration delay, Selection next) throws IOException {
+        outgoing().begun();
+        try {
+            if (!delay.isZero()) {
+                Pause.by(call.calls().runtime().scheduler()).waitFor(delay);
+            }
+        } catch (InterruptedException e) {
+            cancel(next);
+            Interruptions.check(e);
+        } finally {
+            outgoing().answered();
+        }
+    }
+
+    OutgoingCalls outgoing() {
+        return call.calls().outgoing();
+    }
+
+    /** Cancels the call before it makes the attempt on {@code next}. */
+    void cancel(Selection next) {
+        call.selector().release(next);
+        cancelled();
+    }
+
+    void cancelled() {
+        call.failed(new CancellationException("The call was cancelled."));
+    }
+
+    /** Returns the exception for a call that is aborted because Rollcall is closed. */
+    IOException closed() {
+        return failed(call.failure(Reason.CLOSED, OutgoingCalls.CLOSED, null));
+    }
+
+    /** Returns the exception for a call that fails because the first lookup of the service failed or timed out. */
+    public IOException unknown(Throwable lookup) {
+        RegistryException cause = lookup instanceof RegistryException known
+                ? known
+                : new RegistryException(
+                        RegistryException.Kind.TIMEOUT,
+                        "Nothing is known of " + call.balancer().service() + " yet: " + lookup.getMessage(),
+                        lookup);
+        return failed(
+                bounds.isMissed()
+                        ? CallHistory.asTimeout(call.failure(
+                                bounds.limit().reason(), bounds.limit().describe() + ". " + cause.getMessage(), cause))
+                        : call.failure(Reason.REGISTRY_UNAVAILABLE, String.valueOf(cause.getMessage()), cause));
+    }
+
+    /** Returns the remaining time of the whole call, or null if there is no limit. */
+    public @Nullable Duration timeLeft() {
+        return bounds.left();
+    }
+
+    /** Returns whether the request is a protocol upgrade, whose reply may arrive only when the connection closes. */
+    boolean isUpgrade() {
+        return LongLivedRequests.isUpgrade(call.request().context()::attribute);
+    }
+
+    /** Runs {@code task} after {@code delay}, on a thread that may block. */
+    Future<?> later(Duration delay, Runnable task) {
+        try {
+            return call.calls()
+                    .runtime()
+                    .scheduler()
+                    .schedule(() -> background(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException closed) {
+            return CompletableFuture.completedFuture(null); // PendingCall detects that Rollcall is closed.
+        }
+    }
+
+    void background(Runnable task) {
+        try {
+            call.calls().background().execute(task);
+        } catch (RejectedExecutionException closed) {
+            task.run();
+        }
+    }
+
+    /**
+     * Closes a discarded reply on a background thread. Closing may block, because clients read the rest of the body to
+     * keep the connection reusable.
+     */
+    void discard(@Nullable Object reply) {
+        if (reply instanceof AutoCloseable open) {
+            background(() -> {
+                try {
+                    open.close();
+                } catch (Exception e) {
+                    LOG.debug("Failed to close a discarded response.", e);
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,218 @@
+package io.rollcall.internal.call.delegated;
+
+import io.rollcall.call.AttemptSender;
+import io.rollcall.event.CallAttemptEvent.Kind;
+import io.rollcall.internal.call.RetryDecision;
+import io.rollcall.internal.call.shared.Bulkheads;
+import io.rollcall.internal.call.shared.OutgoingCalls;
+import io.rollcall.loadbalancer.Selection;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An asynchronous call through the application's non-blocking client. Completing or cancelling this future cancels the
+ * running attempt.
+ *
+ * <p><em>Concurrency:</em> attempts run sequentially. A retry starts on the thread that completed the previous attempt.
+ * After a delay, it starts on a background thread that may block.
+ */
+public final class PendingCall<R extends @Nullable Object> extends CompletableFuture<R> implements OutgoingCalls.Abortable {
+    private final DelegatedCall call;
+    private final AttemptSender<? extends CompletionStage<R>> sender;
+    private final Bulkheads.Ticket ticket;
+    /** The step that this call is waiting for, which is a lookup, a reply or a retry delay. */
+    private volatile CompletableFuture<?> running = new CompletableFuture<>();
+
+    private volatile boolean aborted;
+
+    public PendingCall(DelegatedCall call, AttemptSender<? extends CompletionStage<R>> sender) {
+        this.call = call;
+        this.sender = sender;
+        this.ticket = call.enterBulkhead();
+    }
+
+    /**
+     * Starts the first attempt when the service's first {@code lookup} completes, or immediately if {@code lookup} is
+     * null.
+     */
+    public PendingCall<R> start(@Nullable CompletionStage<?> lookup) {
+        call.outgoing().add(this);
+        whenComplete((reply, failure) -> {
+            running.cancel(true);
+            ticket.close();
+            call.outgoing().remove(this);
+        });
+        if (ticket.admitted().isDone()) {
+            runOrFail(() -> lookUp(lookup));
+        } else {
+            // Continue on another thread. Otherwise each call that completes immediately would admit the next call
+            // recursively.
+            await(ticket.admitted().thenRunAsync(() -> {}, call::background), call.timeLeft(), (admitted, failure) -> {
+                call.dequeued();
+                lookUp(lookup);
+            });
+        }
+        return this;
+    }
+
+    /** Fails this call because Rollcall is closed. */
+    @Override
+    public void abort() {
+        aborted = true;
+        fail(call.closed());
+    }
+
+    // Completes the call. The bulkhead permit is released first, because the caller may immediately start its next
+    // call.
+    private boolean succeed(R reply) {
+        ticket.close();
+        return complete(reply);
+    }
+
+    private boolean fail(Throwable failure) {
+        ticket.close();
+        return completeExceptionally(failure);
+    }
+
+    /**
+     * Runs {@code step} and fails the call if it throws. A step may run application code, such as a custom strategy.
+     */
+    private void runOrFail(Runnable step) {
+        try {
+            step.run();
+        } catch (Throwable e) {
+            fail(e);
+        }
+    }
+
+    private void lookUp(@Nullable CompletionStage<?> lookup) {
+        if (lookup == null || !ticket.isAdmitted()) {
+            begin(null);
+        } else {
+            await(lookup, call.timeLeft(), (snapshot, failure) -> begin(failure));
+        }
+    }
+
+    private void begin(@Nullable Throwable failedLookup) {
+        if (isDone()) {
+            call.cancelled();
+            return;
+        }
+        try {
+            call.checkAdmitted(ticket);
+            if (failedLookup != null) {
+                throw call.unknown(failedLookup);
+            }
+            send(call.first());
+        } catch (IOException e) {
+            fail(e);
+        }
+    }
+
+    private void send(DelegatedAttempt attempt) {
+        if (aborted) { // The caller may already have been listener_ that nothing was processed.
+            attempt.close();
+            return;
+        }
+        CompletionStage<R> reply;
+        try {
+            reply = Objects.requireNonNull(sender.send(attempt), "the sender's stage");
+        } catch (Throwable e) {
+            reply = CompletableFuture.failedFuture(e);
+        }
+        boolean immediate = reply.toCompletableFuture().isDone();
+        await(reply, call.isUpgrade() ? null : attempt.timeout(), (value, failure) -> {
+            if (failure == null) {
+                ended(attempt, value, immediate);
+            } else {
+                threw(attempt, value, failure, immediate);
+            }
+        });
+    }
+
+    private void threw(DelegatedAttempt attempt, R noReply, Throwable thrown, boolean immediate) {
+        CompletableFuture<?> classified = attempt.threw(thrown);
+        if (classified.isDone()) {
+            ended(attempt, noReply, immediate);
+            return;
+        }
+        await(classified.copy(), call.timeLeft(), (probed, cutShort) -> {
+            attempt.failedAfterSending(thrown); // No effect unless the probe was not awaited.
+            ended(attempt, noReply, immediate);
+        });
+    }
+
+    /**
+     * Retries or completes the call after an attempt.
+     *
+     * @param immediate whether the sender's stage was already complete; the retry then runs on another thread to keep
+     *     the stack from growing
+     */
+    private void ended(DelegatedAttempt attempt, R reply, boolean immediate) {
+        RetryDecision decision = call.next(attempt);
+        Selection next = decision.next();
+        if (next == null) {
+            Throwable failure = call.failure(attempt, decision.reason());
+            if (!(failure == null ? succeed(reply) : fail(failure))) {
+                call.discard(reply);
+                attempt.close();
+            }
+            return;
+        }
+        call.discard(reply);
+        if (decision.delay().isZero() && !immediate && !isDone()) {
+            send(call.begin(next, Kind.RETRY));
+            return;
+        }
+        call.outgoing().begun();
+        await(new CompletableFuture<>(), decision.delay(), (never, elapsed) -> {
+            if (isDone()) {
+                call.cancel(next);
+            } else {
+                runOrFail(() -> send(call.begin(next, Kind.RETRY)));
+            }
+            call.outgoing().answered();
+        });
+    }
+
+    /** Waits for {@code stage} until {@code limit} expires or this call completes. */
+    private <T extends @Nullable Object> void await(
+            CompletionStage<T> stage, @Nullable Duration limit, BiConsumer<T, @Nullable Throwable> then) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        running = result;
+        Future<?> timer = limit == null
+                ? null
+                : call.later(
+                        limit,
+                        () -> result.completeExceptionally(new SocketTimeoutException("No response within " + limit)));
+        result.whenComplete((value, failure) -> {
+            if (timer != null) {
+                timer.cancel(false);
+            }
+            stage.toCompletableFuture().cancel(true);
+            runOrFail(() -> then.accept(value, failure));
+        });
+        stage.whenComplete((value, failure) -> {
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            if (!(failure == null
+                    ? result.complete(value)
+                    : result.completeExceptionally(cause == null ? failure : cause))) {
+                call.discard(value);
+            }
+        });
+        if (timer != null && !result.isDone() && call.outgoing().isClosed()) {
+            abort(); // The scheduler has stopped, so the timer would never fire.
+        }
+        if (isDone()) {
+            result.cancel(true);
+        }
+    }
+}

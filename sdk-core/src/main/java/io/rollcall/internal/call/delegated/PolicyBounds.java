@@ -1,0 +1,65 @@
+package io.rollcall.internal.call.delegated;
+
+import io.rollcall.call.Deadline;
+import io.rollcall.internal.call.CallBounds;
+import io.rollcall.internal.call.TimeLimit;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.time.TimeSource;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** The time limits of a call through a client whose own timeouts are unknown to Rollcall. Thread-safe. */
+public final class PolicyBounds implements CallBounds {
+    private final ServicePolicy policy;
+    private final TimeLimit limit;
+    private final TimeSource time;
+    private final long startNanos;
+
+    public PolicyBounds(ServicePolicy policy, TimeSource time) {
+        this.policy = policy;
+        this.limit = TimeLimit.of(policy.timeout(), Deadline.current());
+        this.time = time;
+        this.startNanos = time.nanoTime();
+    }
+
+    @Override
+    public boolean isCancelled() {
+        return false;
+    }
+
+    @Override
+    public TimeLimit limit() {
+        return limit;
+    }
+
+    @Override
+    public boolean isMissed() {
+        Duration left = left();
+        return left != null && (left.isZero() || left.isNegative());
+    }
+
+    @Override
+    public boolean hasRoomFor(Duration wait) {
+        Duration left = left();
+        return left == null || wait.compareTo(left) < 0;
+    }
+
+    /**
+     * Returns the remaining time of the whole call, or null if there is no limit. The result is zero or negative after
+     * the limit has expired.
+     */
+    public @Nullable Duration left() {
+        Duration bound = limit.bound();
+        return bound == null ? null : bound.minusNanos(time.nanoTime() - startNanos);
+    }
+
+    @Override
+    public @Nullable Duration attemptTimeout() {
+        Duration left = left();
+        Duration each = policy.attemptTimeout();
+        if (left == null || (each != null && each.compareTo(left) < 0)) {
+            return each;
+        }
+        return left.isNegative() ? Duration.ZERO : left;
+    }
+}

@@ -1,0 +1,139 @@
+package io.rollcall.internal.call.failure;
+
+import io.rollcall.model.ServiceInstance;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.net.http.HttpConnectTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+
+/** Inspects exceptions to determine whether a connection could not be established, and why. */
+public final class ConnectErrors {
+    /** The maximum number of causes to inspect, in case the cause chain has a cycle. */
+    private static final int MAX_DEPTH = 16;
+
+    /** Matches a port after a host name, an IPv4 address or a closing bracket. */
+    private static final Pattern PORT = Pattern.compile("[\\w\\]>]:([0-9]{1,5})(?![\\w:\\]])");
+
+    private static final Pattern WORD_BOUNDARY = Pattern.compile("[^\\w.-]+");
+
+    /** The destination of a failed connection, according to the exception. */
+    public enum Target {
+        INSTANCE,
+        OTHER,
+        UNKNOWN
+    }
+
+    private ConnectErrors() {}
+
+    /**
+     * Returns whether {@code failure} refers to {@code instance} or to another address, such as a redirect target.
+     * Clients include the address only in the exception message. The JDK's and Jetty's clients omit the address.
+     */
+    public static Target target(Throwable failure, ServiceInstance instance) {
+        Throwable unmade =
+                causes(failure).filter(ConnectErrors::isUnmade).findFirst().orElse(null);
+        if (unmade == null || unmade.getMessage() == null) {
+            return isHandshake(failure) && !instance.secure() ? Target.OTHER : Target.UNKNOWN;
+        }
+        String message = message(unmade);
+        // An IPv6 address has many notations, so only the port is compared.
+        boolean sameHost = instance.host().contains(":")
+                || WORD_BOUNDARY.splitAsStream(message).anyMatch(instance.host()::equalsIgnoreCase);
+        if (unmade instanceof UnknownHostException) {
+            return sameHost && !instance.host().contains(":") ? Target.INSTANCE : Target.OTHER;
+        }
+        List<String> ports =
+                PORT.matcher(message).results().map(port -> port.group(1)).toList();
+        if (ports.isEmpty()) {
+            return Target.UNKNOWN;
+        }
+        return sameHost && ports.contains(Integer.toString(instance.port())) ? Target.INSTANCE : Target.OTHER;
+    }
+
+    /** Returns whether {@code failure} names an address that does not belong to {@code instance}. */
+    public static boolean isAboutOther(Throwable failure, ServiceInstance instance) {
+        return target(failure, instance) == Target.OTHER;
+    }
+
+    public static boolean isHandshake(Throwable failure) {
+        return causes(failure).anyMatch(SSLException.class::isInstance);
+    }
+
+    /** Returns whether the connection attempt timed out. */
+    public static boolean isTimedOut(Throwable failure) {
+        return causes(failure)
+                .anyMatch(e -> e instanceof SocketTimeoutException
+                        || e instanceof HttpConnectTimeoutException
+                        || (e instanceof ConnectException && isTimeout(e)));
+    }
+
+    /** Returns {@code failure} followed by its causes. */
+    public static Stream<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_DEPTH);
+    }
+
+    /** Returns whether every address that was tried refused the connection. */
+    public static boolean isRefusal(Throwable failure) {
+        return causes(failure)
+                .filter(ConnectException.class::isInstance)
+                .findFirst()
+                .filter(ConnectErrors::isRefused)
+                .isPresent();
+    }
+
+    /**
+     * Returns whether no connection was established. The causes include a refused connection, a connect timeout, a
+     * missing route and an unknown host.
+     */
+    public static boolean isCauseOf(Throwable failure) {
+        return causes(failure).anyMatch(ConnectErrors::isUnmade);
+    }
+
+    /**
+     * Returns whether {@code failure} and all its suppressed exceptions are failures to connect, which proves that
+     * nothing was sent.
+     */
+    public static boolean isWholeCauseOf(Throwable failure) {
+        return isCauseOf(failure)
+                && causes(failure)
+                        .flatMap(cause -> Arrays.stream(cause.getSuppressed()))
+                        .allMatch(ConnectErrors::isWholeCauseOf);
+    }
+
+    private static boolean isRefused(Throwable e) {
+        return e instanceof ConnectException
+                && !isTimeout(e)
+                && Arrays.stream(e.getSuppressed()).allMatch(ConnectErrors::isRefused);
+    }
+
+    /**
+     * Returns whether the connect timeout of the operating system or of Netty expired. The JDK has no exception type
+     * for either case.
+     */
+    private static boolean isTimeout(Throwable e) {
+        return message(e.getCause() instanceof ConnectException inner ? inner : e)
+                .contains("timed out");
+    }
+
+    static boolean isUnmade(Throwable e) {
+        return e instanceof ConnectException
+                || e instanceof NoRouteToHostException
+                || e instanceof UnknownHostException
+                || e instanceof UnresolvedAddressException
+                || e instanceof HttpConnectTimeoutException
+                || (e instanceof SocketTimeoutException && message(e).contains("connect timed out"));
+    }
+
+    private static String message(Throwable e) {
+        return String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,118 @@
+package io.rollcall.internal.call.failure;
+
+import static java.util.Map.entry;
+
+import io.rollcall.call.AttemptFailure;
+import io.rollcall.http.ServiceCallException.Reason;
+import io.rollcall.model.Outcome;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.ProtocolException;
+import java.net.SocketTimeoutException;
+import java.net.http.HttpTimeoutException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.file.FileSystemException;
+import java.util.Map;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Classifies the exceptions of the JDK's client, OkHttp, Apache HttpClient 5, Jetty and Reactor Netty. The first known
+ * exception in the cause chain determines the result. Exceptions of optional libraries are recognized by class name.
+ */
+public final class ConnectionFailures {
+    private static final Map<String, AttemptFailure> BY_NAME = Map.ofEntries(
+            entry("org.apache.hc.client5.http.ConnectTimeoutException", AttemptFailure.NOT_SENT),
+            entry("org.apache.hc.core5.http.RequestNotExecutedException", AttemptFailure.NOT_SENT),
+            entry("org.apache.hc.core5.http.ProtocolException", AttemptFailure.INVALID),
+            entry("io.netty.handler.timeout.ReadTimeoutException", AttemptFailure.TIMED_OUT),
+            entry("io.netty.handler.timeout.WriteTimeoutException", AttemptFailure.TIMED_OUT),
+            entry("org.springframework.cloud.gateway.support.TimeoutException", AttemptFailure.TIMED_OUT),
+            // The client's connection pool had no free connection.
+            entry("reactor.pool.PoolAcquireTimeoutException", AttemptFailure.CALLER),
+            entry("reactor.netty.internal.shaded.reactor.pool.PoolAcquireTimeoutException", AttemptFailure.CALLER));
+
+    /**
+     * The failures of Reactor Netty and the JDK's client that can be recognized only by their message. The starter's
+     * {@code ConnectionFailuresTest} and {@code ClientMessagesTest} fail if an upgrade changes a message.
+     */
+    private static final Map<String, AttemptFailure> BY_MESSAGE = Map.of(
+            // Reactor Netty found a pooled connection closed. Its similar messages may refer to an incoming connection.
+            "Connection has been closed BEFORE send operation", AttemptFailure.NOT_SENT,
+            // The JDK's client received REFUSED_STREAM.
+            "Received RST_STREAM: Stream not processed", AttemptFailure.REFUSED);
+
+    private ConnectionFailures() {}
+
+    /**
+     * Classifies {@code thrown}. Returns {@link AttemptFailure#CALLER} if it is not a network failure or if the current
+     * thread was interrupted. An interrupt closes sockets, which can cause any kind of exception.
+     */
+    public static AttemptFailure of(Throwable thrown) {
+        if (Thread.currentThread().isInterrupted()) {
+            return AttemptFailure.CALLER;
+        }
+        return ConnectErrors.causes(thrown)
+                .flatMap(e -> Stream.ofNullable(byType(e)))
+                .findFirst()
+                .orElseGet(() -> ConnectErrors.causes(thrown).anyMatch(IOException.class::isInstance)
+                        ? AttemptFailure.BROKEN
+                        : AttemptFailure.CALLER);
+    }
+
+    /** Returns the outcome to record for the instance after {@code failure}. */
+    public static Outcome outcome(AttemptFailure failure) {
+        return switch (failure) {
+            case NOT_SENT, REFUSED, BROKEN, INVALID -> Outcome.CONNECTION_ERROR;
+            case TIMED_OUT -> Outcome.TIMEOUT;
+            case CALLER -> Outcome.CANCELLED;
+        };
+    }
+
+    /** Returns the reason to report for a call that fails with {@code failure}. */
+    public static Reason reason(AttemptFailure failure) {
+        return switch (failure) {
+            case NOT_SENT -> Reason.CONNECT_FAILED;
+            case REFUSED -> Reason.REJECTED;
+            case BROKEN, CALLER -> Reason.CONNECTION_LOST;
+            case TIMED_OUT -> Reason.TIMEOUT;
+            case INVALID -> Reason.PROTOCOL_ERROR;
+        };
+    }
+
+    private static @Nullable AttemptFailure byType(Throwable e) {
+        if (ConnectErrors.isUnmade(e)
+                || e instanceof SSLHandshakeException
+                || e instanceof SSLPeerUnverifiedException) {
+            return AttemptFailure.NOT_SENT;
+        }
+        AttemptFailure known = byName(e);
+        if (known != null) {
+            return known;
+        }
+        if (e instanceof SocketTimeoutException || e instanceof HttpTimeoutException || e instanceof TimeoutException) {
+            return AttemptFailure.TIMED_OUT;
+        }
+        if (e instanceof InterruptedException
+                || e instanceof InterruptedIOException
+                || e instanceof ClosedByInterruptException
+                || e instanceof FileNotFoundException // A file to upload is missing.
+                || e instanceof FileSystemException) {
+            return AttemptFailure.CALLER;
+        }
+        return e instanceof ProtocolException ? AttemptFailure.INVALID : null;
+    }
+
+    private static @Nullable AttemptFailure byName(Throwable e) {
+        String message = String.valueOf(e.getMessage());
+        AttemptFailure known = BY_MESSAGE.getOrDefault(message, OkHttpFailures.BY_MESSAGE.get(message));
+        for (Class<?> type = e.getClass(); known == null && type != null; type = type.getSuperclass()) {
+            known = BY_NAME.get(type.getName());
+        }
+        return known;
+    }
+}

@@ -1,0 +1,212 @@
+package io.rollcall.internal.call.shared;
+
+import io.rollcall.loadbalancer.policy.Bulkhead;
+import io.rollcall.time.TimeSource;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Enforces the {@link Bulkhead} of each service. A call takes a {@link Ticket}, starts when the ticket is admitted, and
+ * closes the ticket on completion.
+ *
+ * <p>Calls that need a platform thread also share one limit across all services. A service with few running calls is
+ * exempt from the shared limit, so slow services cannot block a healthy service.
+ *
+ * <p><em>Concurrency:</em> thread-safe. All state is guarded by this object's monitor. Waiting tickets are admitted
+ * outside the monitor. A call that needs no thread and has no configured limit takes no lock.
+ */
+public final class Bulkheads {
+    /** The message for a call that a full bulkhead rejected. */
+    public static final String FULL = "too many calls to the service are running and waiting."
+            + " Next: find out why the service is slow, or raise the limits of its bulkhead";
+
+    static final int CALLS_ON_PLATFORM_THREADS = 1_024;
+    static final int CALLS_ON_VIRTUAL_THREADS = 16_384;
+    static final int MAX_PLATFORM_THREADS = 4_096;
+    static final int GUARANTEED_CALLS = 8;
+    static final int LONG_QUEUE = 10_000;
+    static final Duration STUCK_QUEUE = Duration.ofMinutes(1);
+
+    private final TimeSource time;
+    private final Ticket unlimited = new Ticket(null, 0, false);
+
+    /** Only services with running or waiting calls have an entry. */
+    private final Map<String, Compartment> compartments = new HashMap<>();
+
+    /** The services whose next call is waiting for a platform thread, in first-come, first-served order. */
+    private final Set<Compartment> waitingForThread = new LinkedHashSet<>();
+
+    private int platformThreads;
+
+    Bulkheads(TimeSource time) {
+        this.time = time;
+        unlimited.admitted.complete(true);
+    }
+
+    /** Returns an admitted ticket that does not count toward any limit. */
+    public Ticket unlimited() {
+        return unlimited;
+    }
+
+    /** Returns a ticket for a call that does not run on one of Rollcall's threads. */
+    public Ticket enter(String service, Bulkhead bulkhead) {
+        Integer limit = bulkhead.maxConcurrentCalls();
+        return limit == null ? unlimited : enter(service, limit, bulkhead.maxQueuedCalls(), false);
+    }
+
+    /** Returns the ticket of an asynchronous call, which occupies a thread while it runs. */
+    public Ticket enterWithThread(String service, Bulkhead bulkhead, boolean virtual) {
+        int limit = Objects.requireNonNullElse(
+                bulkhead.maxConcurrentCalls(), virtual ? CALLS_ON_VIRTUAL_THREADS : CALLS_ON_PLATFORM_THREADS);
+        return enter(service, limit, bulkhead.maxQueuedCalls(), !virtual);
+    }
+
+    private synchronized Ticket enter(String service, int limit, @Nullable Integer maxQueued, boolean platformThread) {
+        Compartment compartment = compartments.computeIfAbsent(service, Compartment::new);
+        Ticket ticket = new Ticket(compartment, limit, platformThread);
+        if (compartment.queue.isEmpty() && compartment.hasRoomFor(ticket)) {
+            compartment.start(ticket);
+            ticket.admitted.complete(true); // Nothing depends on this future yet.
+        } else if (compartment.isFull(maxQueued)) {
+            ticket.admitted.complete(false);
+        } else {
+            compartment.enqueue(ticket);
+        }
+        return ticket;
+    }
+
+    /** Returns the number of running calls that count toward the bulkhead of {@code service}. */
+    public synchronized int running(String service) {
+        Compartment compartment = compartments.get(service);
+        return compartment == null ? 0 : compartment.running;
+    }
+
+    /** Returns how many calls to {@code service} wait in its queue. */
+    public synchronized int queued(String service) {
+        Compartment compartment = compartments.get(service);
+        return compartment == null ? 0 : compartment.queue.size();
+    }
+
+    /** Releases {@code ticket}, and returns the queued tickets that can now start. */
+    private synchronized List<Ticket> leave(Ticket ticket, Compartment compartment) {
+        if (ticket.running) {
+            ticket.running = false;
+            compartment.running--;
+            platformThreads -= ticket.platformThread ? 1 : 0;
+        } else if (!compartment.queue.remove(ticket)) {
+            return List.of();
+        }
+        List<Ticket> started = new ArrayList<>();
+        waitingForThread.add(compartment);
+        for (Compartment waiting : List.copyOf(waitingForThread)) {
+            waiting.startQueued(started);
+        }
+        if (compartment.running == 0 && compartment.queue.isEmpty()) {
+            compartments.remove(compartment.service);
+        }
+        return started;
+    }
+
+    /** The running and waiting calls of one service. */
+    private final class Compartment {
+        private final String service;
+        private final Set<Ticket> queue = new LinkedHashSet<>();
+        private int running;
+        private long queueMovedNanos;
+
+        Compartment(String service) {
+            this.service = service;
+        }
+
+        boolean hasRoomFor(Ticket ticket) {
+            return running < ticket.limit
+                    && (!ticket.platformThread || running < GUARANTEED_CALLS || platformThreads < MAX_PLATFORM_THREADS);
+        }
+
+        boolean isFull(@Nullable Integer maxQueued) {
+            return maxQueued != null
+                    ? queue.size() >= maxQueued
+                    : queue.size() >= LONG_QUEUE && time.nanoTime() - queueMovedNanos >= STUCK_QUEUE.toNanos();
+        }
+
+        void start(Ticket ticket) {
+            ticket.running = true;
+            running++;
+            platformThreads += ticket.platformThread ? 1 : 0;
+        }
+
+        void enqueue(Ticket ticket) {
+            if (queue.isEmpty()) {
+                queueMovedNanos = time.nanoTime();
+            }
+            queue.add(ticket);
+            if (running < ticket.limit) {
+                waitingForThread.add(this);
+            }
+        }
+
+        void startQueued(List<Ticket> started) {
+            while (!queue.isEmpty() && hasRoomFor(next())) {
+                Ticket next = next();
+                queue.remove(next);
+                start(next);
+                started.add(next);
+                queueMovedNanos = time.nanoTime();
+                waitingForThread.remove(this); // Other services get the next free thread.
+            }
+            if (!queue.isEmpty() && running < next().limit) {
+                waitingForThread.add(this);
+            } else {
+                waitingForThread.remove(this);
+            }
+        }
+
+        private Ticket next() {
+            return queue.iterator().next();
+        }
+    }
+
+    /** One call's permit for a bulkhead, or its position in the queue. Thread-safe. */
+    public final class Ticket implements AutoCloseable {
+        private final @Nullable Compartment compartment;
+        private final int limit;
+        private final boolean platformThread;
+        private final CompletableFuture<Boolean> admitted = new CompletableFuture<>();
+        private boolean running;
+
+        private Ticket(@Nullable Compartment compartment, int limit, boolean platformThread) {
+            this.compartment = compartment;
+            this.limit = limit;
+            this.platformThread = platformThread;
+        }
+
+        /** Returns a future that completes with true when the call may start, or with false if it is rejected. */
+        public CompletableFuture<Boolean> admitted() {
+            return admitted;
+        }
+
+        public boolean isAdmitted() {
+            return admitted.getNow(false);
+        }
+
+        public boolean isRejected() {
+            return !admitted.getNow(true);
+        }
+
+        /** Releases the permit or leaves the queue. Closing a ticket again has no effect. */
+        @Override
+        public void close() {
+            if (compartment != null) {
+                leave(this, compartment).forEach(next -> next.admitted.complete(true));
+            }
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.rollcall.internal.call.shared;
+
+import io.rollcall.call.CallObserver;
+import io.rollcall.call.Deadline;
+import io.rollcall.event.CallAttemptEvent;
+import io.rollcall.http.PortInUrl;
+import io.rollcall.internal.address.AllowedNetworks;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The configuration of balanced calls.
+ *
+ * @param threads creates the threads for asynchronous calls of the built-in client and for hedges of all clients
+ * @param keepAlive how long idle connections stay in the pool
+ * @param portInUrl how a port in a URL is treated
+ * @param networks the networks that instance addresses must belong to
+ * @param attempts receives an event for each attempt, or null if there is no listener
+ * @param observer observes each call, or null if there is no observer
+ * @param deadlineHeaders the request headers that pass the remaining time to the instance
+ * @param circuitBreaker creates the circuit breakers of instances, or null if circuit breakers are disabled
+ */
+public record CallConfig(
+        ThreadFactory threads,
+        Duration keepAlive,
+        PortInUrl portInUrl,
+        AllowedNetworks networks,
+        @Nullable Consumer<CallAttemptEvent> attempts,
+        @Nullable CallObserver observer,
+        List<String> deadlineHeaders,
+        @Nullable CircuitBreakers circuitBreaker) {
+    /** Shorter than the usual idle timeouts of servers, which range from 20 s (Tomcat) to 75 s (nginx). */
+    private static final Duration KEEP_ALIVE = Duration.ofSeconds(15);
+
+    /** Returns the default configuration, which has no listener and no circuit breakers. */
+    public static CallConfig on(ThreadFactory threads) {
+        return new CallConfig(
+                threads,
+                KEEP_ALIVE,
+                PortInUrl.SOCKET,
+                AllowedNetworks.DEFAULT,
+                null,
+                null,
+                List.of(Deadline.HEADER),
+                null);
+    }
+
+    public CallConfig withKeepAlive(Duration keepAlive) {
+        return new CallConfig(
+                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker);
+    }
+
+    public CallConfig withPortInUrl(PortInUrl portInUrl) {
+        return new CallConfig(
+                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker);
+    }
+
+    public CallConfig withNetworks(AllowedNetworks networks) {
+        return new CallConfig(
+                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker);
+    }
+
+    public CallConfig withAttempts(@Nullable Consumer<CallAttemptEvent> attempts) {
+        return new CallConfig(
+                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker);
+    }
+
+    public CallConfig withObserver(@Nullable CallObserver observer) {
+        return new CallConfig(
+                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker);
+    }
+
+    public CallConfig withDeadlineHeaders(List<String> deadlineHeaders) {
+        return new CallConfig(
+                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker);
+    }
+
+    public CallConfig withCircuitBreaker(@Nullable CircuitBreakers circuitBreaker) {
+        return new CallConfig(
+                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker);
+    }
+}

@@ -1,0 +1,37 @@
+package io.rollcall.internal.call.shared;
+
+import io.rollcall.internal.SdkRuntime;
+import java.util.concurrent.Executor;
+
+/**
+ * The state that all calls of one {@link io.rollcall.Rollcall} share.
+ *
+ * @param runtime provides the clock, random numbers and the scheduler
+ * @param background runs blocking tasks
+ * @param config the user's settings
+ * @param probes the connection probes for unreachable instances
+ * @param openResponses the responses whose body is incomplete
+ * @param outgoing the running calls
+ * @param bulkheads the limits on concurrent calls to each service
+ */
+public record CallEnvironment(
+        SdkRuntime runtime,
+        Executor background,
+        CallConfig config,
+        Probes probes,
+        OpenResponses openResponses,
+        OutgoingCalls outgoing,
+        Bulkheads bulkheads) {
+    /** Creates the initial state. */
+    public static CallEnvironment of(SdkRuntime runtime, Executor background, CallConfig config) {
+        OpenResponses responses = new OpenResponses();
+        return new CallEnvironment(
+                runtime,
+                background,
+                config,
+                new Probes(config.networks()),
+                responses,
+                new OutgoingCalls(responses),
+                new Bulkheads(runtime.time()));
+    }
+}

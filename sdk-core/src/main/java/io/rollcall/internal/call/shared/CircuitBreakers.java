@@ -1,0 +1,117 @@
+package io.rollcall.internal.call.shared;
+
+import io.github.resilience4j.circuitbreaker.CircuitBreaker;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
+import io.rollcall.event.RollcallListener;
+import io.rollcall.event.ServiceChangedEvent;
+import io.rollcall.event.ServiceForgottenEvent;
+import io.rollcall.model.ServiceInstance;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates one circuit breaker per instance, named {@code service:id}. If a {@link CircuitBreakerRegistry} is
+ * configured, each breaker is registered on the first call to its instance and removed together with the instance.
+ *
+ * <p><em>Concurrency:</em> thread-safe. This object's monitor guards the registered breakers. Calls acquire the monitor
+ * only once per instance.
+ */
+public final class CircuitBreakers implements RollcallListener, AutoCloseable {
+    private final @Nullable CircuitBreakerConfig byDefault;
+    private final Map<String, CircuitBreakerConfig> byService;
+    private final @Nullable CircuitBreakerRegistry registry;
+    /** The registered breakers, keyed by service name and then by instance ID. */
+    private final Map<String, Map<String, CircuitBreaker>> registered = new HashMap<>();
+
+    /**
+     * Creates the factory.
+     *
+     * @param byDefault the configuration for services that are not in {@code byService}, or null for no breakers
+     * @param byService the configuration for each service; must not change, because it is used without a copy to
+     *     preserve its case sensitivity
+     * @param registry receives the breakers, or null
+     */
+    public CircuitBreakers(
+            @Nullable CircuitBreakerConfig byDefault,
+            Map<String, CircuitBreakerConfig> byService,
+            @Nullable CircuitBreakerRegistry registry) {
+        this.byDefault = byDefault;
+        this.byService = byService;
+        this.registry = registry;
+    }
+
+    /** Returns whether any service has circuit breakers. */
+    public boolean isEnabled() {
+        return byDefault != null || !byService.isEmpty();
+    }
+
+    /** Returns the configuration for the instances of {@code service}, or null if they have no breakers. */
+    @Nullable
+    public CircuitBreakerConfig config(String service) {
+        return byService.getOrDefault(service, byDefault);
+    }
+
+    /**
+     * Creates a closed circuit breaker. It replaces the breaker of an earlier process that had the same instance ID.
+     */
+    public CircuitBreaker create(ServiceInstance instance, CircuitBreakerConfig config) {
+        String name = instance.service() + ":" + instance.id();
+        if (registry == null) {
+            return CircuitBreaker.of(name, config);
+        }
+        synchronized (this) {
+            registry.remove(name);
+            CircuitBreaker breaker = registry.circuitBreaker(name, config);
+            registered
+                    .computeIfAbsent(instance.service(), service -> new HashMap<>())
+                    .put(instance.id(), breaker);
+            return breaker;
+        }
+    }
+
+    /**
+     * Removes the breakers of instances that are gone. All breakers of the service are checked, because a call may
+     * create a breaker just after its instance was removed.
+     */
+    @Override
+    public synchronized void onServiceChanged(ServiceChangedEvent event) {
+        if (!event.removed().isEmpty() && registered.containsKey(event.service())) {
+            retain(
+                    event.service(),
+                    event.after().instances().stream().map(ServiceInstance::id).collect(Collectors.toSet()));
+        }
+    }
+
+    @Override
+    public synchronized void onServiceForgotten(ServiceForgottenEvent event) {
+        retain(event.service(), Set.of());
+    }
+
+    /** Removes all breakers from the registry. */
+    @Override
+    public synchronized void close() {
+        Set.copyOf(registered.keySet()).forEach(service -> retain(service, Set.of()));
+    }
+
+    private void retain(String service, Set<String> ids) {
+        Map<String, CircuitBreaker> breakers = registered.get(service);
+        if (breakers == null || registry == null) {
+            return;
+        }
+        for (String id : Set.copyOf(breakers.keySet())) {
+            CircuitBreaker breaker = ids.contains(id) ? null : breakers.remove(id);
+            // Another Rollcall with the same registry may have replaced the breaker.
+            if (breaker != null
+                    && registry.find(breaker.getName()).filter(breaker::equals).isPresent()) {
+                registry.remove(breaker.getName());
+            }
+        }
+        if (breakers.isEmpty()) {
+            registered.remove(service);
+        }
+    }
+}

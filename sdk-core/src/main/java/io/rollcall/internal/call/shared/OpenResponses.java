@@ -1,0 +1,83 @@
+package io.rollcall.internal.call.shared;
+
+import io.rollcall.loadbalancer.Selection;
+import java.lang.ref.PhantomReference;
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the responses whose body is incomplete. A response that the caller never closes would otherwise stay in flight
+ * forever. This class completes such a leaked response after its attempt is garbage-collected, as OkHttp does for
+ * leaked connections.
+ *
+ * <p><em>Concurrency:</em> thread-safe. The garbage collector enqueues leaked responses, and the next attempt of any
+ * call completes them.
+ */
+public final class OpenResponses {
+    private static final int SWITCHING_PROTOCOLS = 101;
+    private static final String EVENT_STREAM = "text/event-stream";
+
+    private final Set<Entry> open = ConcurrentHashMap.newKeySet();
+    private final ReferenceQueue<Object> dropped = new ReferenceQueue<>();
+
+    /**
+     * Starts tracking the response to {@code attempt}. The selection stays in flight until the entry is {@linkplain
+     * #end removed}.
+     */
+    public Entry begin(Object attempt, Selection selection, int status, @Nullable String contentType) {
+        Entry entry = new Entry(attempt, dropped, selection, hasEnd(status, contentType));
+        open.add(entry);
+        return entry;
+    }
+
+    /**
+     * Returns false for event streams and upgraded connections. They may last indefinitely, so shutdown does not wait
+     * for them.
+     */
+    private static boolean hasEnd(int status, @Nullable String contentType) {
+        return status != SWITCHING_PROTOCOLS
+                && (contentType == null || !contentType.toLowerCase(Locale.ROOT).startsWith(EVENT_STREAM));
+    }
+
+    public void end(Entry entry) {
+        open.remove(entry);
+    }
+
+    /** Returns whether a caller is reading a finite response body. */
+    boolean isAnyRead() {
+        endDropped();
+        return open.stream().anyMatch(entry -> entry.read);
+    }
+
+    public void endDropped() {
+        for (Reference<?> next = dropped.poll(); next != null; next = dropped.poll()) {
+            Entry entry = (Entry) next;
+            end(entry);
+            entry.selection.close();
+        }
+    }
+
+    /**
+     * A tracked response. The entry holds no strong reference to the attempt, so a leaked attempt can be
+     * garbage-collected.
+     */
+    public static final class Entry extends PhantomReference<Object> {
+        private final Selection selection;
+        private final boolean hasEnd;
+        private volatile boolean read;
+
+        private Entry(Object attempt, ReferenceQueue<Object> dropped, Selection selection, boolean hasEnd) {
+            super(attempt, dropped);
+            this.selection = selection;
+            this.hasEnd = hasEnd;
+        }
+
+        public void read() {
+            read = hasEnd;
+        }
+    }
+}

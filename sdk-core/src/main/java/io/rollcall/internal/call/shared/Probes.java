@@ -1,0 +1,34 @@
+package io.rollcall.internal.call.shared;
+
+import io.rollcall.internal.address.AllowedNetworks;
+import io.rollcall.model.ServiceInstance;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Provides the probes for unreachable instances. Each service is probed with the settings of the last client that
+ * failed to connect to it, because only that client's DNS may know the host. Thread-safe.
+ */
+public final class Probes {
+    private final AllowedNetworks networks;
+    private final Map<String, Probe> last = new ConcurrentHashMap<>();
+
+    public Probes(AllowedNetworks networks) {
+        this.networks = networks;
+    }
+
+    /** Stores the probe settings of a client whose connection to an instance of {@code service} failed. */
+    public void failed(String service, Probe probe) {
+        last.put(service, probe);
+    }
+
+    public void forget(String service) {
+        last.remove(service);
+    }
+
+    /** Returns the probe for an unreachable instance. */
+    public Probe of(ServiceInstance instance) {
+        Probe known = last.get(instance.service());
+        return known == null ? Probe.of(instance, networks) : known.of(instance);
+    }
+}

@@ -1,0 +1,267 @@
+package io.rollcall.internal.okhttp;
+
+import io.rollcall.call.AttemptFailure;
+import io.rollcall.call.CallObserver;
+import io.rollcall.call.ObservedCall;
+import io.rollcall.http.ServiceCallException;
+import io.rollcall.http.ServiceCallException.Reason;
+import io.rollcall.internal.address.AllowedNetworks;
+import io.rollcall.internal.call.CallHistory;
+import io.rollcall.internal.call.failure.ConnectionFailures;
+import io.rollcall.internal.call.failure.OkHttpFailures;
+import io.rollcall.internal.call.shared.Bulkheads;
+import io.rollcall.internal.call.shared.CallEnvironment;
+import io.rollcall.internal.call.shared.OutgoingCalls;
+import io.rollcall.internal.okhttp.attempt.BalancedCall;
+import io.rollcall.internal.okhttp.attempt.HttpCall;
+import io.rollcall.internal.okhttp.attempt.SeparateCallTag;
+import io.rollcall.internal.okhttp.caller.CallTime;
+import io.rollcall.internal.okhttp.caller.CallTimeouts;
+import io.rollcall.internal.okhttp.caller.CallerListener;
+import io.rollcall.internal.okhttp.caller.CallerTag;
+import io.rollcall.internal.okhttp.caller.Cancellation;
+import io.rollcall.internal.okhttp.caller.DispatcherExecutor;
+import io.rollcall.internal.okhttp.request.CheckedBody;
+import io.rollcall.internal.okhttp.request.HttpRequestContext;
+import io.rollcall.internal.okhttp.request.OnlyInstance;
+import io.rollcall.internal.okhttp.request.Redirects;
+import io.rollcall.internal.okhttp.request.ServiceHosts;
+import io.rollcall.internal.okhttp.socket.InstanceRoute;
+import io.rollcall.internal.okhttp.socket.InstanceSocketFactory;
+import io.rollcall.internal.okhttp.socket.LazyTls;
+import io.rollcall.internal.okhttp.socket.ServicePools;
+import io.rollcall.internal.okhttp.socket.SocketTimeouts;
+import io.rollcall.loadbalancer.LoadBalancer;
+import io.rollcall.loadbalancer.NoInstanceException;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.registry.RegistryException;
+import io.rollcall.registry.internal.http.Interruptions;
+import java.io.IOException;
+import java.net.ProtocolException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import javax.net.SocketFactory;
+import okhttp3.Call;
+import okhttp3.Interceptor;
+import okhttp3.Request;
+import okhttp3.Response;
+
+/** The interceptor that load-balances calls to services. Calls to other hosts proceed unchanged. Thread-safe. */
+record BalancingInterceptor(
+        ServiceHosts hosts, BalancerLookup balancers, CallEnvironment calls, EarlyConnections early, ServicePools pools)
+        implements Interceptor {
+    /** The same limit as OkHttp's. */
+    private static final int MAX_FOLLOW_UPS = 20;
+
+    @Override
+    public Response intercept(Chain chain) throws IOException {
+        try {
+            return directed(chain);
+        } catch (Throwable e) {
+            Interruptions.check(e);
+            throw e;
+        }
+    }
+
+    private Response directed(Chain chain) throws IOException {
+        SeparateCallTag target = SeparateCallTag.of(chain.call());
+        if (target != null) {
+            return target.proceed(chain);
+        }
+        DispatcherExecutor.starting(null);
+        CallerTag caller = CallerTag.of(chain.call(), calls.runtime().time().nanoTime());
+        checkNotAborted(chain.call(), caller);
+        OnlyInstance only = chain.request().tag(OnlyInstance.class);
+        if (only != null) {
+            AllowedNetworks networks = calls.config().networks();
+            InstanceSocketFactory sockets = (InstanceSocketFactory) chain.getSocketFactory();
+            Chain pooled = pools.forService(chain, only.instance().service());
+            return InstanceRoute.to(only.instance(), chain.request().url().host(), networks, sockets, pooled)
+                    .proceed(chain.request());
+        }
+        calls.outgoing().begun();
+        try {
+            return followed(SocketTimeouts.forRequest(chain), caller);
+        } catch (IOException e) {
+            throw explained(e, chain.call(), caller);
+        } finally {
+            calls.outgoing().answered();
+        }
+    }
+
+    /** Fails an asynchronous call that did not get a bulkhead permit. */
+    private void checkNotAborted(Call call, CallerTag caller) throws IOException {
+        Reason reason = caller.abortReason();
+        if (reason == null) {
+            return;
+        }
+        if (call.isCanceled() && !calls.outgoing().isClosed()) {
+            throw OkHttpFailures.canceled();
+        }
+        String why = switch (reason) {
+            case BULKHEAD_FULL -> Bulkheads.FULL;
+            case CLOSED -> OutgoingCalls.CLOSED;
+            default -> "the call timed out in the bulkhead's queue";
+        };
+        String service = caller.service();
+        if (service == null) {
+            throw new IOException("The call to " + call.request().url().redact() + " failed: " + why + ".");
+        }
+        ServiceCallException failure = caller.history().failure(service, reason, caller.summary(call, why), null);
+        throw reason == Reason.TIMEOUT || reason == Reason.DEADLINE_EXCEEDED ? CallHistory.asTimeout(failure) : failure;
+    }
+
+    /** Adds a {@link ServiceCallException} to the failure of a call that was cancelled by a timeout or by shutdown. */
+    private IOException explained(IOException e, Call call, CallerTag caller) {
+        String service = caller.service();
+        if (service == null
+                || !call.isCanceled()
+                || ServiceCallException.find(e).isPresent()) {
+            return e;
+        }
+        if (calls.outgoing().isClosed()) {
+            return caller.history().failure(service, Reason.CLOSED, caller.summary(call, OutgoingCalls.CLOSED), e);
+        }
+        String summary = caller.summary(call, BalancedCall.CALL_TIMEOUT);
+        CallTimeouts.attachIfTimedOut(call, () -> caller.history().failure(service, Reason.TIMEOUT, summary, null));
+        return e;
+    }
+
+    /** Sends the chain's request, follows redirects, and returns the final response. */
+    private Response followed(Chain chain, CallerTag caller) throws IOException {
+        Request request = CheckedBody.in(chain.request(), chain.call());
+        Response response = send(request, chain);
+        int followUps = 0;
+        for (Request next = Redirects.next(request, response, chain, hosts);
+                next != null;
+                next = Redirects.next(next, response, chain, hosts)) {
+            response.close();
+            caller.history().redirected();
+            try {
+                if (++followUps > MAX_FOLLOW_UPS) {
+                    throw new ProtocolException("Too many follow-up requests: " + followUps);
+                }
+                response = Redirects.following(response, send(next, chain));
+            } catch (IOException e) {
+                throw redirectFailed(e, chain.call(), caller);
+            }
+        }
+        return response;
+    }
+
+    /**
+     * Returns the exception for a call that failed while following a redirect, possibly to a host that is not a
+     * service.
+     */
+    private static IOException redirectFailed(IOException e, Call call, CallerTag caller) {
+        String service = caller.service();
+        AttemptFailure kind = ConnectionFailures.of(e);
+        if (service == null
+                || call.isCanceled()
+                || kind == AttemptFailure.CALLER
+                || ServiceCallException.find(e).isPresent()) {
+            return e;
+        }
+        String summary = caller.summary(call, "following a redirect failed: " + e.getMessage());
+        ServiceCallException failure = caller.history().failure(service, ConnectionFailures.reason(kind), summary, e);
+        return e instanceof SocketTimeoutException ? CallHistory.asTimeout(failure) : failure;
+    }
+
+    private Response send(Request request, Chain chain) throws IOException {
+        String service = hosts.serviceOf(request.url());
+        return service == null ? plain(request, chain) : balanced(request, service, chain);
+    }
+
+    private Response balanced(Request request, String service, Chain chain) throws IOException {
+        ServicePolicy policy = balancers.policy(service);
+        CallTime time = new CallTime(chain.call(), service, policy, calls.runtime());
+        String other;
+        try {
+            LoadBalancer balancer = awaitBalancer(service, time, chain.call());
+            Chain pooled = pools.forService(chain, balancer.service());
+            return balanced(request, balancer, time, SocketTimeouts.forPolicy(pooled, policy));
+        } catch (ServiceCallException e) {
+            boolean unknown = e.getCause() instanceof NoInstanceException
+                    && balancers.find(service).snapshot().instances().isEmpty();
+            other = unknown ? hosts.learn(request.url().host(), time.ended()) : null;
+            if (other == null || other.equals(service)) {
+                throw e;
+            }
+        } finally {
+            time.end();
+        }
+        return balanced(request, other, chain);
+    }
+
+    /** Waits for the first lookup of the service, up to the call's time limit. Later calls do not wait. */
+    private LoadBalancer awaitBalancer(String service, CallTime time, Call call) throws IOException {
+        try {
+            return balancers.await(service, time::ended);
+        } catch (RegistryException | IllegalStateException e) {
+            CallerTag caller = time.caller();
+            if (time.isMissed()) {
+                String summary = caller.summary(call, time.limit().describe() + ". " + e.getMessage());
+                throw CallHistory.asTimeout(
+                        caller.history().failure(service, time.limit().reason(), summary, e));
+            }
+            if (time.isCancelled()) {
+                IOException canceled = OkHttpFailures.canceled();
+                canceled.initCause(e);
+                throw canceled;
+            }
+            Reason reason = e instanceof RegistryException ? Reason.REGISTRY_UNAVAILABLE : Reason.CLOSED;
+            throw caller.history().failure(service, reason, caller.summary(call, String.valueOf(e.getMessage())), e);
+        }
+    }
+
+    private Response balanced(Request request, LoadBalancer balancer, CallTime time, Chain chain) throws IOException {
+        CallObserver observer = calls.config().observer();
+        if (observer == null) {
+            return execute(HttpCall.begin(request, chain, balancer, calls, time, null));
+        }
+        Request.Builder observed = request.newBuilder();
+        ObservedCall call = CallerListener.of(chain.call(), observer)
+                .begin(
+                        balancer.service(),
+                        HttpRequestContext.of(request, chain.getCookieJar()),
+                        (name, value) -> observed.header(name, value));
+        return execute(HttpCall.begin(observed.build(), chain, balancer, calls, time, call));
+    }
+
+    private Response execute(HttpCall call) throws IOException {
+        early.begun(call);
+        return new BalancedCall(call).execute();
+    }
+
+    private Response plain(Request request, Chain chain) throws IOException {
+        try {
+            return Redirects.restored(
+                    LazyTls.preparedIn(withUsualSockets(chain)).proceed(request));
+        } catch (UnknownHostException e) {
+            if (hosts.isServiceWithPort(request.url())) {
+                throw withPort(request, e);
+            }
+            String service = hosts.learnedServiceOf(request.url(), Cancellation.futureOf(chain.call()));
+            if (service == null) {
+                throw e;
+            }
+            return balanced(request, service, chain);
+        }
+    }
+
+    private static Chain withUsualSockets(Chain chain) {
+        return chain.getSocketFactory() instanceof InstanceSocketFactory
+                ? chain.withSocketFactory(SocketFactory.getDefault())
+                : chain;
+    }
+
+    private static UnknownHostException withPort(Request request, UnknownHostException e) {
+        String host = request.url().host();
+        UnknownHostException explained = new UnknownHostException(host
+                + ": the URL has a port (" + request.url().port() + "), so it is a plain host:port and not a"
+                + " service. Next: call " + request.url().scheme() + "://" + host
+                + "/ to have the service balanced, or build with portInUrl(PortInUrl.IGNORE).");
+        explained.initCause(e);
+        return explained;
+    }
+}

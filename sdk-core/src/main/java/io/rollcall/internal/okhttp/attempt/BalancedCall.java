@@ -1,0 +1,201 @@
+package io.rollcall.internal.okhttp.attempt;
+
+import io.rollcall.event.CallAttemptEvent.Kind;
+import io.rollcall.http.ServiceCallException.Reason;
+import io.rollcall.internal.call.CallState;
+import io.rollcall.internal.call.RetryDecision;
+import io.rollcall.internal.call.failure.OkHttpFailures;
+import io.rollcall.internal.call.shared.Bulkheads;
+import io.rollcall.internal.okhttp.caller.CallTime;
+import io.rollcall.internal.okhttp.caller.Cancellation;
+import io.rollcall.internal.okhttp.request.HiddenRetryAfter;
+import io.rollcall.internal.okhttp.request.HttpRequestContext;
+import io.rollcall.loadbalancer.Selection;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import okhttp3.Response;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The retry loop of one OkHttp call to a service. It makes attempts until {@link RetryDecision} stops it, and closes
+ * each response that is followed by a retry.
+ *
+ * <p>The first attempt normally runs inside the caller's OkHttp call, which avoids overhead. Retries are {@linkplain
+ * SeparateCall separate OkHttp calls}, because OkHttp would otherwise reuse the connection to the previous instance.
+ * The first attempt is also separate if hedging or an attempt timeout may have to cancel it individually. The same
+ * applies if an interceptor sends a second request within one call.
+ *
+ * <p><em>Concurrency:</em> runs on the call's thread. Hedges start on other threads.
+ */
+public final class BalancedCall {
+    /** The message for a call that exceeded OkHttp's call timeout. */
+    public static final String CALL_TIMEOUT = "OkHttp's call timeout has expired";
+
+    private final HttpCall call;
+    private final CallState state;
+    private final CallTime time;
+    private @Nullable Cancellation cancellation;
+
+    public BalancedCall(HttpCall call) {
+        this.call = call;
+        this.state = call.state();
+        this.time = call.time();
+    }
+
+    public Response execute() throws IOException {
+        state.balancer().retryBudget().called();
+        try (Bulkheads.Ticket ticket = enterBulkhead()) {
+            Response response = attempts();
+            state.responded(response.code());
+            return response;
+        } catch (Throwable e) {
+            state.failed(e);
+            throw e;
+        }
+    }
+
+    /** Waits for a permit from the service's bulkhead. An asynchronous call already holds a permit. */
+    private Bulkheads.Ticket enterBulkhead() throws IOException {
+        Bulkheads bulkheads = call.calls().bulkheads();
+        Bulkheads.Ticket ticket = time.caller().isAdmitted()
+                ? bulkheads.unlimited()
+                : bulkheads.enter(state.balancer().service(), state.policy().bulkhead());
+        if (ticket.isAdmitted()) {
+            return ticket;
+        }
+        try {
+            CompletableFuture.anyOf(ticket.admitted(), time.ended()).get();
+        } catch (InterruptedException | ExecutionException e) {
+            ticket.close();
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        }
+        if (ticket.isAdmitted()) {
+            state.dequeued();
+            return ticket;
+        }
+        ticket.close();
+        if (ticket.isRejected()) {
+            throw state.failure(Reason.BULKHEAD_FULL, Bulkheads.FULL, null);
+        }
+        throw time.isMissed() ? state.timedOut(null) : OkHttpFailures.canceled();
+    }
+
+    private Response attempts() throws IOException {
+        Selection selection = state.selector().first();
+        Kind kind = Kind.FIRST;
+        while (true) {
+            OkHttpAttempt attempt = attempt(selection, kind);
+            RetryDecision decision = RetryDecision.after(attempt, state);
+            Selection next = decision.next();
+            if (next == null) {
+                return result(attempt, decision.reason());
+            }
+            if (attempt.isSent() && !HttpRequestContext.hasReplayableBody(call.request())) {
+                state.selector().release(next);
+                return result(attempt, RetryDecision.BODY_IS_CONSUMED);
+            }
+            attempt.discard();
+            if (time.isOverForTheCall()) { // OkHttp's timer may fire late on a busy machine.
+                state.selector().release(next);
+                throw callTimeout();
+            }
+            pause(decision.delay(), next);
+            selection = next;
+            kind = Kind.RETRY;
+        }
+    }
+
+    /** Returns the exception for OkHttp's call timeout, with the type and message that OkHttp uses. */
+    private IOException callTimeout() {
+        return OkHttpFailures.callTimeout(state.failure(Reason.TIMEOUT, CALL_TIMEOUT, null));
+    }
+
+    private Response result(OkHttpAttempt last, @Nullable String reason) throws IOException {
+        Response response = last.response();
+        if (response != null) {
+            return inTime(HiddenRetryAfter.replaced(state.shorterRetryAfter(last), response));
+        }
+        if (OkHttpFailures.isCallTimeout(last.failure())) {
+            throw callTimeout();
+        }
+        throw reason == null ? last.failure() : state.failure(last, reason);
+    }
+
+    /** Returns the response, or closes it and throws an exception if the call has timed out. */
+    private Response inTime(Response response) throws IOException {
+        if (!time.end()) {
+            response.close();
+            throw state.timedOut(null);
+        }
+        return response;
+    }
+
+    private OkHttpAttempt attempt(Selection selection, Kind kind) throws IOException {
+        OkHttpAttempt attempt = OkHttpAttempt.begin(selection, kind, call);
+        return isSeparate() ? separately(attempt) : asPartOfTheCall(attempt);
+    }
+
+    private boolean isSeparate() {
+        return !time.caller().isFirstAttempt()
+                || HedgeCoordinator.isHedged(call)
+                || state.policy().attemptTimeout() != null;
+    }
+
+    private OkHttpAttempt separately(OkHttpAttempt attempt) throws IOException {
+        return new HedgeCoordinator(call).run(attempt, cancellation());
+    }
+
+    private OkHttpAttempt asPartOfTheCall(OkHttpAttempt attempt) throws IOException {
+        Response response;
+        try {
+            response = ExchangeInterceptor.restored(attempt.proceed());
+        } catch (IOException e) {
+            if (StaleConnections.isStale(attempt, e, call)) {
+                return separately(attempt.repeat());
+            }
+            attempt.failed(e);
+            return attempt;
+        } catch (Throwable e) {
+            attempt.abandoned(); // An interceptor's exception does not count against the instance.
+            throw e;
+        }
+        if (StaleConnections.isStale(attempt, response, call)) {
+            response.close();
+            return separately(attempt.repeat());
+        }
+        attempt.responded(response);
+        return attempt;
+    }
+
+    private void pause(Duration wait, Selection next) throws IOException {
+        if (wait.isZero()) {
+            return;
+        }
+        boolean waited = false;
+        try {
+            time.pause(wait, cancellation());
+            waited = true;
+        } finally {
+            if (!waited) {
+                state.selector().release(next);
+            }
+        }
+        if (time.isMissed()) {
+            state.selector().release(next);
+            throw state.timedOut(null);
+        }
+    }
+
+    private Cancellation cancellation() {
+        Cancellation known = cancellation;
+        if (known == null) {
+            known = Cancellation.of(call.chain().call());
+            cancellation = known;
+        }
+        return known;
+    }
+}

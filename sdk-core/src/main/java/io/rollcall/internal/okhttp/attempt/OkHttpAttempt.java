@@ -1,0 +1,302 @@
+package io.rollcall.internal.okhttp.attempt;
+
+import io.rollcall.call.AttemptFailure;
+import io.rollcall.event.CallAttemptEvent.Kind;
+import io.rollcall.http.RefusedRequest;
+import io.rollcall.internal.call.AttemptResult;
+import io.rollcall.internal.call.OutcomeReporter;
+import io.rollcall.internal.call.RetryAfterHeader;
+import io.rollcall.internal.call.failure.OkHttpFailures;
+import io.rollcall.internal.call.shared.Probe;
+import io.rollcall.internal.okhttp.caller.CallTime;
+import io.rollcall.internal.okhttp.caller.CallTimeouts;
+import io.rollcall.internal.okhttp.socket.InstanceRoute;
+import io.rollcall.internal.okhttp.socket.SecureProtocol;
+import io.rollcall.loadbalancer.Selection;
+import io.rollcall.model.Outcome;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.ProtocolException;
+import java.net.Proxy;
+import java.net.Socket;
+import java.time.Duration;
+import okhttp3.Call;
+import okhttp3.Request;
+import okhttp3.Response;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt of an OkHttp call, with its request and its result. The outcome is reported when the response headers
+ * arrive. {@link ProgressListener} tracks the attempt's progress.
+ *
+ * <p><em>Concurrency:</em> an attempt runs on one thread. The call's thread reads the result afterwards.
+ */
+final class OkHttpAttempt implements AttemptResult {
+    private final HttpCall call;
+    private final OutcomeReporter report;
+    private final Request request;
+    private final int repeats;
+
+    /** Whether the request was already sent on a stale connection, where the server may have read it. */
+    private final boolean sentBefore;
+
+    private final ProgressListener events;
+    private volatile @Nullable Response response;
+    private volatile @Nullable IOException failure;
+
+    private OkHttpAttempt(HttpCall call, OutcomeReporter report, Request request, int repeats, boolean sentBefore) {
+        this.call = call;
+        this.report = report;
+        this.request = request;
+        this.repeats = repeats;
+        this.sentBefore = sentBefore;
+        this.events = new ProgressListener(report.selection(), call.calls());
+    }
+
+    static OkHttpAttempt begin(Selection selection, Kind kind, HttpCall call) {
+        Request.Builder sent = call.requestTo(selection.instance());
+        OutcomeReporter report = call.state().begin(selection, kind, sent::header);
+        return new OkHttpAttempt(call, report, sent.build(), 0, false);
+    }
+
+    /**
+     * Returns a copy of this attempt to send on another connection, because the previous connection was stale. No
+     * outcome is reported for the stale connection.
+     */
+    OkHttpAttempt repeat() {
+        return new OkHttpAttempt(
+                call,
+                report,
+                request,
+                repeats + 1,
+                sentBefore || (isSent() && call.state().request().isIdempotent()));
+    }
+
+    /** Returns the number of stale connections that this attempt has already tried. */
+    int repeats() {
+        return repeats;
+    }
+
+    /** Returns the request that Rollcall passes to the remaining interceptors. */
+    Request request() {
+        return request;
+    }
+
+    ProgressListener events() {
+        return events;
+    }
+
+    /** Sends the request as part of the caller's OkHttp call. */
+    Response proceed() throws IOException {
+        call.chain().call().addEventListener(events);
+        return InstanceRoute.to(
+                        selection().instance(),
+                        call.host(),
+                        call.calls().config().networks(),
+                        call.sockets(selection().instance(), isShared()),
+                        call.chain())
+                .proceed(request);
+    }
+
+    /** Creates a separate OkHttp call that sends the request. */
+    Call separate() {
+        Call separate = call.separate(selection().instance(), isShared(), request, call.listener());
+        separate.addEventListener(events);
+        return separate;
+    }
+
+    private boolean isShared() {
+        return selection().instance().secure() && SecureProtocol.of(selection()).isShared();
+    }
+
+    @Override
+    public Selection selection() {
+        return report.selection();
+    }
+
+    /** Returns the response, or null if the attempt failed. */
+    @Nullable
+    Response response() {
+        return response;
+    }
+
+    @Override
+    public boolean hasResponse() {
+        return response != null;
+    }
+
+    @Override
+    public boolean isFromInstance() {
+        return response != null && response.networkResponse() != null;
+    }
+
+    @Override
+    public int status() {
+        return response == null ? 0 : response.code();
+    }
+
+    @Override
+    public @Nullable Duration retryAfter() {
+        return response == null
+                ? null
+                : RetryAfterHeader.parse(
+                        response.header(RetryAfterHeader.HEADER),
+                        call.calls().runtime().time());
+    }
+
+    @Override
+    public boolean isMarkedAsRefused() {
+        return response != null && response.header(RefusedRequest.HEADER) != null;
+    }
+
+    @Override
+    public IOException failure() {
+        return failure == null ? new IOException("The attempt was not made.") : failure;
+    }
+
+    @Override
+    public AttemptFailure kindOfFailure() {
+        IOException e = failure();
+        if (isCallersOwn(e)) {
+            return AttemptFailure.CALLER;
+        }
+        if (!isSent()) {
+            return AttemptFailure.NOT_SENT;
+        }
+        if (OkHttpFailures.isRefusedStream(e)) {
+            return AttemptFailure.REFUSED;
+        }
+        if (OkHttpFailures.isTimeout(e)) {
+            return AttemptFailure.TIMED_OUT;
+        }
+        boolean broken = !(e instanceof InterruptedIOException || e instanceof ProtocolException);
+        return broken ? AttemptFailure.BROKEN : AttemptFailure.INVALID;
+    }
+
+    private boolean isCallersOwn(IOException e) {
+        return OkHttpFailures.isInterrupted(e) || events.isCallersOwn(e);
+    }
+
+    @Override
+    public boolean isUnconnected() {
+        return !events.hasReachedInstance();
+    }
+
+    @Override
+    public boolean isSent() {
+        return events.isSent();
+    }
+
+    @Override
+    public boolean mayHaveBeenProcessed() {
+        return sentBefore || AttemptResult.super.mayHaveBeenProcessed();
+    }
+
+    private void setFailure(IOException e) {
+        failure = e;
+        report.finished(this);
+    }
+
+    void responded(Response begun) {
+        response = begun;
+        report.finished(this);
+        if (!isFromInstance()) {
+            report.ended(Outcome.CANCELLED, null);
+            return;
+        }
+        report.responded(this, begun::header);
+        events.responded(begun);
+    }
+
+    void discard() {
+        if (response != null) {
+            response.close();
+        }
+    }
+
+    /** Cancels the attempt without counting a failure against the instance. */
+    void abandoned() {
+        report.ended(Outcome.CANCELLED, null);
+    }
+
+    /**
+     * Reports a failure without a response. If the caller's call was cancelled, the report waits until OkHttp reveals
+     * whether a timeout was the cause.
+     */
+    void failed(IOException e) {
+        failure = e;
+        CallTime time = call.time();
+        if (time.isMissed()) {
+            unanswered(timeout(e), !call.state().hadTooLittleTime());
+            return;
+        }
+        if (time.isCancelled()) {
+            CallTimeouts.whenKnown(call.chain().call(), late -> unanswered(late ? timeout(e) : e, late));
+            return;
+        }
+        setFailure(e);
+        if (isCallersOwn(e)) {
+            report.ended(Outcome.CANCELLED, e);
+        } else if (events.hasConnection() && OkHttpFailures.isTimeout(e)) {
+            timedOut(e);
+        } else if (events.hasReusedConnection() && OkHttpFailures.isLostConnection(e)) {
+            report.connectionLost(probe(), e);
+        } else {
+            reportFailedConnection(e);
+        }
+    }
+
+    private static IOException timeout(IOException cancellation) {
+        return OkHttpFailures.timeout("timed out", cancellation);
+    }
+
+    private void unanswered(IOException e, boolean isInstanceAtFault) {
+        if (isInstanceAtFault) {
+            timedOut(e);
+        } else {
+            cancelled(e);
+        }
+    }
+
+    private void reportFailedConnection(IOException e) {
+        if (isUnconnected()) {
+            report.unconnected(probe(), e);
+        } else {
+            report.ended(Outcome.CONNECTION_ERROR, e);
+        }
+    }
+
+    /** Creates a connection probe. Like the attempts, the probe bypasses any proxy. */
+    private Probe probe() {
+        return new Probe(
+                selection().instance(),
+                call.calls().config().networks(),
+                call.chain().getDns(),
+                () -> new Socket(Proxy.NO_PROXY),
+                call.chain().connectTimeoutMillis());
+    }
+
+    /** Reports that the attempt or the whole call timed out before the response headers arrived. */
+    void timedOut(IOException e) {
+        setFailure(e);
+        if (events.hasConnection()) {
+            events.unanswered(true);
+            report.ended(Outcome.TIMEOUT, e);
+        } else {
+            reportFailedConnection(e);
+        }
+    }
+
+    /** Reports a cancellation, which does not count against the instance. */
+    void cancelled(IOException e) {
+        setFailure(e);
+        events.unanswered(false);
+        report.ended(Outcome.CANCELLED, e);
+    }
+
+    /** Reports that the attempt was cancelled because another attempt got a response first. */
+    void superseded(IOException e) {
+        report.superseded();
+        cancelled(e);
+    }
+}

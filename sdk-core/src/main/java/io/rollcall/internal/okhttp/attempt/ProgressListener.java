@@ -1,0 +1,279 @@
+package io.rollcall.internal.okhttp.attempt;
+
+import io.rollcall.internal.call.failure.OkHttpFailures;
+import io.rollcall.internal.call.shared.CallEnvironment;
+import io.rollcall.internal.call.shared.OpenResponses;
+import io.rollcall.internal.okhttp.attempt.ExchangeInterceptor.StaleConnectionException;
+import io.rollcall.internal.okhttp.caller.ResponseTimer;
+import io.rollcall.internal.okhttp.request.HttpRequestContext;
+import io.rollcall.internal.okhttp.socket.InstanceSocket;
+import io.rollcall.internal.okhttp.socket.InstanceSocketFactory;
+import io.rollcall.internal.okhttp.socket.SecureProtocol;
+import io.rollcall.loadbalancer.Selection;
+import io.rollcall.model.Outcome;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ProtocolException;
+import java.net.Proxy;
+import java.util.List;
+import okhttp3.Call;
+import okhttp3.Connection;
+import okhttp3.EventListener;
+import okhttp3.Protocol;
+import okhttp3.Request;
+import okhttp3.Response;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the progress of an attempt through OkHttp's events.
+ *
+ * <p>The attempt stays in flight until the response body is fully read or closed. After a protocol upgrade, it stays in
+ * flight until the connection is closed. The attempt also completes if the call is cancelled or {@linkplain
+ * OpenResponses leaked}.
+ *
+ * <p>A truncated body counts as a connection failure, unless the reader closed the body or the call was cancelled.
+ * Closing an upgraded connection never counts as a failure, because either side may close it first.
+ *
+ * <p><em>Concurrency:</em> events arrive on any thread and set volatile fields. The body may complete before {@link
+ * #responded} is called. To handle that race, each thread writes its own field before it reads the other thread's
+ * field. Completing a selection twice has no effect.
+ */
+final class ProgressListener extends EventListener {
+    private static final int SWITCHING_PROTOCOLS = 101;
+
+    private final Selection selection;
+    private final CallEnvironment calls;
+    private volatile @Nullable InetSocketAddress madeTo;
+    private volatile @Nullable Connection connection;
+    private volatile long connectedNanos;
+    private volatile boolean reached;
+    private volatile boolean sent;
+    private volatile boolean resolving;
+    private volatile boolean networkFailed;
+    private volatile boolean complete;
+    private volatile boolean open;
+    private volatile boolean upgraded;
+    private volatile boolean cancelled;
+    private volatile boolean ended;
+    private volatile OpenResponses.@Nullable Entry unread;
+
+    ProgressListener(Selection selection, CallEnvironment calls) {
+        this.selection = selection;
+        this.calls = calls;
+    }
+
+    /** Returns whether the attempt obtained a connection or at least started a TLS handshake. */
+    boolean hasReachedInstance() {
+        return connection != null || reached;
+    }
+
+    boolean hasConnection() {
+        return connection != null;
+    }
+
+    /**
+     * Returns whether the attempt used a pooled connection. This can be true even if the call opened a new connection,
+     * because OkHttp may switch to an HTTP/2 connection that another call established first.
+     */
+    boolean hasReusedConnection() {
+        Connection used = connection;
+        return used != null && used.route().socketAddress() != madeTo;
+    }
+
+    /**
+     * Returns whether the instance may have processed the request. The result is false until the headers are completely
+     * written and, if there is a body, writing the body has started.
+     */
+    boolean isSent() {
+        return sent;
+    }
+
+    /**
+     * Returns whether {@code e} came from the caller's code, such as a request body or a network interceptor. Network
+     * failures are recognizable because OkHttp emits an event for each of them.
+     */
+    boolean isCallersOwn(IOException e) {
+        return !(networkFailed
+                || resolving
+                || e instanceof ProtocolException
+                || e instanceof InterruptedIOException
+                || e instanceof StaleConnectionException);
+    }
+
+    /**
+     * Records that no response arrived, so that other calls avoid the connection if it stays unresponsive.
+     *
+     * @param late whether the caller's time limit expired
+     */
+    void unanswered(boolean late) {
+        InstanceSocket socket = InstanceSocket.of(connection);
+        if (socket != null) {
+            socket.unanswered(connectedNanos, late);
+        }
+    }
+
+    /** Records that the response headers have arrived. The attempt completes when the body does. */
+    void responded(Response response) {
+        upgraded = response.code() == SWITCHING_PROTOCOLS;
+        if (!complete || upgraded) {
+            unread = calls.openResponses().begin(this, selection, response.code(), response.header("Content-Type"));
+            reserveConnection(true);
+        }
+        open = true;
+        if (cancelled || (complete && !upgraded)) {
+            over();
+        }
+    }
+
+    /** Prevents other calls from using an HTTP/1.1 connection until its response is complete. */
+    private void reserveConnection(boolean now) {
+        Connection used = connection;
+        InstanceSocket socket = used == null || InstanceSocketFactory.isShared(used) ? null : InstanceSocket.of(used);
+        if (socket != null) {
+            socket.unread(now);
+        }
+    }
+
+    private void over() {
+        selection.close();
+        OpenResponses.Entry entry = unread;
+        if (entry != null) {
+            calls.openResponses().end(entry);
+        }
+    }
+
+    @Override
+    public void dnsStart(Call call, String domainName) {
+        resolving = true;
+    }
+
+    @Override
+    public void dnsEnd(Call call, String domainName, List<InetAddress> inetAddressList) {
+        resolving = false;
+    }
+
+    @Override
+    public void connectFailed(
+            Call call, InetSocketAddress address, Proxy proxy, @Nullable Protocol protocol, IOException e) {
+        networkFailed = true;
+    }
+
+    @Override
+    public void requestFailed(Call call, IOException e) {
+        networkFailed = true;
+    }
+
+    @Override
+    public void connectEnd(Call call, InetSocketAddress address, Proxy proxy, @Nullable Protocol protocol) {
+        madeTo = address;
+    }
+
+    @Override
+    public void secureConnectStart(Call call) {
+        reached = true;
+    }
+
+    @Override
+    public void connectionAcquired(Call call, Connection connection) {
+        connectedNanos = calls.runtime().time().nanoTime();
+        this.connection = connection;
+        if (selection.instance().secure()) {
+            SecureProtocol.of(selection).learn(connection);
+        }
+        networkFailed = false; // An earlier address of the instance may have failed.
+    }
+
+    @Override
+    public void requestHeadersStart(Call call) {
+        complete = false;
+    }
+
+    @Override
+    public void requestHeadersEnd(Call call, Request request) {
+        sent = !HttpRequestContext.hasContent(request);
+    }
+
+    @Override
+    public void requestBodyStart(Call call) {
+        sent = true;
+    }
+
+    @Override
+    public void requestBodyEnd(Call call, long byteCount) {
+        selection.transferred(byteCount);
+    }
+
+    @Override
+    public void responseBodyStart(Call call) {
+        OpenResponses.Entry entry = unread;
+        if (entry != null) {
+            entry.read();
+        }
+    }
+
+    @Override
+    public void responseBodyEnd(Call call, long byteCount) {
+        complete = true;
+        selection.transferred(byteCount);
+        reserveConnection(false);
+        if (open && !upgraded) {
+            over();
+        }
+    }
+
+    @Override
+    public void responseFailed(Call call, IOException e) {
+        networkFailed = true;
+        if (open && !upgraded) {
+            broke(call, e);
+        }
+    }
+
+    @Override
+    public void callEnd(Call call) {
+        ended = true;
+        if (open) {
+            over();
+        }
+    }
+
+    @Override
+    public void callFailed(Call call, IOException e) {
+        ended = true;
+        if (open) {
+            broke(call, e);
+        }
+    }
+
+    private void broke(Call call, IOException e) {
+        if (!upgraded && !call.isCanceled() && !OkHttpFailures.isInterrupted(e)) {
+            selection.complete(OkHttpFailures.isTimeout(e) ? Outcome.TIMEOUT : Outcome.CONNECTION_ERROR);
+        }
+        over();
+    }
+
+    /**
+     * Completes the attempt on cancellation. The rest of the response will not be read, and an upgraded connection
+     * emits no further event.
+     */
+    @Override
+    public void canceled(Call call) {
+        cancelled = true;
+        InstanceSocket socket = InstanceSocket.of(connection);
+        if (socket != null && socket.isWriting()) {
+            new ResponseTimer(
+                    () -> {
+                        if (!ended) { // If the call has ended, other calls may keep writing.
+                            socket.endWrite();
+                        }
+                    },
+                    InstanceSocket.UNRESPONSIVE_TIMEOUT,
+                    calls.runtime().scheduler());
+        }
+        if (open) {
+            over();
+        }
+    }
+}

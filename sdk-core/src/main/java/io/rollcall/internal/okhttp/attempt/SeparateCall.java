@@ -1,0 +1,136 @@
+package io.rollcall.internal.okhttp.attempt;
+
+import io.rollcall.internal.call.failure.OkHttpFailures;
+import io.rollcall.internal.okhttp.caller.ResponseTimer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import okhttp3.Call;
+import okhttp3.Response;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one attempt as a clone of the caller's OkHttp call, and enforces the attempt timeout. If the connection is
+ * stale, the request is sent on a new clone.
+ *
+ * <p><em>Concurrency:</em> runs on one thread, and any thread may cancel it. The running thread writes {@code call}
+ * before it reads {@code cancelled}. {@link #cancel()} does the opposite, so no cancellation is lost.
+ */
+final class SeparateCall {
+    private final HttpCall caller;
+    private final Consumer<Call> prepare;
+    private final @Nullable Duration bound;
+    private final @Nullable ResponseTimer timer;
+    private OkHttpAttempt attempt;
+    private volatile Call call;
+    private volatile boolean cancelled;
+    private volatile boolean superseded;
+
+    /**
+     * Creates the OkHttp call and starts the attempt timeout.
+     *
+     * @param prepare is applied to each OkHttp call before it is executed
+     */
+    SeparateCall(HttpCall caller, OkHttpAttempt attempt, Consumer<Call> prepare) {
+        this.prepare = prepare;
+        this.caller = caller;
+        this.attempt = attempt;
+        this.call = newCall();
+        this.bound = caller.state().policy().attemptTimeout();
+        this.timer = bound == null
+                ? null
+                : new ResponseTimer(
+                        this::cancel, bound, caller.calls().runtime().scheduler());
+    }
+
+    private Call newCall() {
+        Call made = attempt.separate();
+        prepare.accept(made);
+        long left = caller.time().callNanosLeft();
+        if (left > 0) {
+            made.timeout().timeout(left, TimeUnit.NANOSECONDS);
+        }
+        return made;
+    }
+
+    void cancel() {
+        cancelled = true;
+        call.cancel();
+    }
+
+    /** Cancels the attempt because its result is no longer needed. */
+    void supersede() {
+        superseded = true;
+        cancel();
+    }
+
+    /** Returns the attempt, which has a result after {@link #execute} returns. */
+    OkHttpAttempt attempt() {
+        return attempt;
+    }
+
+    /** Executes the attempt on the current thread. */
+    void execute() {
+        Response response;
+        try {
+            response = ExchangeInterceptor.restored(executeRepeatedly());
+        } catch (IOException e) {
+            failed(e);
+            return;
+        } catch (Throwable e) {
+            abandon(); // An interceptor's exception does not count against the instance.
+            throw e;
+        }
+        if (timer == null || timer.met()) {
+            attempt.responded(response);
+        } else {
+            response.close();
+            failed(OkHttpFailures.canceled());
+        }
+    }
+
+    private Response executeRepeatedly() throws IOException {
+        while (true) {
+            if (cancelled || caller.isCancelled()) {
+                call.cancel();
+            }
+            try {
+                Response response = call.execute();
+                if (cancelled || !StaleConnections.isStale(attempt, response, caller)) {
+                    return response;
+                }
+                response.close();
+            } catch (IOException e) {
+                if (cancelled || !StaleConnections.isStale(attempt, e, caller)) {
+                    throw e;
+                }
+            }
+            attempt = attempt.repeat();
+            call = newCall();
+        }
+    }
+
+    /** Cancels the attempt without counting a failure against the instance. */
+    void abandon() {
+        if (timer != null) {
+            timer.met();
+        }
+        attempt.abandoned();
+    }
+
+    private void failed(IOException e) {
+        boolean late = timer != null && !timer.met();
+        if (superseded) {
+            attempt.superseded(e);
+        } else if (late) {
+            attempt.timedOut(OkHttpFailures.timeout("the attempt timeout of " + bound + " has expired", e));
+        } else if (OkHttpFailures.isCallTimeout(e)) {
+            attempt.timedOut(e);
+        } else if (call.isCanceled() && !caller.isCancelled()) {
+            attempt.cancelled(e); // All calls of the client were cancelled.
+        } else {
+            attempt.failed(e);
+        }
+    }
+}

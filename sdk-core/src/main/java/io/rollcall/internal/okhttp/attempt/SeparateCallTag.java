@@ -1,0 +1,76 @@
+package io.rollcall.internal.okhttp.attempt;
+
+import io.rollcall.internal.address.AllowedNetworks;
+import io.rollcall.internal.okhttp.socket.InstanceRoute;
+import io.rollcall.internal.okhttp.socket.InstanceSocketFactory;
+import io.rollcall.model.ServiceInstance;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSocketFactory;
+import okhttp3.Call;
+import okhttp3.Interceptor;
+import okhttp3.Request;
+import okhttp3.Response;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tag of an OkHttp call that Rollcall created for a single attempt.
+ *
+ * @param instance the instance to call
+ * @param service the service name as it appears in the URL
+ * @param networks the networks that instance addresses must belong to
+ * @param sockets creates the attempt's sockets
+ * @param request the request to send, as modified by earlier interceptors
+ * @param caller the interceptor chain of the caller's call
+ */
+public record SeparateCallTag(
+        ServiceInstance instance,
+        String service,
+        AllowedNetworks networks,
+        InstanceSocketFactory sockets,
+        Request request,
+        Interceptor.Chain caller) {
+
+    /** Returns the tag of {@code call}, or null if the application created the call. */
+    public static @Nullable SeparateCallTag of(Call call) {
+        return call.tag(SeparateCallTag.class);
+    }
+
+    /**
+     * Wraps {@code interceptor} so that separate attempts skip it. The interceptor precedes the balancing interceptor
+     * and has therefore already run for the caller's call.
+     */
+    public static Interceptor oncePerCall(Interceptor interceptor) {
+        return interceptor instanceof OncePerCall ? interceptor : new OncePerCall(interceptor);
+    }
+
+    /** Sends the request with the settings of the caller's call, such as timeouts, connection pool, cookies and TLS. */
+    public Response proceed(Interceptor.Chain chain) throws IOException {
+        return InstanceRoute.to(instance, service, networks, sockets, withCallerSettings(chain))
+                .proceed(request);
+    }
+
+    private Interceptor.Chain withCallerSettings(Interceptor.Chain chain) {
+        Interceptor.Chain same = chain.withConnectTimeout(caller.connectTimeoutMillis(), TimeUnit.MILLISECONDS)
+                .withReadTimeout(caller.readTimeoutMillis(), TimeUnit.MILLISECONDS)
+                .withWriteTimeout(caller.writeTimeoutMillis(), TimeUnit.MILLISECONDS)
+                .withConnectionPool(caller.getConnectionPool())
+                .withDns(caller.getDns())
+                .withCache(caller.getCache())
+                .withCookieJar(caller.getCookieJar())
+                .withAuthenticator(caller.getAuthenticator())
+                .withHostnameVerifier(caller.getHostnameVerifier());
+        SSLSocketFactory sockets = caller.getSslSocketFactoryOrNull();
+        if (sockets != chain.getSslSocketFactoryOrNull()) {
+            same = same.withSslSocketFactory(sockets, caller.getX509TrustManagerOrNull());
+        }
+        return same.withCertificatePinner(caller.getCertificatePinner());
+    }
+
+    private record OncePerCall(Interceptor interceptor) implements Interceptor {
+        @Override
+        public Response intercept(Chain chain) throws IOException {
+            return of(chain.call()) == null ? interceptor.intercept(chain) : chain.proceed(chain.request());
+        }
+    }
+}

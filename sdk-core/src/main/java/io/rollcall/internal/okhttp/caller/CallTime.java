@@ -1,0 +1,148 @@
+package io.rollcall.internal.okhttp.caller;
+
+import io.rollcall.internal.SdkRuntime;
+import io.rollcall.internal.call.CallBounds;
+import io.rollcall.internal.call.TimeLimit;
+import io.rollcall.internal.call.failure.OkHttpFailures;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import okhttp3.Call;
+import okio.Timeout;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The remaining time of one OkHttp call. It is limited by the policy's timeout, the deadline of the incoming request,
+ * and OkHttp's call timeout.
+ *
+ * <p><em>Concurrency:</em> any thread may read the remaining time. Only the call's thread waits or stops the timer.
+ */
+public final class CallTime implements CallBounds {
+    private final SdkRuntime runtime;
+    private final Call call;
+    private final long startNanos;
+    private final CallerTag caller;
+    private final ServicePolicy policy;
+    private final TimeLimit limit;
+    private final @Nullable ResponseTimer timer;
+
+    public CallTime(Call call, String service, ServicePolicy policy, SdkRuntime runtime) {
+        this.runtime = runtime;
+        this.call = call;
+        this.startNanos = runtime.time().nanoTime();
+        this.caller = CallerTag.of(call, startNanos);
+        this.policy = policy;
+        this.limit = TimeLimit.of(policy.timeout(), caller.balancing(service, startNanos), caller.deadline());
+        Duration bound = limit.bound();
+        this.timer =
+                bound == null || limit.isOver() ? null : new ResponseTimer(call::cancel, bound, runtime.scheduler());
+    }
+
+    public CallerTag caller() {
+        return caller;
+    }
+
+    /** Stops the timer. Returns false if the limit has already expired. */
+    public boolean end() {
+        return timer == null || timer.met();
+    }
+
+    /** Returns a future that completes when the call is cancelled or times out. */
+    public CompletableFuture<?> ended() {
+        return limit.isOver() ? CompletableFuture.completedFuture(null) : Cancellation.futureOf(call);
+    }
+
+    @Override
+    public boolean isCancelled() {
+        return call.isCanceled();
+    }
+
+    @Override
+    public boolean isMissed() {
+        return limit.isOver() || (timer != null && timer.missed());
+    }
+
+    @Override
+    public TimeLimit limit() {
+        return limit;
+    }
+
+    @Override
+    public boolean hasRoomFor(Duration wait) {
+        return wait.toNanos() < nanosLeft();
+    }
+
+    @Override
+    public @Nullable Duration attemptTimeout() {
+        Duration each = policy.attemptTimeout();
+        long left = Math.min(nanosLeft(), each == null ? Long.MAX_VALUE : each.toNanos());
+        return left == Long.MAX_VALUE ? null : Duration.ofNanos(Math.max(0, left));
+    }
+
+    /** Returns the remaining time under all limits, or {@code Long.MAX_VALUE} if there is no limit. */
+    private long nanosLeft() {
+        Duration bound = limit.bound();
+        long own = callNanosLeft();
+        return Math.min(
+                bound == null
+                        ? Long.MAX_VALUE
+                        : bound.toNanos() - (runtime.time().nanoTime() - startNanos),
+                own == 0 ? Long.MAX_VALUE : own);
+    }
+
+    /** Returns whether OkHttp's call timeout or deadline has expired. */
+    public boolean isOverForTheCall() {
+        return callNanosLeft() == 1;
+    }
+
+    /**
+     * Returns the remaining time under OkHttp's call timeout and deadline. The result is 0 if there is no limit, and at
+     * least 1 otherwise.
+     */
+    public long callNanosLeft() {
+        Timeout limits = call.timeout();
+        long now = runtime.time().nanoTime();
+        long left = limits.timeoutNanos() == 0 ? Long.MAX_VALUE : caller.balancedNanos() + limits.timeoutNanos() - now;
+        if (limits.hasDeadline()) {
+            left = Math.min(left, limits.deadlineNanoTime() - now);
+        }
+        return left == Long.MAX_VALUE ? 0 : Math.max(1, left);
+    }
+
+    /**
+     * Sleeps for the given duration or until the call is cancelled.
+     *
+     * @throws IOException if the caller cancels the call or the thread is interrupted
+     */
+    public void pause(Duration wait, Cancellation cancellation) throws IOException {
+        ScheduledFuture<?> alarm;
+        try {
+            alarm = runtime.scheduler().schedule(() -> {}, wait.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            return; // Rollcall is closed, so the scheduler has stopped.
+        }
+        cancellation.then(() -> alarm.cancel(false));
+        try {
+            alarm.get();
+        } catch (CancellationException e) {
+            // The call was cancelled, or Rollcall is closed.
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
+        } finally {
+            alarm.cancel(false);
+        }
+        if (call.isCanceled() && !isMissed()) {
+            throw OkHttpFailures.canceled();
+        }
+    }
+}

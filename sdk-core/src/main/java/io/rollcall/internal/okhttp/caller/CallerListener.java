@@ -1,0 +1,76 @@
+package io.rollcall.internal.okhttp.caller;
+
+import io.rollcall.call.CallObserver;
+import io.rollcall.call.CallObserver.Caller;
+import io.rollcall.call.Deadline;
+import io.rollcall.time.TimeSource;
+import okhttp3.Call;
+import okhttp3.EventListener;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Captures the start time of a call, the caller's context, and the deadline of the incoming request. The listener does
+ * this on the caller's thread, because OkHttp runs asynchronous calls on other threads. Thread-safe.
+ */
+public final class CallerListener extends EventListener {
+    /** The event listener for the attempt's call that the current thread is creating. */
+    private static final ThreadLocal<@Nullable EventListener> OF_ATTEMPT = new ThreadLocal<>();
+
+    private final @Nullable CallObserver observer;
+    private final Deadline deadline;
+    private final TimeSource time;
+
+    private CallerListener(@Nullable CallObserver observer, Deadline deadline, TimeSource time) {
+        this.observer = observer;
+        this.deadline = deadline;
+        this.time = time;
+    }
+
+    /** Returns a factory that adds a {@code CallerListener} in front of each listener from {@code listeners}. */
+    public static Factory before(Factory listeners, @Nullable CallObserver observer, TimeSource time) {
+        Factory others = listeners instanceof CapturingFactory noting ? noting.others() : listeners;
+        return new CapturingFactory(observer, time, others);
+    }
+
+    @Override
+    public void callStart(Call call) {
+        CallerTag.of(call, time.nanoTime(), deadline == Deadline.none() ? Deadline.current() : deadline);
+        DispatcherExecutor.starting(call);
+        if (observer != null) {
+            of(call, observer);
+        }
+    }
+
+    /**
+     * Clones {@code caller} for an attempt, and forwards the clone's events to {@code listener} as events of the
+     * original call. If a derived client has replaced the listener factory, its listener sees the clone as a separate
+     * call.
+     */
+    public static Call copy(Call caller, EventListener listener) {
+        OF_ATTEMPT.set(listener == EventListener.NONE ? listener : new ForwardingEventListener(caller, listener));
+        try {
+            return caller.clone();
+        } finally {
+            OF_ATTEMPT.remove();
+        }
+    }
+
+    /**
+     * Returns the captured context of the caller. If a derived client has replaced the listener factory, the context is
+     * captured from the current thread.
+     */
+    public static Caller of(Call call, CallObserver observer) {
+        return call.tag(Caller.class, observer::caller);
+    }
+
+    private record CapturingFactory(@Nullable CallObserver observer, TimeSource time, Factory others) implements Factory {
+        @Override
+        public EventListener create(Call call) {
+            EventListener ofAttempt = OF_ATTEMPT.get();
+            if (ofAttempt != null) {
+                return ofAttempt;
+            }
+            return new CallerListener(observer, Deadline.current(), time).plus(others.create(call));
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.rollcall.internal.okhttp.caller;
+
+import io.rollcall.call.Deadline;
+import io.rollcall.http.ServiceCallException.Reason;
+import io.rollcall.internal.call.CallHistory;
+import okhttp3.Call;
+import okhttp3.EventListener;
+import okhttp3.Interceptor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of the application's OkHttp call, stored as a tag of that call. Redirects and interceptors may cause one
+ * call to be balanced several times. Thread-safe.
+ */
+public final class CallerTag {
+    private final CallHistory history = new CallHistory();
+    private final long startNanos;
+    private final Deadline deadline;
+    private volatile @Nullable String service;
+    private volatile long balancedNanos;
+    private volatile boolean balanced;
+    private volatile boolean admitted;
+    private volatile @Nullable Reason abortReason;
+    private @Nullable EventListener listener;
+    private boolean attempted;
+
+    private CallerTag(long startNanos, Deadline deadline) {
+        this.startNanos = startNanos;
+        this.deadline = deadline;
+    }
+
+    /**
+     * Returns the tag of {@code call}. If there is none, creates a tag with the start time {@code now} and the current
+     * thread's deadline.
+     */
+    public static CallerTag of(Call call, long now) {
+        return of(call, now, Deadline.current());
+    }
+
+    static CallerTag of(Call call, long now, Deadline deadline) {
+        return call.tag(CallerTag.class, () -> new CallerTag(now, deadline));
+    }
+
+    public CallHistory history() {
+        return history;
+    }
+
+    /** Returns the deadline of the incoming request that the caller is handling. */
+    Deadline deadline() {
+        return deadline;
+    }
+
+    /**
+     * Records that the call is being balanced for the service {@code name}, and returns how many nanoseconds of its
+     * timeout have elapsed. For a follow-up request such as a redirect, the result is zero.
+     */
+    long balancing(String name, long now) {
+        boolean first = !balanced;
+        if (first) {
+            balanced = true;
+            balancedNanos = now;
+        }
+        service = name;
+        return first ? now - startNanos : 0;
+    }
+
+    /** Records the target service of an asynchronous call before the call is queued. */
+    void enqueued(String name) {
+        service = name;
+    }
+
+    /** Returns the start of the exception message for {@code call}, with {@code why} as the explanation. */
+    public String summary(Call call, String why) {
+        return call.request().method() + " " + call.request().url().redact() + " got no response from " + service + ": "
+                + why;
+    }
+
+    /** Returns the target service of the call, or null if it is not known yet. */
+    @Nullable
+    public String service() {
+        return service;
+    }
+
+    /** Returns the time at which the call was first balanced. */
+    long balancedNanos() {
+        return balancedNanos;
+    }
+
+    /** Records that this asynchronous call holds a permit of its service's bulkhead. */
+    void admit() {
+        admitted = true;
+    }
+
+    public boolean isAdmitted() {
+        return admitted;
+    }
+
+    /** Marks this asynchronous call to fail as soon as it runs. */
+    void abort(Reason reason) {
+        abortReason = reason;
+    }
+
+    @Nullable
+    public Reason abortReason() {
+        return abortReason;
+    }
+
+    /** Returns the event listener that the call had before its first attempt. */
+    public EventListener listener(Interceptor.Chain chain) {
+        EventListener known = listener;
+        if (known == null) {
+            known = chain.getEventListener();
+            listener = known;
+        }
+        return known;
+    }
+
+    /** Returns true on the first invocation and false afterwards. */
+    public synchronized boolean isFirstAttempt() {
+        boolean first = !attempted;
+        attempted = true;
+        return first;
+    }
+}

@@ -1,0 +1,203 @@
+package io.rollcall.internal.okhttp.caller;
+
+import io.rollcall.call.Deadline;
+import io.rollcall.http.ServiceCallException.Reason;
+import io.rollcall.internal.call.TimeLimit;
+import io.rollcall.internal.call.shared.Bulkheads;
+import io.rollcall.internal.call.shared.CallEnvironment;
+import io.rollcall.internal.okhttp.request.OnlyInstance;
+import io.rollcall.loadbalancer.policy.Bulkhead;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import okhttp3.Call;
+import okhttp3.Dispatcher;
+import okhttp3.HttpUrl;
+import okhttp3.OkHttpClient;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the asynchronous calls of a balanced client, each within the bulkhead of its service.
+ *
+ * <p>OkHttp's dispatcher has one limit for all hosts and cannot fail a queued call. Rollcall therefore removes the
+ * dispatcher's limits and queues calls in this executor. A call that is rejected, times out or is cancelled in the
+ * queue is marked as aborted. The aborted call runs without a permit and fails in the balancing interceptor.
+ *
+ * <p>Some libraries shut down the executor of the client that they are given, as OkHttp's documentation advises. This
+ * executor ignores shutdown requests, because the whole application shares it.
+ *
+ * <p><em>Concurrency:</em> thread-safe.
+ */
+public final class DispatcherExecutor extends AbstractExecutorService {
+    /** The call that the current thread has just started. OkHttp's tasks do not expose their calls. */
+    private static final ThreadLocal<@Nullable Call> STARTING = new ThreadLocal<>();
+
+    /** The bulkhead for tasks whose call is unknown, because a derived client replaced the event listener. */
+    private static final String UNKNOWN_CALLS = "";
+
+    private final Executor threads;
+    private final boolean virtual;
+    private final Executor failures;
+    private final Function<HttpUrl, Target> targets;
+    private final CallEnvironment calls;
+
+    /** The service or plain host that a URL refers to, and its policy. */
+    public record Target(String name, boolean isService, ServicePolicy policy) {}
+
+    /**
+     * The tag of a request whose caller blocks while waiting for the response. By default, no bulkhead limits such
+     * calls.
+     */
+    public enum Blocking {
+        CALLER
+    }
+
+    /**
+     * Creates an executor.
+     *
+     * @param virtual whether {@code threads} uses virtual threads
+     * @param failures runs aborted calls so that they fail; must never reject a task
+     */
+    public DispatcherExecutor(
+            Executor threads,
+            boolean virtual,
+            Executor failures,
+            Function<HttpUrl, Target> targets,
+            CallEnvironment calls) {
+        this.threads = threads;
+        this.virtual = virtual;
+        this.failures = failures;
+        this.targets = targets;
+        this.calls = calls;
+    }
+
+    /** Returns the client's underlying executor, for tasks that are not calls and must not wait in a bulkhead. */
+    public static Executor threadsOf(OkHttpClient client) {
+        Executor executor = client.dispatcher().executorService();
+        return executor instanceof DispatcherExecutor limited ? limited.threads : executor;
+    }
+
+    /** Records the call that the current thread is starting, or clears it if {@code call} is null. */
+    public static void starting(@Nullable Call call) {
+        STARTING.set(call);
+    }
+
+    /** Returns a dispatcher that leaves all queueing to this executor. */
+    public Dispatcher dispatcher() {
+        Dispatcher dispatcher = new Dispatcher(this);
+        dispatcher.setMaxRequests(Integer.MAX_VALUE);
+        dispatcher.setMaxRequestsPerHost(Integer.MAX_VALUE);
+        return dispatcher;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        Call call = STARTING.get();
+        starting(null);
+        if (call == null) {
+            Bulkheads.Ticket ticket = calls.bulkheads().enterWithThread(UNKNOWN_CALLS, Bulkhead.defaults(), virtual);
+            if (ticket.isRejected()) {
+                throw new RejectedExecutionException(Bulkheads.FULL);
+            }
+            ticket.admitted().thenRun(() -> run(task, ticket, () -> failures.execute(task)));
+            return;
+        }
+        CallerTag caller = CallerTag.of(call, calls.runtime().time().nanoTime());
+        Target target = targets.apply(call.request().url());
+        if (target.isService()) {
+            caller.enqueued(target.name());
+        }
+        Runnable closed = () -> abort(task, caller, Reason.CLOSED);
+        // Blocking calls enter the bulkhead later. Polls of a single instance bypass it so that they do not compete
+        // with the application's calls.
+        if (call.request().tag(Blocking.class) != null || call.request().tag(OnlyInstance.class) != null) {
+            run(task, calls.bulkheads().unlimited(), closed);
+            return;
+        }
+        Bulkheads.Ticket ticket =
+                calls.bulkheads().enterWithThread(target.name(), target.policy().bulkhead(), virtual);
+        admission(call, ticket, target.policy().timeout(), caller.deadline()).thenAccept(failure -> {
+            if (failure == null) {
+                caller.admit();
+                run(task, ticket, closed);
+            } else {
+                ticket.close();
+                abort(task, caller, failure);
+            }
+        });
+    }
+
+    /** Returns a future that completes with null when {@code call} may start, or with the reason for its failure. */
+    private CompletableFuture<@Nullable Reason> admission(
+            Call call, Bulkheads.Ticket ticket, @Nullable Duration timeout, Deadline deadline) {
+        CompletableFuture<@Nullable Reason> result =
+                ticket.admitted().thenApply(admitted -> admitted ? null : Reason.BULKHEAD_FULL);
+        if (result.isDone()) {
+            return result;
+        }
+        // If the application cancelled the call, the interceptor ignores this reason and reports the cancellation.
+        Cancellation.of(call).then(() -> result.complete(Reason.CLOSED));
+        TimeLimit limit = TimeLimit.of(timeout, deadline);
+        Duration bound = limit.bound();
+        if (bound != null) {
+            ResponseTimer timer = new ResponseTimer(
+                    () -> result.complete(limit.reason()),
+                    bound,
+                    calls.runtime().scheduler());
+            result.thenRun(timer::met);
+        }
+        return result;
+    }
+
+    private void run(Runnable task, Bulkheads.Ticket ticket, Runnable withoutThread) {
+        try {
+            threads.execute(() -> {
+                try (ticket) {
+                    task.run();
+                }
+            });
+        } catch (RejectedExecutionException
+                | OutOfMemoryError e) { // The JVM cannot create a thread.
+            withoutThread.run();
+            failures.execute(ticket::close); // Closing on this thread would recurse through the queue.
+        }
+    }
+
+    private void abort(Runnable task, CallerTag caller, Reason reason) {
+        caller.abort(reason);
+        failures.execute(task);
+    }
+
+    @Override
+    public void shutdown() {}
+
+    @Override
+    public List<Runnable> shutdownNow() {
+        return List.of();
+    }
+
+    /** Does nothing. From JDK 19 on, this overrides a method that would wait for termination forever. */
+    @SuppressWarnings("MissingOverride")
+    public void close() {}
+
+    @Override
+    public boolean isShutdown() {
+        return false;
+    }
+
+    @Override
+    public boolean isTerminated() {
+        return false;
+    }
+
+    @Override
+    public boolean awaitTermination(long timeout, TimeUnit unit) {
+        return false;
+    }
+}

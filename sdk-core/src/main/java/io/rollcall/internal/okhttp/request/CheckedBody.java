@@ -1,0 +1,178 @@
+package io.rollcall.internal.okhttp.request;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Set;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
+import okhttp3.Call;
+import okhttp3.FormBody;
+import okhttp3.MediaType;
+import okhttp3.MultipartBody;
+import okhttp3.Request;
+import okhttp3.RequestBody;
+import okio.Buffer;
+import okio.BufferedSink;
+import okio.ByteString;
+import okio.FileSystem;
+import okio.ForwardingSink;
+import okio.Okio;
+import okio.Path;
+import okio.Sink;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Wraps a custom request body to verify that it can be replayed. A custom body may read from a stream without declaring
+ * it, because {@link RequestBody#isOneShot()} is false by default.
+ *
+ * <p>After the first write, {@link #isOneShot()} writes the body to a discarding sink and compares the checksums. This
+ * check runs before a retry, so the caller can still get the previous response if the check fails.
+ *
+ * <p>If the first write was incomplete, the replay must start with the same bytes and have the declared length. Without
+ * a declared length, such a body is never replayed, because the remainder of a stream may look like its start.
+ *
+ * <p><em>Concurrency:</em> one thread writes at a time, because only bodies that are {@linkplain #isKnownReplayable known to be
+ * replayable} are hedged.
+ */
+public final class CheckedBody extends RequestBody {
+
+    private static final String NOT_REPLAYABLE = "The request body cannot be replayed, because it produced different bytes the second time.";
+
+    private final RequestBody body;
+    private final Call call;
+    private volatile @Nullable Written first;
+
+    /**
+     * The result of writing the body.
+     *
+     * @param length the length of the whole body, or -1 if it is unknown
+     * @param count the number of bytes that {@code checksum} covers
+     */
+    private record Written(long length, long count, long checksum) {}
+
+    private CheckedBody(RequestBody body, Call call) {
+        this.body = body;
+        this.call = call;
+    }
+
+    /** Returns {@code request} with its body wrapped, or unchanged if the body needs no check. */
+    public static Request in(Request request, Call call) {
+        RequestBody body = request.body();
+        return body == null || isKnownReplayable(body) || !HttpRequestContext.hasReplayableBody(request)
+                ? request
+                : request.newBuilder()
+                        .method(request.method(), new CheckedBody(body, call))
+                        .build();
+    }
+
+    /**
+     * Returns whether {@code body} is known to produce the same bytes on every write. This is true for null and for
+     * OkHttp's replayable built-in bodies.
+     */
+    public static boolean isKnownReplayable(@Nullable RequestBody body) {
+        return body == null
+                || body instanceof FormBody
+                || (body instanceof MultipartBody all && all.parts().stream().allMatch(part -> isKnownReplayable(part.body())))
+                || BuiltInBodies.TYPES.contains(body.getClass());
+    }
+
+    @Override
+    public boolean isOneShot() {
+        Written known = first;
+        if (known == null || known.length < 0) {
+            return known != null;
+        }
+        try {
+            writeTo(Okio.buffer(Okio.blackhole()));
+            return false;
+        } catch (IOException | RuntimeException e) {
+            return true; // The bytes differ, or the stream is closed.
+        }
+    }
+
+    @Override
+    public @Nullable MediaType contentType() {
+        return body.contentType();
+    }
+
+    @Override
+    public long contentLength() throws IOException {
+        return first == null ? body.contentLength() : first.length;
+    }
+
+    @Override
+    public void writeTo(BufferedSink sink) throws IOException {
+        Written known = first;
+        long length = contentLength();
+        Writing writing = new Writing(sink);
+        try {
+            BufferedSink buffer = Okio.buffer(writing);
+            body.writeTo(buffer);
+            buffer.close();
+            length = writing.count;
+        } finally {
+            if (known == null) {
+                first = writing.written(length);
+            }
+        }
+        if (known != null && !known.equals(writing.written(length))) {
+            throw new IOException(NOT_REPLAYABLE);
+        }
+    }
+
+    /** The classes of the replayable bodies that {@code RequestBody.create} returns. They are loaded on first use. */
+    private static final class BuiltInBodies {
+        static final Set<Class<?>> TYPES = Set.copyOf(List.of(
+                RequestBody.create(new byte[0]).getClass(),
+                RequestBody.create(ByteString.EMPTY, null).getClass(),
+                RequestBody.create(new File(""), null).getClass(),
+                RequestBody.create(Path.get(""), FileSystem.SYSTEM, null).getClass()));
+    }
+
+    /** A sink that counts the bytes and computes their checksum. */
+    private final class Writing extends ForwardingSink {
+        private final CheckedOutputStream sum = new CheckedOutputStream(OutputStream.nullOutputStream(), new CRC32C());
+        private final @Nullable Written known = first;
+        /** The maximum number of bytes that the checksum covers. */
+        private final long maxSummed = known == null ? Long.MAX_VALUE : known.count;
+
+        private long count;
+        private boolean broken;
+
+        private Writing(Sink sink) {
+            super(sink);
+        }
+
+        @Override
+        public void write(Buffer source, long byteCount) throws IOException {
+            // Consume the bytes before anything can fail. Otherwise a body that ignores exceptions would write them
+            // again.
+            Buffer chunk = new Buffer();
+            chunk.write(source, byteCount);
+            chunk.copyTo(sum, 0, Math.max(0, Math.min(byteCount, maxSummed - count)));
+            count += byteCount;
+            boolean isWhole = count >= maxSummed;
+            if (known != null
+                    && (call.isCanceled() || (isWhole && sum.getChecksum().getValue() != known.checksum))) {
+                throw new IOException(NOT_REPLAYABLE); // Stop early, because the rest may be large or slow.
+            }
+            if (!broken) {
+                broken = true; // After a failure, a second failure on close must not hide the cause.
+                super.write(chunk, byteCount);
+                broken = false;
+            }
+        }
+
+        /**
+         * Does nothing. Some bodies close their sink, but the request must stay open until the checksum is verified.
+         */
+        @Override
+        public void close() {}
+
+        private Written written(long length) {
+            return new Written(length, Math.min(count, maxSummed), sum.getChecksum().getValue());
+        }
+    }
+}

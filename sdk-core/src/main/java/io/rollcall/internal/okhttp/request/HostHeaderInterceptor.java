@@ -1,0 +1,56 @@
+package io.rollcall.internal.okhttp.request;
+
+import io.rollcall.model.ServiceInstance;
+import java.io.IOException;
+import okhttp3.Interceptor;
+import okhttp3.Request;
+import okhttp3.Response;
+
+/**
+ * Sets the {@code Host} header to the instance's address instead of the service name. Some servers require this, such
+ * as Ollama on a loopback address. The header stays unchanged for TLS requests, because the certificate is issued for
+ * the service name. A {@code Host} header that the caller set is also kept.
+ */
+public final class HostHeaderInterceptor implements Interceptor {
+
+    @Override
+    public Response intercept(Chain chain) throws IOException {
+        return chain.request().isHttps() ? chain.proceed(chain.request()) : proceed(chain, chain.request());
+    }
+
+    /** Sends {@code request} with its instance's address as the {@code Host}, unless the caller set that header. */
+    public static Response proceed(Chain chain, Request request) throws IOException {
+        ServiceInstance instance = request.tag(ServiceInstance.class);
+        if (instance == null || !isNamedByUrl(request)) {
+            return chain.proceed(request);
+        }
+        String named = request.url().scheme() + "://" + request.header("Host") + "/";
+        String own = request.url().scheme() + "://" + instance.authority() + "/";
+        Response response = chain.proceed(
+                request.newBuilder().header("Host", instance.authority()).build());
+        String location = response.header("Location");
+        return location == null || !location.startsWith(own)
+                ? response
+                : redirected(response, named + location.substring(own.length()));
+    }
+
+    private static boolean isNamedByUrl(Request request) {
+        return String.valueOf(request.header("Host"))
+                .replaceFirst(":[0-9]+$", "")
+                .equals(request.url().host());
+    }
+
+    /**
+     * Rewrites a redirect to the instance's own address so that it points to the service. Otherwise the next request
+     * would lose the caller's credentials.
+     */
+    private static Response redirected(Response response, String location) {
+        return response.newBuilder()
+                .headers(response.headers()
+                        .newBuilder()
+                        .removeAll("Location")
+                        .addUnsafeNonAscii("Location", location)
+                        .build())
+                .build();
+    }
+}

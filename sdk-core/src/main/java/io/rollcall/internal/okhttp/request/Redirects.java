@@ -1,0 +1,101 @@
+package io.rollcall.internal.okhttp.request;
+
+import io.rollcall.model.ServiceInstance;
+import okhttp3.HttpUrl;
+import okhttp3.Interceptor;
+import okhttp3.Request;
+import okhttp3.Response;
+import okhttp3.ResponseBody;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows redirects from instances and redirects to services, using OkHttp's rules to build the next request. A
+ * redirect counts as a complete response of the instance that sent it. The next request is a separate call, which is
+ * load-balanced if its target is a service.
+ *
+ * <p>OkHttp would follow a redirect within the attempt, so a failure of the target would count against the instance. To
+ * prevent that, {@link #hidden} hides the {@code Location} header from OkHttp, and {@link #restored} restores it.
+ */
+public final class Redirects {
+    private static final String HEADER = "Location";
+
+    private Redirects() {}
+
+    /** Returns the request that follows a redirect, or null if {@code response} is final. */
+    public static @Nullable Request next(Request request, Response response, Interceptor.Chain chain, ServiceHosts hosts) {
+        if (!response.isRedirect()) {
+            return null;
+        }
+        // For a service, use the caller's request, because the instance's scheme may differ. For other hosts, OkHttp
+        // may already have followed redirects.
+        return next(hosts.serviceOf(request.url()) == null ? response.request() : request, response, chain);
+    }
+
+    private static @Nullable Request next(Request sent, Response response, Interceptor.Chain chain) {
+        String location = response.header(HEADER);
+        if (location == null || !chain.getFollowRedirects()) {
+            return null;
+        }
+        HttpUrl url = sent.url().resolve(location);
+        if (url == null || (!url.scheme().equals(sent.url().scheme()) && !chain.getFollowSslRedirects())) {
+            return null;
+        }
+        Request next = redirected(sent, response.code(), url);
+        return HttpRequestContext.hasReplayableBody(next) ? next : null;
+    }
+
+    private static Request redirected(Request sent, int status, HttpUrl url) {
+        Request.Builder builder = sent.newBuilder().url(url).tag(ServiceInstance.class, null);
+        boolean keepsMethod = status == 307 || status == 308 || sent.method().equals("PROPFIND");
+        if (!keepsMethod && !sent.method().equals("GET") && !sent.method().equals("HEAD")) {
+            builder.method("GET", null)
+                    .removeHeader("Transfer-Encoding")
+                    .removeHeader("Content-Length")
+                    .removeHeader("Content-Type");
+        }
+        if (!isSameOrigin(sent.url(), url)) {
+            builder.removeHeader("Authorization");
+        }
+        return builder.build();
+    }
+
+    private static boolean isSameOrigin(HttpUrl one, HttpUrl other) {
+        return one.host().equals(other.host())
+                && one.port() == other.port()
+                && one.scheme().equals(other.scheme());
+    }
+
+    /** Returns {@code response} with {@code redirect} as its prior response. */
+    public static Response following(Response redirect, Response response) {
+        return withPrior(response, withoutBody(redirect));
+    }
+
+    private static Response withPrior(Response response, Response prior) {
+        Response between = response.priorResponse();
+        return response.newBuilder()
+                .priorResponse(between == null ? prior : withPrior(between, prior))
+                .build();
+    }
+
+    private static Response withoutBody(Response response) {
+        return response.newBuilder()
+                .body(ResponseBody.create(new byte[0], response.body().contentType()))
+                .build();
+    }
+
+    /** Restores the original {@code Location} header. */
+    public static Response restored(Response response) {
+        return HiddenHeaders.restored(response, HEADER);
+    }
+
+    /** Hides the {@code Location} header from OkHttp if the redirect comes from an instance or points to a service. */
+    public static Response hidden(Response response, Request request, ServiceHosts hosts) {
+        String location = response.isRedirect() ? response.header(HEADER) : null;
+        if (location == null) {
+            return response;
+        }
+        HttpUrl url = request.url().resolve(location);
+        boolean hidden = request.tag(ServiceInstance.class) != null || (url != null && hosts.serviceOf(url) != null);
+        return hidden ? HiddenHeaders.hidden(response, HEADER, location) : response;
+    }
+}

@@ -1,0 +1,142 @@
+package io.rollcall.internal.okhttp.request;
+
+import io.rollcall.http.PortInUrl;
+import io.rollcall.time.TimeSource;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.regex.Pattern;
+import okhttp3.HttpUrl;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Determines which hosts are service names. A host is a service name if the service is declared, watched, or was
+ * {@linkplain #learn found} in the registry. Any other host without a dot is also a service name, except {@code
+ * localhost} and IPv6 addresses. Names are compared case-insensitively.
+ *
+ * <p><em>Concurrency:</em> thread-safe. Concurrent calls share one registry request for the service names. That request
+ * is guarded by this object's monitor.
+ */
+public final class ServiceHosts {
+    private static final Pattern SINGLE_LABEL = Pattern.compile("[a-z0-9_-]{1,128}");
+    private static final Pattern NAME = Pattern.compile("[a-z0-9._-]{1,128}");
+    private static final Pattern IP_V4 = Pattern.compile("[0-9.]+");
+    private static final String LOCALHOST = "localhost";
+    private static final long LEARN_AGAIN_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private final ServiceNames names;
+    private final PortInUrl portInUrl;
+    private final TimeSource time;
+    private final Executor threads;
+    private final Map<String, String> found = new ConcurrentHashMap<>();
+    private @Nullable CompletableFuture<Collection<String>> requested;
+    private long requestedNanos;
+
+    public ServiceHosts(ServiceNames names, PortInUrl portInUrl, TimeSource time, Executor threads) {
+        this.names = names;
+        this.portInUrl = portInUrl;
+        this.time = time;
+        this.threads = threads;
+        names.declared().forEach(service -> found.put(service.toLowerCase(Locale.ROOT), service));
+    }
+
+    /** Returns the service that {@code url} refers to, or null. */
+    @Nullable
+    public String serviceOf(HttpUrl url) {
+        return namesSocket(url) ? null : serviceOf(url.host());
+    }
+
+    /** Returns whether {@code url} would refer to a service if it had no port. */
+    public boolean isServiceWithPort(HttpUrl url) {
+        return namesSocket(url) && serviceOf(url.host()) != null;
+    }
+
+    private boolean namesSocket(HttpUrl url) {
+        return portInUrl == PortInUrl.SOCKET && url.port() != HttpUrl.defaultPort(url.scheme());
+    }
+
+    private @Nullable String serviceOf(String host) {
+        if (host.indexOf(':') >= 0) {
+            return null; // Treat it as an IPv6 address, even if a service has this name.
+        }
+        String service = found.get(host);
+        if (service != null) {
+            return service;
+        }
+        Collection<String> followed = names.followed().get();
+        if (followed.contains(host)) {
+            return host;
+        }
+        service = ignoringCase(host, followed);
+        if (service != null) {
+            return service;
+        }
+        return SINGLE_LABEL.matcher(host).matches() && !host.equals(LOCALHOST) ? host : null;
+    }
+
+    /** Returns the service that {@code url} refers to according to the {@linkplain #learn registry}, or null. */
+    @Nullable
+    public String learnedServiceOf(HttpUrl url, CompletableFuture<?> end) {
+        return namesSocket(url) ? null : learn(url.host(), end);
+    }
+
+    /**
+     * Looks up an unknown host among the service names in the registry, ignoring case. Returns null if there is no
+     * match. The names are fetched at most once every five seconds. The wait for the registry is aborted when {@code
+     * end} completes.
+     */
+    @Nullable
+    public String learn(String host, CompletableFuture<?> end) {
+        if (!NAME.matcher(host).matches() || IP_V4.matcher(host).matches() || host.equals(LOCALHOST)) {
+            return null;
+        }
+        String known = found.get(host);
+        if (known != null) {
+            return known;
+        }
+        String service = ignoringCase(host, registered(end));
+        if (service != null) {
+            found.put(host, service);
+        }
+        return service;
+    }
+
+    private Collection<String> registered(CompletableFuture<?> end) {
+        try {
+            CompletableFuture<Collection<String>> names = requested();
+            CompletableFuture.anyOf(names, end).get();
+            return names.getNow(List.of());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return List.of();
+        } catch (ExecutionException | CompletionException | RejectedExecutionException e) {
+            return List.of(); // The call then fails with its original exception.
+        }
+    }
+
+    private synchronized CompletableFuture<Collection<String>> requested() {
+        long now = time.nanoTime();
+        if (requested == null || (requested.isDone() && now - requestedNanos >= LEARN_AGAIN_NANOS)) {
+            requestedNanos = now;
+            requested = CompletableFuture.supplyAsync(names.registered()::get, threads);
+        }
+        return requested;
+    }
+
+    private static @Nullable String ignoringCase(String host, Collection<String> services) {
+        for (String service : services) {
+            if (service.equalsIgnoreCase(host)) {
+                return service;
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,24 @@
+package io.rollcall.internal.okhttp.request;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * The sources of known service names. OkHttp converts hosts to lower case, so these sources are needed to find names
+ * that contain upper-case letters.
+ *
+ * @param declared the configured services
+ * @param followed the services that are currently watched
+ * @param registered fetches the names from the registry, and blocks while doing so
+ */
+public record ServiceNames(
+        Collection<String> declared,
+        Supplier<? extends Collection<String>> followed,
+        Supplier<? extends Collection<String>> registered) {
+
+    /** Returns a source that contains only the given names. */
+    public static ServiceNames declared(Collection<String> services) {
+        return new ServiceNames(services, List::of, List::of);
+    }
+}

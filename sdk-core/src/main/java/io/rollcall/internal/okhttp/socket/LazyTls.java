@@ -1,0 +1,120 @@
+package io.rollcall.internal.okhttp.socket;
+
+import static java.util.Objects.requireNonNull;
+
+import io.rollcall.internal.okhttp.request.HedgedRequest;
+import io.rollcall.registry.security.Tls;
+import java.security.NoSuchAlgorithmException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.X509TrustManager;
+import okhttp3.Call;
+import okhttp3.Interceptor;
+import okhttp3.OkHttpClient;
+import okhttp3.Request;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Defers OkHttp's default TLS setup until a call needs it. Loading the trusted certificates would otherwise take 25% of
+ * the time of the first call. OkHttp indexes the certificates when a client is built, so this class builds a second
+ * client on first use. The second client then makes all calls.
+ *
+ * <p><em>Concurrency:</em> thread-safe. The second client is built once, under this object's monitor.
+ */
+public final class LazyTls implements X509TrustManager {
+    private final Supplier<OkHttpClient> usual;
+    private volatile OkHttpClient.@Nullable Builder settings;
+    private volatile @Nullable OkHttpClient secure;
+
+    /**
+     * Creates the trust manager.
+     *
+     * @param usual builds the client whose TLS configuration is used
+     */
+    public LazyTls(Supplier<OkHttpClient> usual) {
+        this.usual = usual;
+    }
+
+    public OkHttpClient.Builder addTo(OkHttpClient.Builder client) {
+        return client.sslSocketFactory(Tls.of(LazyTls::context, this).socketFactory(), this);
+    }
+
+    /**
+     * Returns the default context for code that uses the client's socket factory directly. Calls use the factory of
+     * {@link #secure} instead.
+     */
+    private static SSLContext context() {
+        try {
+            return SSLContext.getDefault();
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Builds the client from {@code settings}, which must have been passed to {@link #addTo}. */
+    public OkHttpClient client(OkHttpClient.Builder settings) {
+        OkHttpClient client = new Client(settings);
+        this.settings = settings;
+        return client;
+    }
+
+    /** Returns {@code chain} with TLS initialized, for a request that may need it. */
+    public static Interceptor.Chain preparedIn(Interceptor.Chain chain) {
+        return chain.getX509TrustManagerOrNull() instanceof LazyTls late
+                ? chain.withSslSocketFactory(late.secure().sslSocketFactory(), late.trust())
+                : chain;
+    }
+
+    private synchronized OkHttpClient secure() {
+        OkHttpClient known = secure;
+        if (known == null) {
+            OkHttpClient tls = usual.get();
+            known = requireNonNull(settings)
+                    .sslSocketFactory(tls.sslSocketFactory(), requireNonNull(tls.x509TrustManager()))
+                    .build();
+            secure = known;
+        }
+        return known;
+    }
+
+    private X509TrustManager trust() {
+        return requireNonNull(secure().x509TrustManager());
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+        trust().checkClientTrusted(chain, type);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
+        trust().checkServerTrusted(chain, type);
+    }
+
+    /** Returns no issuers while the first client is being built, to avoid loading the certificates. */
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return settings == null ? new X509Certificate[0] : trust().getAcceptedIssuers();
+    }
+
+    private final class Client extends OkHttpClient {
+        private Client(Builder settings) {
+            super(settings);
+        }
+
+        @Override
+        public Call newCall(Request request) {
+            OkHttpClient known = request.isHttps() ? secure() : secure;
+            Call call = known == null ? super.newCall(request) : known.newCall(request);
+            call.tag(HedgedRequest.PlainClient.class, () -> HedgedRequest.PlainClient.TAG);
+            return call;
+        }
+
+        @Override
+        public Builder newBuilder() {
+            return secure().newBuilder();
+        }
+    }
+}

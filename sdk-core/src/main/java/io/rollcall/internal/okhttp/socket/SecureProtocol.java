@@ -1,0 +1,30 @@
+package io.rollcall.internal.okhttp.socket;
+
+import io.rollcall.loadbalancer.Selection;
+import okhttp3.Connection;
+
+/**
+ * Remembers whether an instance uses HTTP/2 over TLS. The protocol is negotiated only after the socket is created. The
+ * first connection therefore gets a socket for HTTP/2, and later connections get the kind that the previous connection
+ * needed. This object is stored in the {@linkplain Selection#memory load balancer's state} for the instance.
+ * Thread-safe.
+ */
+public final class SecureProtocol {
+    private volatile boolean shared = true;
+
+    public static SecureProtocol of(Selection selection) {
+        return selection.memory(SecureProtocol.class, SecureProtocol::new);
+    }
+
+    public void learn(Connection connection) {
+        boolean now = InstanceSocketFactory.isShared(connection);
+        if (shared != now) {
+            shared = now;
+        }
+    }
+
+    /** Returns whether connections to the instance are multiplexed. */
+    public boolean isShared() {
+        return shared;
+    }
+}

@@ -1,0 +1,117 @@
+package io.rollcall.internal.okhttp.socket;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import okhttp3.ConnectionPool;
+import okhttp3.Interceptor;
+
+/**
+ * Maintains one connection pool per service. OkHttp scans a pool on every call, so many small pools are cheaper than
+ * one large pool. If the total number of idle connections is too high, the idle connections of the least recently
+ * called services are closed.
+ *
+ * <p><em>Concurrency:</em> thread-safe. Finding an existing pool takes no lock. The total is checked on the executor
+ * after every {@value #CALLS_PER_CHECK} calls.
+ */
+public final class ServicePools {
+    static final int MAX_IDLE_PER_SERVICE = 1_024;
+    public static final int MAX_IDLE = 8_192;
+    static final int CALLS_PER_CHECK = 256;
+    private static final int MAX_IDLE_TO_OTHER_HOSTS = 256;
+
+    private final Duration keepAlive;
+    private final int maxIdle;
+    private final Executor executor;
+    private final ConnectionPool shared;
+    private final Map<String, ServicePool> pools = new ConcurrentHashMap<>();
+    private final AtomicLong calls = new AtomicLong();
+
+    /**
+     * Creates the pools.
+     *
+     * @param maxIdle the maximum number of idle connections across all services
+     */
+    public ServicePools(Duration keepAlive, int maxIdle, Executor executor) {
+        this.keepAlive = keepAlive;
+        this.maxIdle = maxIdle;
+        this.executor = executor;
+        this.shared = newPool(MAX_IDLE_TO_OTHER_HOSTS);
+    }
+
+    private ConnectionPool newPool(int maxIdleConnections) {
+        return new ConnectionPool(maxIdleConnections, keepAlive.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Returns the pool that clients are built with. It holds the connections to hosts that are not services. */
+    public ConnectionPool shared() {
+        return shared;
+    }
+
+    /** Returns {@code chain} with the pool of {@code service}, unless the application has set a custom pool. */
+    public Interceptor.Chain forService(Interceptor.Chain chain, String service) {
+        return chain.getConnectionPool() == shared ? chain.withConnectionPool(of(service)) : chain;
+    }
+
+    /** Returns the pool for a call to {@code service}. */
+    public ConnectionPool of(String service) {
+        ServicePool pool = pools.get(service);
+        if (pool == null) {
+            pool = pools.computeIfAbsent(service, name -> new ServicePool(newPool(MAX_IDLE_PER_SERVICE)));
+        }
+        long call = calls.incrementAndGet();
+        pool.lastCall = call;
+        if (call % CALLS_PER_CHECK == 0) {
+            executor.execute(this::closeExcess);
+        }
+        return pool.connections;
+    }
+
+    private void closeExcess() {
+        int excess = -maxIdle;
+        for (ServicePool pool : pools.values()) {
+            excess += pool.connections.idleConnectionCount();
+        }
+        if (excess <= 0) {
+            return;
+        }
+        // Concurrent calls update lastCall, so the sort needs a copy of the values.
+        List<Map.Entry<Long, ConnectionPool>> oldestFirst = pools.values().stream()
+                .map(pool -> Map.entry(pool.lastCall, pool.connections))
+                .sorted(Comparator.comparingLong(Map.Entry::getKey))
+                .toList();
+        for (int i = 0; i < oldestFirst.size() && excess > 0; i++) {
+            ConnectionPool pool = oldestFirst.get(i).getValue();
+            excess -= pool.idleConnectionCount();
+            pool.evictAll();
+        }
+    }
+
+    /** Closes the idle connections of {@code service}. Connections in use are closed after the keep-alive time. */
+    public void evict(String service) {
+        ServicePool pool = pools.remove(service);
+        if (pool != null) {
+            executor.execute(pool.connections::evictAll);
+        }
+    }
+
+    /** Closes all idle connections. */
+    public void evictAll() {
+        shared.evictAll();
+        pools.values().forEach(pool -> pool.connections.evictAll());
+    }
+
+    private static final class ServicePool {
+        private final ConnectionPool connections;
+        private volatile long lastCall;
+
+        ServicePool(ConnectionPool connections) {
+            this.connections = connections;
+        }
+    }
+}

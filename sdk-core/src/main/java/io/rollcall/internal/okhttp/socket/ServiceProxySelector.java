@@ -1,0 +1,57 @@
+package io.rollcall.internal.okhttp.socket;
+
+import io.rollcall.internal.okhttp.request.ServiceHosts;
+import java.io.IOException;
+import java.net.Proxy;
+import java.net.ProxySelector;
+import java.net.SocketAddress;
+import java.net.URI;
+import java.util.List;
+import okhttp3.HttpUrl;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A proxy selector that uses no proxy for services and delegates for all other hosts. Thread-safe if the delegate is.
+ *
+ * <p>Selectors with the same delegate are equal, because OkHttp shares connections only between calls with equal
+ * selectors.
+ */
+public final class ServiceProxySelector extends ProxySelector {
+    private final ServiceHosts hosts;
+    private final ProxySelector usual;
+
+    private ServiceProxySelector(ServiceHosts hosts, ProxySelector usual) {
+        this.hosts = hosts;
+        this.usual = usual;
+    }
+
+    /**
+     * Wraps a proxy selector.
+     *
+     * @param usual the selector for other hosts; it is unwrapped if it belongs to a client that is already balanced
+     */
+    public static ServiceProxySelector of(ServiceHosts hosts, ProxySelector usual) {
+        return new ServiceProxySelector(hosts, usual instanceof ServiceProxySelector known ? known.usual : usual);
+    }
+
+    @Override
+    public List<Proxy> select(URI uri) {
+        HttpUrl url = HttpUrl.get(uri);
+        return url != null && hosts.serviceOf(url) != null ? List.of(Proxy.NO_PROXY) : usual.select(uri);
+    }
+
+    @Override
+    public void connectFailed(URI uri, SocketAddress proxy, IOException e) {
+        usual.connectFailed(uri, proxy, e);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ServiceProxySelector that && hosts == that.hosts && usual.equals(that.usual);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * System.identityHashCode(hosts) + usual.hashCode();
+    }
+}

@@ -1,0 +1,64 @@
+package io.rollcall.internal.okhttp.socket;
+
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import okhttp3.Interceptor;
+import okhttp3.OkHttpClient;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps OkHttp's default read and write timeouts from cutting short a longer timeout that the user configured. Timeouts
+ * that the user set on the client are never changed.
+ */
+public final class SocketTimeouts {
+    private static final int OKHTTP_DEFAULT_MILLIS = 10_000;
+
+    /**
+     * OkHttp's default plus one millisecond, which distinguishes the default from an explicit 10 s on a derived client.
+     */
+    private static final int DEFAULT_MILLIS = OKHTTP_DEFAULT_MILLIS + 1;
+
+    /** The tag of a request that has no read or write timeout by default, as in the JDK's client. */
+    public enum Unlimited {
+        BY_DEFAULT
+    }
+
+    private SocketTimeouts() {}
+
+    /** Marks each timeout that the unbalanced client {@code base} has left at OkHttp's default. */
+    public static void markDefaults(OkHttpClient base, OkHttpClient.Builder balanced) {
+        if (base.readTimeoutMillis() == OKHTTP_DEFAULT_MILLIS) {
+            balanced.readTimeout(Duration.ofMillis(DEFAULT_MILLIS));
+        }
+        if (base.writeTimeoutMillis() == OKHTTP_DEFAULT_MILLIS) {
+            balanced.writeTimeout(Duration.ofMillis(DEFAULT_MILLIS));
+        }
+    }
+
+    /** Disables the default timeouts if the request has the {@link Unlimited} tag. */
+    public static Interceptor.Chain forRequest(Interceptor.Chain chain) {
+        return chain.request().tag(Unlimited.class) == null ? chain : withDefaults(chain, 0);
+    }
+
+    /** Returns {@code chain} with its default timeouts raised to the longest timeout of {@code policy}. */
+    public static Interceptor.Chain forPolicy(Interceptor.Chain chain, ServicePolicy policy) {
+        int longest = Math.max(millis(policy.timeout()), millis(policy.attemptTimeout()));
+        return longest > DEFAULT_MILLIS ? withDefaults(chain, longest) : chain;
+    }
+
+    private static int millis(@Nullable Duration timeout) {
+        return timeout == null ? 0 : (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE);
+    }
+
+    private static Interceptor.Chain withDefaults(Interceptor.Chain chain, int millis) {
+        Interceptor.Chain changed = chain;
+        if (chain.readTimeoutMillis() == DEFAULT_MILLIS) {
+            changed = changed.withReadTimeout(millis, TimeUnit.MILLISECONDS);
+        }
+        if (chain.writeTimeoutMillis() == DEFAULT_MILLIS) {
+            changed = changed.withWriteTimeout(millis, TimeUnit.MILLISECONDS);
+        }
+        return changed;
+    }
+}

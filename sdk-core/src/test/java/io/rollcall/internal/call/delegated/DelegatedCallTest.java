@@ -1,0 +1,285 @@
+package io.rollcall.internal.call.delegated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
+import io.rollcall.call.AttemptFailure;
+import io.rollcall.call.Deadline;
+import io.rollcall.event.CallAttemptEvent;
+import io.rollcall.http.RequestsInFlight;
+import io.rollcall.http.ServiceCallException;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.model.Outcome;
+import io.rollcall.model.RequestContext;
+import io.rollcall.testing.RecordingObserver;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.EnumSource.Mode;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A call whose attempts another client makes. */
+class DelegatedCallTest extends DelegatedCalls {
+    @Test
+    void failureListsTheAttemptsAndWhyThereIsNoOther() throws IOException {
+        retry(retry -> retry.attempts(2));
+        DelegatedCall call = call();
+
+        DelegatedAttempt last = next(call, fail(call.first(), AttemptFailure.TIMED_OUT));
+        fail(last, AttemptFailure.TIMED_OUT);
+
+        assertThat(failure(call, last))
+                .isInstanceOf(SocketTimeoutException.class)
+                .hasCauseInstanceOf(ServiceCallException.class)
+                .hasMessage("GET http://users/ got no response from users: the limit of attempts (2) is reached."
+                        + " Tried u-1 127.0.0.1:1: late; u-2 127.0.0.1:1: late. The request may have been processed.");
+    }
+
+    @Test
+    void anInstanceIsToldItsTimeAndIsNotToBlameIfThatWasTooShort() throws IOException {
+        DelegatedCall call;
+        try (Deadline.Scope served = Deadline.in(Duration.ofMillis(80), time).open()) {
+            call = call();
+        }
+        time.advance(Duration.ofMillis(30));
+        DelegatedAttempt attempt = call.first();
+
+        assertThat(attempt.headers()).containsExactly(Map.entry(Deadline.HEADER, "50"));
+        assertThat(attempt.timeout()).isEqualTo(Duration.ofMillis(50));
+        time.advance(Duration.ofMillis(50));
+
+        Throwable failure = failure(call, fail(attempt, AttemptFailure.TIMED_OUT));
+        assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.CANCELLED);
+        assertThat(failure).hasMessageContaining("the deadline of the incoming request has expired");
+    }
+
+    @Test
+    void callersOwnFailureIsThrownUnchanged() throws IOException {
+        DelegatedCall call = call();
+        DelegatedAttempt attempt = call.first();
+
+        attempt.failed(AttemptFailure.CALLER, REFUSED);
+
+        assertThat(failure(call, attempt)).isSameAs(REFUSED);
+    }
+
+    @Test
+    void checkedExceptionOfTheClientIsWrapped() {
+        Exception cause = new Exception("on purpose");
+
+        assertThatThrownBy(() -> call().execute(attempt -> {
+                    throw cause;
+                }))
+                .isExactlyInstanceOf(IOException.class)
+                .hasCause(cause);
+    }
+
+    static List<IOException> ownFailures() {
+        return List.of(new FileNotFoundException("upload.png"), new NoSuchFileException("upload.png"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("ownFailures")
+    void noInstanceIsToBlameForWhatTheSenderReads(IOException own) {
+        assertThatThrownBy(() -> call().execute(attempt -> {
+                    throw own;
+                }))
+                .isSameAs(own);
+        assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.CANCELLED);
+    }
+
+    @Test
+    @DisplayName("F40 causes that form a circle do not block a thread")
+    void causesInACircleAreReported() throws IOException {
+        instances(1);
+        DelegatedCall call = call();
+        IOException one = new IOException("one");
+        IOException other = new IOException("other", one);
+        one.initCause(other);
+        DelegatedAttempt attempt = call.first();
+        attempt.failed(AttemptFailure.NOT_SENT, one);
+
+        assertThat(failure(call, attempt)).hasMessageContaining("there is no other instance");
+    }
+
+    @Test
+    void isInFlightUntilItIsClosed() throws IOException {
+        DelegatedAttempt attempt = call().first();
+        attempt.responded(200, header -> null);
+
+        assertThat(inFlight()).isEqualTo(1);
+        attempt.close();
+        assertThat(inFlight()).isZero();
+        assertThat(attempts).hasSize(1);
+    }
+
+    @Test
+    void countsAsNothingWithoutAResult() throws IOException {
+        call().first().close();
+
+        assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.CANCELLED);
+        assertThat(inFlight()).isZero();
+    }
+
+    @Test
+    void onlyTheFirstResultCounts() throws IOException {
+        DelegatedAttempt attempt = call().first();
+        attempt.replied();
+        attempt.failed(AttemptFailure.CALLER, REFUSED);
+        attempt.failed(AttemptFailure.NOT_SENT, REFUSED);
+        attempt.replied();
+        attempt.close();
+
+        assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.SUCCESS);
+    }
+
+    @Test
+    void brokenConnectionCountsIfTheInstanceCannotBeConnectedTo() throws IOException {
+        DelegatedCall call = call();
+
+        fail(call.first(), AttemptFailure.BROKEN);
+
+        assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.UNREACHABLE);
+    }
+
+    @Test
+    void brokenConnectionsOfAnInstanceThatCanBeConnectedToCountOnceThereAreManyInARow() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            balancer.update(List.of(instance("u-1", socket.getLocalPort())));
+            for (int i = 0; i < 3; i++) {
+                fail(call().first(), AttemptFailure.BROKEN);
+            }
+        }
+
+        assertThat(attempts)
+                .extracting(CallAttemptEvent::outcome)
+                .containsExactly(Outcome.CANCELLED, Outcome.CANCELLED, Outcome.CONNECTION_ERROR);
+    }
+
+    @Test
+    void reportedLoadIsPassedOn() throws IOException {
+        instances(2);
+        DelegatedAttempt busy = call().first();
+        busy.responded(200, Map.of(RequestsInFlight.HEADER, "40")::get);
+        busy.close();
+
+        assertThat(balancer.choose(RequestContext.empty()).id())
+                .isNotEqualTo(busy.instance().id());
+    }
+
+    @Test
+    void boundOfTheCallHoldsForAllItsAttempts() throws IOException {
+        policy(policy -> policy.timeout(Duration.ofSeconds(3)).attemptTimeout(Duration.ofSeconds(2)));
+        DelegatedCall call = call();
+        DelegatedAttempt attempt = call.first();
+
+        assertThat(attempt.timeout()).isEqualTo(Duration.ofSeconds(2));
+        time.advance(Duration.ofSeconds(2));
+        assertThat(attempt.timeout()).isEqualTo(Duration.ofSeconds(1));
+        time.advance(Duration.ofSeconds(1));
+        assertThat(attempt.timeout()).isEqualTo(Duration.ZERO);
+        assertThat(failure(call, fail(attempt, AttemptFailure.NOT_SENT))).hasMessageContaining("the timeout of PT3S");
+    }
+
+    @Test
+    void withoutBoundsThereIsNone() throws IOException {
+        assertThat(call().first().timeout()).isNull();
+    }
+
+    @Test
+    void httpsIsForSecureInstancesOnly() {
+        secure = true;
+
+        assertThatThrownBy(call()::first)
+                .isInstanceOf(ServiceCallException.class)
+                .hasMessageContaining("is for https, but no eligible instance is registered as secure");
+    }
+
+    @Test
+    void openCircuitBreakerIsPassedOver() throws IOException {
+        breaker = CircuitBreakerConfig.custom()
+                .slidingWindowSize(1)
+                .minimumNumberOfCalls(1)
+                .build();
+        instances(2);
+        DelegatedAttempt first = call().first();
+        fail(first, AttemptFailure.NOT_SENT);
+
+        assertThat(List.of(call().first(), call().first(), call().first()))
+                .extracting(attempt -> attempt.instance().id())
+                .doesNotContain(first.instance().id());
+    }
+
+    @Test
+    void noInstanceIsAFailureOfTheCall() {
+        balancer.update(List.of());
+
+        assertThatThrownBy(call()::first)
+                .isInstanceOf(ServiceCallException.class)
+                .hasMessageContaining("users");
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = Mode.EXCLUDE, names = "CALLER")
+    void allFailuresOfTheInstanceCountAgainstIt(AttemptFailure failure) throws IOException {
+        fail(call().first(), failure);
+
+        assertThat(attempts)
+                .singleElement()
+                .satisfies(event -> assertThat(event.outcome().isFailure()).isTrue());
+    }
+
+    @Test
+    void observersLearnOfEachAttemptAndHowTheCallEnded() throws IOException {
+        RecordingObserver observer = observer();
+        DelegatedCall call = call();
+
+        DelegatedAttempt first = fail(call.first(), AttemptFailure.NOT_SENT);
+        DelegatedAttempt second = next(call, first);
+        second.responded(404, header -> null);
+        call.next(second);
+
+        assertThat(observer.calls())
+                .containsExactly(
+                        "begin users",
+                        "first " + first.instance().id(),
+                        "retry " + second.instance().id(),
+                        "responded 404");
+    }
+
+    @Test
+    void observersLearnThatACallFailedOrWasGivenUp() throws IOException {
+        RecordingObserver observer = observer();
+        retry(retry -> retry.attempts(1));
+
+        DelegatedCall failed = call();
+        failure(failed, fail(failed.first(), AttemptFailure.NOT_SENT));
+        assertThat(observer.ends()).containsExactly("failed ConnectException");
+
+        balancer.setPolicy(ServicePolicy.defaults());
+        DelegatedCall waiting = call();
+        waiting.cancel(selected(waiting.next(fail(waiting.first(), AttemptFailure.NOT_SENT))));
+        assertThat(observer.ends()).hasSize(2).last().isEqualTo("failed CancellationException");
+
+        balancer.update(List.of());
+        assertThatThrownBy(call()::first).isInstanceOf(ServiceCallException.class);
+        assertThat(observer.ends()).hasSize(3).last().isEqualTo("failed ServiceCallException");
+    }
+
+    private RecordingObserver observer() {
+        RecordingObserver observer = new RecordingObserver();
+        observers.add(observer);
+        return observer;
+    }
+}

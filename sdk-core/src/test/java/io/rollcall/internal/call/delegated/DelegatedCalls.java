@@ -1,0 +1,138 @@
+package io.rollcall.internal.call.delegated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
+import io.rollcall.call.AttemptFailure;
+import io.rollcall.call.CallObserver;
+import io.rollcall.call.CallRequest;
+import io.rollcall.event.CallAttemptEvent;
+import io.rollcall.event.CallAttemptEvent.Kind;
+import io.rollcall.internal.SdkRuntime;
+import io.rollcall.internal.call.RetryDecision;
+import io.rollcall.internal.call.shared.CallConfig;
+import io.rollcall.internal.call.shared.CallEnvironment;
+import io.rollcall.internal.call.shared.CallObservers;
+import io.rollcall.internal.call.shared.CircuitBreakers;
+import io.rollcall.loadbalancer.LoadBalancer;
+import io.rollcall.loadbalancer.Selection;
+import io.rollcall.loadbalancer.policy.RetryPolicy;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.model.RequestContext;
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.random.Randomness;
+import io.rollcall.testing.VirtualScheduler;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.SocketTimeoutException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Calls of a service with three instances, whose attempts a test makes, on virtual time. */
+abstract class DelegatedCalls {
+    static final int UNUSED_PORT = 1;
+    static final IOException REFUSED = new ConnectException("Connection refused");
+
+    final VirtualScheduler time = new VirtualScheduler();
+    final List<CallAttemptEvent> attempts = new ArrayList<>();
+    final List<CallObserver> observers = new ArrayList<>();
+    final LoadBalancer balancer =
+            LoadBalancer.builder("users").clock(time).randomness(() -> 0).build();
+    boolean idempotent = true;
+    boolean replayable = true;
+    boolean secure;
+
+    @Nullable
+    CircuitBreakerConfig breaker;
+
+    DelegatedCalls() {
+        instances(3);
+    }
+
+    static DelegatedAttempt fail(DelegatedAttempt attempt, AttemptFailure failure) {
+        attempt.failed(failure, failure == AttemptFailure.TIMED_OUT ? new SocketTimeoutException("late") : REFUSED);
+        return attempt;
+    }
+
+    /** The attempt after {@code ended}, which has a result. */
+    static DelegatedAttempt next(DelegatedCall call, DelegatedAttempt ended) {
+        return call.begin(selected(call.next(ended)), Kind.RETRY);
+    }
+
+    /** The instance of the next attempt. */
+    static Selection selected(RetryDecision decision) {
+        return Objects.requireNonNull(decision.next(), "there is no other attempt");
+    }
+
+    /** Why the call failed with {@code last}. */
+    static @Nullable Throwable failure(DelegatedCall call, DelegatedAttempt last) {
+        RetryDecision decision = call.next(last);
+        assertThat(decision.next()).isNull();
+        return call.failure(last, decision.reason());
+    }
+
+    DelegatedCall call() {
+        return call(environment());
+    }
+
+    DelegatedCall call(CallEnvironment calls) {
+        return new DelegatedCall(balancer, new Request(idempotent, replayable, secure), calls);
+    }
+
+    CallEnvironment environment() {
+        SdkRuntime runtime = new SdkRuntime(time, Randomness.seeded(7), time, Runnable::run, Runnable::run);
+        CallConfig config = CallConfig.on(Thread::new)
+                .withAttempts(attempts::add)
+                .withObserver(CallObservers.of(observers))
+                .withCircuitBreaker(breaker == null ? null : new CircuitBreakers(breaker, Map.of(), null));
+        return CallEnvironment.of(runtime, Runnable::run, config);
+    }
+
+    void retry(UnaryOperator<RetryPolicy.Builder> settings) {
+        balancer.setPolicy(ServicePolicy.builder()
+                .retry(settings.apply(RetryPolicy.builder()).build())
+                .build());
+    }
+
+    void policy(UnaryOperator<ServicePolicy.Builder> settings) {
+        balancer.setPolicy(settings.apply(ServicePolicy.builder()).build());
+    }
+
+    int inFlight() {
+        return balancer.explain(RequestContext.empty()).candidates().stream()
+                .mapToInt(candidate -> Integer.parseInt(candidate.figures().replaceAll(".*?(\\d+) in flight.*", "$1")))
+                .sum();
+    }
+
+    void instances(int count) {
+        List<ServiceInstance> instances = new ArrayList<>();
+        for (int i = 1; i <= count; i++) {
+            instances.add(instance("u-" + i, UNUSED_PORT));
+        }
+        balancer.update(instances);
+    }
+
+    static ServiceInstance instance(String id, int port) {
+        return ServiceInstance.named("users")
+                .id(id)
+                .host("127.0.0.1")
+                .port(port)
+                .build();
+    }
+
+    private record Request(boolean isIdempotent, boolean isReplayable, boolean isSecure) implements CallRequest {
+        @Override
+        public RequestContext context() {
+            return RequestContext.empty();
+        }
+
+        @Override
+        public String toString() {
+            return "GET http://users/";
+        }
+    }
+}

@@ -1,0 +1,243 @@
+package io.rollcall.internal.call.delegated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.rollcall.call.AttemptFailure;
+import io.rollcall.event.CallAttemptEvent;
+import io.rollcall.event.CallAttemptEvent.Kind;
+import io.rollcall.internal.call.RetryDecision;
+import io.rollcall.loadbalancer.Selection;
+import io.rollcall.model.Outcome;
+import io.rollcall.model.RequestContext;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Which attempts follow another. */
+class DelegatedRetriesTest extends DelegatedCalls {
+    @Test
+    void failedConnectionIsTriedAtEachOtherInstance() throws IOException {
+        DelegatedCall call = call();
+
+        DelegatedAttempt first = call.first();
+        DelegatedAttempt second = next(call, fail(first, AttemptFailure.NOT_SENT));
+        DelegatedAttempt third = next(call, fail(second, AttemptFailure.NOT_SENT));
+        third.replied();
+        third.close();
+
+        assertThat(List.of(first, second, third))
+                .extracting(attempt -> attempt.instance().id())
+                .containsExactlyInAnyOrder("u-1", "u-2", "u-3");
+        assertThat(attempts)
+                .extracting(CallAttemptEvent::kind, CallAttemptEvent::outcome)
+                .containsExactly(
+                        tuple(Kind.FIRST, Outcome.CONNECTION_REFUSED),
+                        tuple(Kind.RETRY, Outcome.CONNECTION_REFUSED),
+                        tuple(Kind.RETRY, Outcome.SUCCESS));
+        assertThat(inFlight()).isZero();
+    }
+
+    @Test
+    void withoutAnotherInstanceTheCallEnds() throws IOException {
+        instances(1);
+        DelegatedCall call = call();
+
+        assertThat(failure(call, fail(call.first(), AttemptFailure.NOT_SENT)))
+                .hasMessageContaining("there is no other instance.");
+    }
+
+    @Test
+    void retriesSpendTheBudgetOfTheService() throws IOException {
+        retry(retry -> retry.budget(0).minPerSecond(1));
+
+        for (int i = 0; i < 3; i++) {
+            DelegatedCall granted = call();
+            next(granted, fail(granted.first(), AttemptFailure.TIMED_OUT));
+        }
+        DelegatedCall refused = call();
+        assertThat(failure(refused, fail(refused.first(), AttemptFailure.TIMED_OUT)))
+                .hasMessageContaining("the retry budget of the service is exhausted.");
+    }
+
+    @Test
+    void noneOfItsCallsFailsWhenAnInstanceDies() throws IOException {
+        instances(2);
+        List<DelegatedCall> calls = new ArrayList<>();
+        List<DelegatedAttempt> first = new ArrayList<>();
+        for (int i = 0; i < 80; i++) {
+            calls.add(call());
+            first.add(calls.get(i).first());
+        }
+
+        int lost = 0;
+        for (int i = 0; i < calls.size(); i++) {
+            if (first.get(i).instance().id().equals("u-1")) {
+                lost++;
+                next(calls.get(i), fail(first.get(i), AttemptFailure.BROKEN));
+            }
+        }
+        assertThat(lost).isGreaterThan(20);
+    }
+
+    @Test
+    @DisplayName("F55 a refusal costs neither an attempt nor the budget, as long as another may accept")
+    void aRefusalCostsNothing() throws IOException {
+        retry(retry -> retry.attempts(2).budget(0).minPerSecond(0));
+        instances(5);
+
+        DelegatedCall call = call();
+        DelegatedAttempt attempt = call.first();
+        for (int refused = 0; refused < 4; refused++) {
+            attempt = next(call, fail(attempt, AttemptFailure.NOT_SENT));
+        }
+        assertThat(failure(call, fail(attempt, AttemptFailure.NOT_SENT)))
+                .hasMessageContaining("there is no other instance.");
+    }
+
+    @Test
+    @DisplayName("F55 where all are known to refuse, each refusal is an attempt")
+    void whereAllRefuseEachRefusalIsAnAttempt() throws IOException {
+        aRefusalCostsNothing();
+
+        DelegatedCall call = call();
+        DelegatedAttempt last = next(call, fail(call.first(), AttemptFailure.NOT_SENT));
+        assertThat(failure(call, fail(last, AttemptFailure.NOT_SENT)))
+                .hasMessageContaining("the limit of attempts (2) is reached.");
+        assertThat(inFlight()).isZero();
+    }
+
+    @Test
+    @DisplayName("F55 a connection that is not made in time costs an attempt and no budget, and a probe decides")
+    void aConnectionThatIsNotMadeInTimeCostsAnAttempt() throws IOException {
+        retry(retry -> retry.attempts(2).budget(0).minPerSecond(0));
+        IOException late = new SocketTimeoutException("Connect timed out");
+        DelegatedCall call = call();
+
+        DelegatedAttempt first = call.first();
+        first.failed(AttemptFailure.NOT_SENT, late);
+        DelegatedAttempt second = next(call, first);
+        second.failed(AttemptFailure.NOT_SENT, late);
+
+        assertThat(failure(call, second)).hasMessageContaining("the limit of attempts (2) is reached.");
+        assertThat(balancer.explain(RequestContext.empty()).toString())
+                .contains("left out: u-1, u-2 not reachable (no connection could be made)");
+    }
+
+    @Test
+    @DisplayName("F55 one attempt means one, whatever happened")
+    void oneAttemptMeansOne() throws IOException {
+        retry(retry -> retry.attempts(1));
+
+        assertThat(isRetried(AttemptFailure.NOT_SENT)).isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"BROKEN", "TIMED_OUT"})
+    void whatMayHaveBeenServedIsSentAgainOnlyIfThatDoesNoHarm(AttemptFailure failure) throws IOException {
+        assertThat(isRetried(failure)).isTrue();
+        idempotent = false;
+        assertThat(isRetried(failure)).isFalse();
+        idempotent = true;
+        replayable = false;
+        assertThat(isRetried(failure)).isFalse();
+    }
+
+    @Test
+    void whatWasNotBegunIsSentAgainIfItCanBe() throws IOException {
+        idempotent = false;
+        assertThat(isRetried(AttemptFailure.REFUSED)).isTrue();
+        replayable = false;
+        assertThat(isRetried(AttemptFailure.REFUSED)).isFalse();
+        assertThat(isRetried(AttemptFailure.NOT_SENT)).isTrue();
+    }
+
+    @Test
+    void timeoutsAreNotRetriedIfThePolicySaysSo() throws IOException {
+        retry(retry -> retry.onTimeout(false));
+
+        assertThat(isRetried(AttemptFailure.TIMED_OUT)).isFalse();
+    }
+
+    @Test
+    void statusOfThePolicyIsRetriedAfterABackoff() throws IOException {
+        DelegatedCall call = call();
+        DelegatedAttempt attempt = call.first();
+        attempt.responded(503, header -> null);
+
+        RetryDecision next = call.next(attempt);
+        call.cancel(selected(next));
+
+        assertThat(next.delay()).isBetween(Duration.ofMillis(12), Duration.ofMillis(25));
+        assertThat(selected(next).instance().id())
+                .isNotEqualTo(attempt.instance().id());
+        assertThat(inFlight()).isZero();
+    }
+
+    @Test
+    void refusedRequestIsRetriedAtOnce() throws IOException {
+        DelegatedCall call = call();
+        DelegatedAttempt attempt = call.first();
+        attempt.responded(429, Map.of("Retry-After", "60")::get);
+
+        RetryDecision next = call.next(attempt);
+        call.cancel(selected(next));
+
+        assertThat(next.delay()).isZero();
+        assertThat(selected(next).instance().id())
+                .isNotEqualTo(attempt.instance().id());
+        assertThat(inFlight()).isZero();
+    }
+
+    @Test
+    void onlyInstanceIsAskedAgainWhenItWantsToBe() throws IOException {
+        instances(1);
+        DelegatedCall call = call();
+        DelegatedAttempt attempt = call.first();
+        attempt.responded(503, Map.of("Retry-After", "1")::get);
+
+        RetryDecision next = call.next(attempt);
+
+        assertThat(next.delay()).isEqualTo(Duration.ofSeconds(1));
+        assertThat(selected(next).instance().id()).isEqualTo("u-1");
+    }
+
+    @Test
+    void otherStatusesEndTheCall() throws IOException {
+        DelegatedCall call = call();
+        DelegatedAttempt attempt = call.first();
+        attempt.responded(500, header -> null);
+
+        assertThat(failure(call, attempt)).isNull();
+    }
+
+    @Test
+    void waitingEndsWhenTheThreadIsInterrupted() throws IOException {
+        assertThatThrownBy(() -> call().execute(attempt -> {
+                    attempt.responded(503, header -> null);
+                    Thread.currentThread().interrupt();
+                    return "unavailable";
+                }))
+                .isInstanceOf(InterruptedIOException.class);
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(inFlight()).isZero();
+    }
+
+    private boolean isRetried(AttemptFailure failure) throws IOException {
+        DelegatedCall call = call();
+        Selection next = call.next(fail(call.first(), failure)).next();
+        if (next != null) {
+            call.cancel(next);
+        }
+        return next != null;
+    }
+}

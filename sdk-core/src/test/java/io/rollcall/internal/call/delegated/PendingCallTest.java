@@ -1,0 +1,222 @@
+package io.rollcall.internal.call.delegated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.rollcall.call.AttemptSender;
+import io.rollcall.call.CallAttempt;
+import io.rollcall.event.CallAttemptEvent;
+import io.rollcall.event.CallAttemptEvent.Kind;
+import io.rollcall.http.ServiceCallException;
+import io.rollcall.http.ServiceCallException.Reason;
+import io.rollcall.model.Outcome;
+import io.rollcall.registry.RegistryException;
+import java.io.Closeable;
+import java.net.SocketTimeoutException;
+import java.net.http.HttpTimeoutException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+/** A call whose client does not block. */
+class PendingCallTest extends DelegatedCalls {
+    private final List<CompletableFuture<Object>> replies = new ArrayList<>();
+
+    @Test
+    void connectionsThatFailAreTriedElsewhereAtOnce() {
+        PendingCall<Object> call = start();
+
+        replies.get(0).completeExceptionally(new CompletionException(REFUSED));
+        replies.get(1).complete("reply");
+
+        assertThat(call).isCompletedWithValue("reply");
+        assertThat(attempts)
+                .extracting(CallAttemptEvent::kind, CallAttemptEvent::outcome)
+                .containsExactly(tuple(Kind.FIRST, Outcome.CONNECTION_REFUSED), tuple(Kind.RETRY, Outcome.SUCCESS));
+        assertThat(inFlight()).isZero();
+    }
+
+    @Test
+    void aFleetThatRefusesAtOnceDoesNotExhaustTheStack() {
+        instances(20);
+        List<Integer> depths = new ArrayList<>();
+
+        PendingCall<Object> call = start(attempt -> {
+            depths.add(new Throwable().getStackTrace().length);
+            return CompletableFuture.failedFuture(REFUSED);
+        });
+        time.runDue();
+
+        assertThat(call).isCompletedExceptionally();
+        assertThat(depths).hasSize(20).last().isEqualTo(depths.get(1));
+    }
+
+    @Test
+    void failureListsTheAttempts() {
+        retry(retry -> retry.attempts(1));
+        PendingCall<Object> call = start();
+
+        replies.get(0).completeExceptionally(new SocketTimeoutException("late"));
+
+        assertThat(call.handle((reply, failure) -> failure).join())
+                .isInstanceOf(SocketTimeoutException.class)
+                .hasCauseInstanceOf(ServiceCallException.class)
+                .hasMessageContainingAll("late", "the limit of attempts (1)");
+    }
+
+    @Test
+    void anAttemptEndsWithItsTimeLimit() {
+        policy(policy -> policy.attemptTimeout(Duration.ofSeconds(1)));
+        PendingCall<Object> call = start();
+
+        time.advance(Duration.ofSeconds(1));
+
+        assertThat(replies)
+                .hasSize(2)
+                .first()
+                .satisfies(late -> assertThat(late).isCancelled());
+        assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.TIMEOUT);
+        replies.get(1).complete("reply");
+        assertThat(call).isCompletedWithValue("reply");
+        assertThat(time.pending()).isZero();
+    }
+
+    @Test
+    void aReplyThatAnotherAttemptFollowsIsClosed() {
+        AtomicBoolean closed = new AtomicBoolean();
+        PendingCall<Object> call = start(attempt -> {
+            attempt.responded(replies.isEmpty() ? 503 : 200);
+            replies.add(CompletableFuture.completedFuture((Closeable) () -> closed.set(true)));
+            return replies.get(replies.size() - 1);
+        });
+
+        assertThat(closed).isTrue();
+        assertThat(call).isNotDone();
+        time.advance(Duration.ofSeconds(1));
+        assertThat(replies).hasSize(2);
+        assertThat(call).isCompleted();
+    }
+
+    @Test
+    void cancellingItCancelsItsAttemptAndBlamesNobody() {
+        PendingCall<Object> call = start();
+
+        call.cancel(true);
+
+        assertThat(replies).singleElement().satisfies(reply -> assertThat(reply).isCancelled());
+        assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.CANCELLED);
+        assertThat(inFlight()).isZero();
+    }
+
+    @Test
+    void cancellingItEndsTheWaitForTheNextAttempt() {
+        PendingCall<Object> call = start(attempt -> {
+            attempt.responded(503);
+            return CompletableFuture.completedFuture("unavailable");
+        });
+
+        call.cancel(true);
+        time.advance(Duration.ofSeconds(1));
+
+        assertThat(attempts).hasSize(1);
+        assertThat(inFlight()).isZero();
+    }
+
+    @Test
+    void whatTheSenderThrowsIsTheCallsFailure() {
+        RuntimeException mistake = new IllegalArgumentException("on purpose");
+
+        PendingCall<Object> call = start(attempt -> {
+            throw mistake;
+        });
+
+        assertThat(call.handle((reply, failure) -> failure).join()).isSameAs(mistake);
+        assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.CANCELLED);
+    }
+
+    @Test
+    void waitsForTheFirstLookUpAsLongAsItMayTake() {
+        policy(policy -> policy.timeout(Duration.ofSeconds(1)));
+        PendingCall<Object> call = new PendingCall<>(call(), this::send).start(new CompletableFuture<>());
+
+        assertThat(call).isNotDone();
+        time.advance(Duration.ofSeconds(1));
+
+        assertThat(call.handle((reply, failure) -> failure).join())
+                .isInstanceOf(SocketTimeoutException.class)
+                .hasCauseInstanceOf(ServiceCallException.class)
+                .hasMessageContaining("Nothing is known of users yet")
+                .cause()
+                .hasCauseInstanceOf(RegistryException.class)
+                .hasRootCauseInstanceOf(SocketTimeoutException.class);
+        assertThat(replies).isEmpty();
+    }
+
+    @Test
+    void closingFailsCallsThatWaitForReplyOrRetry() {
+        DelegatedCall waiting = call();
+        PendingCall<Object> forReply = new PendingCall<>(waiting, this::send).start(null);
+        DelegatedCall pausing = call();
+        PendingCall<Object> forRetry = new PendingCall<Object>(pausing, attempt -> {
+                    attempt.responded(503);
+                    return CompletableFuture.completedFuture("unavailable");
+                })
+                .start(null);
+        assertThat(pausing.outgoing().isAnyRunning()).isTrue();
+
+        waiting.outgoing().close();
+        pausing.outgoing().close();
+
+        assertThat(List.of(forReply, forRetry))
+                .map(call ->
+                        ((ServiceCallException) call.handle((reply, e) -> e).getNow(null)).reason())
+                .containsOnly(Reason.CLOSED);
+        assertThat(replies.get(0)).isCancelled();
+        assertThat(inFlight()).isZero();
+    }
+
+    @Test
+    void clientsOwnTimeoutKeepsItsType() {
+        retry(retry -> retry.attempts(1));
+        HttpTimeoutException own = new HttpTimeoutException("request timed out");
+        PendingCall<Object> call = start();
+
+        replies.get(0).completeExceptionally(own);
+
+        assertThat(call.handle((reply, e) -> e).join()).isSameAs(own);
+        assertThat(ServiceCallException.find(own).orElseThrow().reason()).isEqualTo(Reason.TIMEOUT);
+    }
+
+    @Test
+    void timeoutThatAcceptsNoSuppressedExceptionIsWrapped() {
+        retry(retry -> retry.attempts(1));
+        RuntimeException shared = new RuntimeException("late", new SocketTimeoutException(), false, false) {};
+        PendingCall<Object> call = start();
+
+        replies.get(0).completeExceptionally(shared);
+
+        assertThat(call.handle((reply, e) -> e).join())
+                .isInstanceOf(SocketTimeoutException.class)
+                .cause()
+                .isInstanceOf(ServiceCallException.class)
+                .hasCause(shared);
+    }
+
+    private CompletionStage<Object> send(CallAttempt attempt) {
+        replies.add(new CompletableFuture<>());
+        return replies.get(replies.size() - 1);
+    }
+
+    private PendingCall<Object> start() {
+        return start(this::send);
+    }
+
+    private PendingCall<Object> start(AttemptSender<CompletionStage<Object>> sender) {
+        return new PendingCall<>(call(), sender).start(null);
+    }
+}

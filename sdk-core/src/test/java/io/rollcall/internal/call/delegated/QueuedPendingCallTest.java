@@ -1,0 +1,76 @@
+package io.rollcall.internal.call.delegated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.call.CallRequest;
+import io.rollcall.event.CallAttemptEvent;
+import io.rollcall.internal.call.shared.CallEnvironment;
+import io.rollcall.loadbalancer.policy.Bulkhead;
+import io.rollcall.model.Outcome;
+import io.rollcall.model.RequestContext;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Calls of {@code callAsync} to a service whose bulkhead has one place. */
+class QueuedPendingCallTest extends DelegatedCalls {
+    private static final Bulkhead ONE = Bulkhead.defaults().withMaxConcurrentCalls(1);
+
+    private final CallEnvironment calls = environment();
+    private final CompletableFuture<String> firstReply = new CompletableFuture<>();
+
+    @Test
+    void placeIsFreeBeforeCallerSeesReply() {
+        policy(policy -> policy.bulkhead(ONE.withMaxQueuedCalls(0)));
+        CompletableFuture<String> second =
+                start(firstReply).thenCompose(first -> start(CompletableFuture.completedFuture("second")));
+
+        firstReply.complete("first");
+
+        assertThat(second).isCompletedWithValue("second");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"400, TIMEOUT", "600, CANCELLED"})
+    void timeoutCountsAgainstInstanceUnlessQueueTookHalfOfIt(long queuedMillis, Outcome outcome) {
+        policy(policy -> policy.bulkhead(ONE).timeout(Duration.ofSeconds(1)));
+        start(firstReply);
+        CompletableFuture<String> queued = start(new CompletableFuture<>());
+        time.advance(Duration.ofMillis(queuedMillis));
+
+        firstReply.complete("first");
+        time.advance(Duration.ofMillis(1_000 - queuedMillis));
+
+        assertThat(queued).isCompletedExceptionally();
+        assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.SUCCESS, outcome);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void exceptionOfRequestFailsCallAndFreesPlace(boolean waitsForLookup) {
+        policy(policy -> policy.bulkhead(ONE));
+        CompletableFuture<Object> lookup = new CompletableFuture<>();
+        CompletableFuture<String> call = new PendingCall<String>(
+                        new DelegatedCall(balancer, new BrokenRequest(true, true, false), calls), attempt -> firstReply)
+                .start(waitsForLookup ? lookup : null);
+
+        lookup.complete("known");
+
+        assertThat(call).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("no tenant");
+        assertThat(calls.bulkheads().running("users")).isZero();
+    }
+
+    private CompletableFuture<String> start(CompletableFuture<String> reply) {
+        return new PendingCall<String>(call(calls), attempt -> reply).start(null);
+    }
+
+    private record BrokenRequest(boolean isIdempotent, boolean isReplayable, boolean isSecure) implements CallRequest {
+        @Override
+        public RequestContext context() {
+            throw new IllegalStateException("no tenant");
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.rollcall.internal.call.failure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** {@code OkHttpBehaviourTest} shows that OkHttp makes its exceptions so. */
+class ConnectErrorsTest {
+
+    @Test
+    @DisplayName("F36 a refused connection is distinguished from a timeout and from a missing route")
+    void refusedIsNotTimedOut() {
+        assertThat(ConnectErrors.isRefusal(failed("Connection refused"))).isTrue();
+        assertThat(ConnectErrors.isRefusal(failed("Verbindungsaufbau abgelehnt")))
+                .isTrue();
+
+        assertThat(ConnectErrors.isRefusal(failed("Connection timed out"))).isFalse();
+        assertThat(ConnectErrors.isRefusal(new ConnectException("Connection timed out")))
+                .isFalse();
+        assertThat(ConnectErrors.isRefusal(new SocketTimeoutException("failed to connect after 2000ms")))
+                .isFalse();
+        assertThat(ConnectErrors.isRefusal(new NoRouteToHostException("No route to host")))
+                .isFalse();
+    }
+
+    @Test
+    @DisplayName("F36 an instance of several addresses has refused a connection if all of them have")
+    void allAddressesHaveToRefuse() {
+        IOException refused = failed("Connection refused");
+        refused.addSuppressed(failed("Connection refused"));
+        assertThat(ConnectErrors.isRefusal(refused)).isTrue();
+
+        refused.addSuppressed(new SocketTimeoutException("failed to connect after 2000ms"));
+        assertThat(ConnectErrors.isRefusal(refused)).isFalse();
+    }
+
+    @Test
+    @DisplayName("F36 a refused connection is found behind the exceptions that clients wrap it in")
+    void refusalIsFoundAmongCauses() {
+        Throwable wrapped = new IllegalStateException(new IOException("I/O error", failed("Connection refused")));
+        Exception cause = new Exception("b");
+        Exception circle = new Exception("a", cause);
+        cause.initCause(circle);
+
+        assertThat(ConnectErrors.isRefusal(wrapped)).isTrue();
+        assertThat(ConnectErrors.isRefusal(new IOException("I/O error"))).isFalse();
+        assertThat(ConnectErrors.isRefusal(circle)).isFalse();
+    }
+
+    @Test
+    void nothingWasSentIfNoneOfTheFailuresHadAConnection() {
+        IOException first = failed("Connection refused");
+        assertThat(ConnectErrors.isWholeCauseOf(first)).isTrue();
+
+        first.addSuppressed(new NoRouteToHostException("No route to host"));
+        assertThat(ConnectErrors.isWholeCauseOf(first)).isTrue();
+
+        first.addSuppressed(new SocketException("Connection reset"));
+        assertThat(ConnectErrors.isWholeCauseOf(new IllegalStateException(first)))
+                .isFalse();
+    }
+
+    /** As OkHttp throws it. */
+    private static IOException failed(String cause) {
+        IOException failed = new ConnectException("Failed to connect to users/10.0.0.1:80");
+        failed.initCause(new ConnectException(cause));
+        return failed;
+    }
+}

@@ -1,0 +1,5 @@
+/** Tests of how the exceptions of clients are classified. */
+@NullMarked
+package io.rollcall.internal.call.failure;
+
+import org.jspecify.annotations.NullMarked;

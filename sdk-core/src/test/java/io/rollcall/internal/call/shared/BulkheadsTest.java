@@ -1,0 +1,107 @@
+package io.rollcall.internal.call.shared;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.loadbalancer.policy.Bulkhead;
+import io.rollcall.testing.VirtualScheduler;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class BulkheadsTest {
+    private static final Bulkhead DEFAULTS = Bulkhead.defaults();
+
+    private final VirtualScheduler time = new VirtualScheduler();
+    private final Bulkheads bulkheads = new Bulkheads(time);
+
+    @Test
+    void admitsQueuedCallsInOrder() {
+        Bulkhead one = DEFAULTS.withMaxConcurrentCalls(1);
+        Bulkheads.Ticket running = bulkheads.enter("users", one);
+        Bulkheads.Ticket gaveUp = bulkheads.enter("users", one);
+        Bulkheads.Ticket second = bulkheads.enter("users", one);
+        Bulkheads.Ticket third = bulkheads.enter("users", one);
+
+        gaveUp.close();
+        assertThat(second.isAdmitted()).isFalse();
+        running.close();
+        running.close();
+
+        assertThat(Stream.of(gaveUp, second, third).map(Bulkheads.Ticket::isAdmitted))
+                .containsExactly(false, true, false);
+        assertThat(bulkheads.running("users")).isOne();
+        assertThat(bulkheads.queued("users")).isOne();
+    }
+
+    @Test
+    void rejectsCallWhenQueueIsFull() {
+        Bulkhead small = DEFAULTS.withMaxConcurrentCalls(1).withMaxQueuedCalls(1);
+
+        assertThat(Stream.generate(() -> bulkheads.enter("users", small).isRejected())
+                        .limit(3))
+                .containsExactly(false, false, true);
+    }
+
+    @Test
+    void blockingCallsHaveNoDefaultLimit() {
+        assertThat(Stream.generate(() -> bulkheads.enter("users", DEFAULTS)).limit(20_000))
+                .allMatch(Bulkheads.Ticket::isAdmitted);
+    }
+
+    @Test
+    void defaultRejectsOnlyWhileLongQueueIsStuck() {
+        List<Bulkheads.Ticket> batch = async("users", 100_000);
+        assertThat(batch).noneMatch(Bulkheads.Ticket::isRejected);
+
+        time.advance(Bulkheads.STUCK_QUEUE);
+        assertThat(async("users", 1).get(0).isRejected()).isTrue();
+
+        batch.get(0).close();
+        assertThat(async("users", 1).get(0).isRejected()).isFalse();
+    }
+
+    @Test
+    void shortQueueNeverRejectsByDefault() {
+        async("users", 2_000);
+        time.advance(Duration.ofHours(1));
+
+        assertThat(async("users", 1).get(0).isRejected()).isFalse();
+    }
+
+    @Test
+    void healthyServiceKeepsFewCallsWhenOthersHoldAllThreads() {
+        Stream.of("a", "b", "c", "d", "e").forEach(service -> async(service, 2_000));
+
+        async("healthy", 100);
+
+        assertThat(bulkheads.running("a")).isEqualTo(Bulkheads.CALLS_ON_PLATFORM_THREADS);
+        assertThat(bulkheads.running("healthy")).isEqualTo(Bulkheads.GUARANTEED_CALLS);
+    }
+
+    @Test
+    void servicesTakeTurnsForFreeThreads() {
+        List<Bulkheads.Ticket> first = async("a", 2_000);
+        Stream.of("b", "c", "d").forEach(service -> async(service, 1_024));
+        Stream.of("e", "f").forEach(service -> async(service, 100));
+
+        first.subList(0, 2 * Bulkheads.GUARANTEED_CALLS + 30).forEach(Bulkheads.Ticket::close);
+
+        assertThat(Stream.of("e", "f").map(bulkheads::running)).containsOnly(Bulkheads.GUARANTEED_CALLS + 10);
+    }
+
+    @Test
+    void virtualThreadsRunTenThousandCallsOfEachService() {
+        for (String service : List.of("a", "b")) {
+            assertThat(Stream.generate(() -> bulkheads.enterWithThread(service, DEFAULTS, true))
+                            .limit(10_000))
+                    .allMatch(Bulkheads.Ticket::isAdmitted);
+        }
+    }
+
+    private List<Bulkheads.Ticket> async(String service, int calls) {
+        return Stream.generate(() -> bulkheads.enterWithThread(service, DEFAULTS, false))
+                .limit(calls)
+                .toList();
+    }
+}

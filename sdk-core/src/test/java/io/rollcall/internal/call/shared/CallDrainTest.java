@@ -1,0 +1,76 @@
+package io.rollcall.internal.call.shared;
+
+import static java.time.Duration.ZERO;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.internal.SdkRuntime;
+import io.rollcall.random.Randomness;
+import io.rollcall.testing.VirtualScheduler;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** How long a process that ends waits for its own calls. */
+class CallDrainTest {
+    private final VirtualScheduler time = new VirtualScheduler();
+    private final CallEnvironment calls = CallEnvironment.of(
+            new SdkRuntime(time, Randomness.seeded(7), time, Runnable::run, Runnable::run),
+            Runnable::run,
+            CallConfig.on(Thread::new));
+    private final OutgoingCalls outgoing = calls.outgoing();
+
+    @Test
+    @DisplayName("F62 an idle process does not wait, however short ago its last call was")
+    void anIdleProcessDoesNotWait() {
+        outgoing.begun();
+        outgoing.answered();
+
+        assertThat(new CallDrain(calls).whenOver(ofSeconds(10))).isCompletedWithValue(true);
+    }
+
+    @Test
+    @DisplayName("F62 the wait ends when no call has run for 200 ms")
+    void aRequestMayNeedSeveralCalls() {
+        outgoing.begun();
+        CompletableFuture<Boolean> over = new CallDrain(calls).whenOver(ofSeconds(10));
+
+        time.advance(ofSeconds(3));
+        outgoing.answered();
+        time.advance(ofMillis(150));
+        outgoing.begun();
+        outgoing.answered(); // Between two checks.
+        time.advance(ofMillis(180));
+        assertThat(over).isNotDone();
+
+        time.advance(ofMillis(60));
+        assertThat(over).isCompletedWithValue(true);
+    }
+
+    @Test
+    void aCallThatEndedWhileTheProcessDrainedMayBeFollowedByAnother() {
+        CallDrain last = new CallDrain(calls);
+        outgoing.begun();
+        outgoing.answered();
+
+        CompletableFuture<Boolean> over = last.whenOver(ofSeconds(10));
+        assertThat(over).isNotDone();
+
+        time.advance(ofMillis(200));
+        assertThat(over).isCompletedWithValue(true);
+    }
+
+    @Test
+    void theWaitIsBounded() {
+        outgoing.begun();
+        CompletableFuture<Boolean> over = new CallDrain(calls).whenOver(ofSeconds(10));
+
+        time.advance(ofMillis(9_900));
+        assertThat(over).isNotDone();
+
+        time.advance(ofMillis(100));
+        assertThat(over).isCompletedWithValue(false);
+        assertThat(new CallDrain(calls).whenOver(ZERO)).isCompletedWithValue(false);
+    }
+}

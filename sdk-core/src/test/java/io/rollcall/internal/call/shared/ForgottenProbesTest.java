@@ -1,0 +1,29 @@
+package io.rollcall.internal.call.shared;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.internal.address.AllowedNetworks;
+import io.rollcall.model.ServiceInstance;
+import java.net.Socket;
+import java.util.List;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+class ForgottenProbesTest {
+    private static final ServiceInstance USER =
+            ServiceInstance.named("users").host("10.0.0.1").port(80).build();
+
+    private final Probes probes = new Probes(AllowedNetworks.DEFAULT);
+
+    @Test
+    @DisplayName("F29 how a service was probed goes with the service")
+    void nothingStaysOfAForgottenService() {
+        Probe own = new Probe(USER, AllowedNetworks.DEFAULT, host -> List.of(), Socket::new, 1);
+        probes.failed("users", own);
+        assertThat(probes.of(USER)).isEqualTo(own);
+
+        probes.forget("users");
+
+        assertThat(probes.of(USER)).isNotEqualTo(own);
+    }
+}

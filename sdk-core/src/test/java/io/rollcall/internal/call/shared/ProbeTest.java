@@ -1,0 +1,32 @@
+package io.rollcall.internal.call.shared;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.internal.address.AllowedNetworks;
+import io.rollcall.model.ServiceInstance;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+class ProbeTest {
+
+    @Test
+    @DisplayName(
+            "F43 the probe of an instance that another client calls connects to no address outside of the networks")
+    void addressesOutsideAreNotProbed() throws IOException {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            ServiceInstance instance = ServiceInstance.named("orders")
+                    .host("127.0.0.1")
+                    .port(server.getLocalPort())
+                    .build();
+
+            assertThat(Probe.of(instance, AllowedNetworks.DEFAULT).getAsBoolean())
+                    .isTrue();
+            assertThat(Probe.of(instance, AllowedNetworks.DEFAULT.and("10.0.0.0/8"))
+                            .getAsBoolean())
+                    .isFalse();
+        }
+    }
+}

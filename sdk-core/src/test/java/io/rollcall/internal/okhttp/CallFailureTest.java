@@ -1,0 +1,159 @@
+package io.rollcall.internal.okhttp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.http.ServiceCallException;
+import io.rollcall.http.ServiceCallException.Reason;
+import io.rollcall.internal.jdkclient.BalancedHttpClient;
+import io.rollcall.internal.okhttp.request.CheckedBody;
+import io.rollcall.model.Outcome;
+import io.rollcall.testing.HttpInstance;
+import io.rollcall.testing.VirtualScheduler;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.PrintWriter;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import okhttp3.Call;
+import okhttp3.MediaType;
+import okhttp3.Request;
+import okhttp3.RequestBody;
+import okio.Buffer;
+import okio.BufferedSink;
+import okio.ForwardingSink;
+import okio.Okio;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What a failed call reports beyond the cases that all clients share. */
+class CallFailureTest {
+    private static final Duration SOON = Duration.ofSeconds(60);
+
+    private final VirtualScheduler time = new VirtualScheduler();
+    private final TestedService users = TestedService.on(CallRuntime.virtual(time), policy -> policy);
+
+    @AfterEach
+    void stop() {
+        users.close();
+    }
+
+    @Test
+    void listsEachAttemptWithOutcomeAndDuration() {
+        users.start(exchange -> {
+            time.advance(Duration.ofMillis(40));
+            HttpInstance.answer(exchange, 429, "full");
+        });
+        users.start().close();
+
+        ServiceCallException failure = failureOf(users.client().newCall(TestedService.post("order")));
+
+        assertThat(failure.attempts())
+                .extracting(
+                        attempt -> attempt.instance().id(),
+                        ServiceCallException.Attempt::outcome,
+                        attempt -> attempt.duration().toMillis())
+                .containsExactly(tuple("u-1", Outcome.OVERLOADED, 40L), tuple("u-2", Outcome.CONNECTION_REFUSED, 0L));
+        assertThat(failure.reason()).isEqualTo(Reason.CONNECT_FAILED);
+        assertThat(failure.mayHaveBeenProcessed()).isFalse();
+    }
+
+    @Test
+    void earlierAttemptMayHaveProcessedRequest() {
+        users.start(HttpInstance::breakOff);
+        users.start().close();
+
+        assertThat(failureOf(users.client().newCall(TestedService.request().build()))
+                        .mayHaveBeenProcessed())
+                .isTrue();
+    }
+
+    @Test
+    void okHttpsCallTimeoutKeepsItsTypeAndCarriesDetails() {
+        users.startHanging();
+        Call call = users.client().newCall(TestedService.post("order"));
+        call.timeout().timeout(300, TimeUnit.MILLISECONDS);
+
+        Throwable thrown = catchThrowable(call::execute);
+
+        assertThat(thrown).isInstanceOf(InterruptedIOException.class).hasMessage("timeout");
+        assertThat(ServiceCallException.find(thrown).orElseThrow().reason()).isEqualTo(Reason.TIMEOUT);
+    }
+
+    @Test
+    void jdkRequestTimeoutKeepsItsTypeAndCarriesDetails() {
+        users.startHanging();
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://users/"))
+                .timeout(Duration.ofMillis(300))
+                .build();
+
+        assertThatThrownBy(() -> BalancedHttpClient.over(users.client()).send(request, BodyHandlers.discarding()))
+                .isInstanceOf(HttpTimeoutException.class)
+                .cause()
+                .isInstanceOfSatisfying(
+                        ServiceCallException.class, e -> assertThat(e.reason()).isEqualTo(Reason.TIMEOUT));
+    }
+
+    @Test
+    void cancelledCallHasNoServiceCallException() {
+        HttpInstance hanging = users.startHanging();
+        Call call = users.client().newCall(TestedService.post("order"));
+        CompletableFuture<Throwable> thrown =
+                CompletableFuture.supplyAsync(() -> catchThrowable(call::execute), TestedService.OWN_THREAD);
+        await().atMost(SOON).until(() -> hanging.requests().size() == 1);
+
+        call.cancel();
+
+        assertThat(thrown)
+                .succeedsWithin(SOON)
+                .satisfies(e -> assertThat(ServiceCallException.find(e)).isEmpty());
+    }
+
+    @Test
+    void brokenUploadDoesNotPileUpInBodyThatIgnoresExceptions() throws IOException {
+        AtomicLong pending = new AtomicLong();
+        RequestBody export = new RequestBody() {
+            @Override
+            public @Nullable MediaType contentType() {
+                return null;
+            }
+
+            @Override
+            public void writeTo(BufferedSink sink) {
+                PrintWriter out = new PrintWriter(sink.outputStream(), false, StandardCharsets.UTF_8);
+                Stream.generate(() -> "x".repeat(1_000)).limit(1_000).forEach(out::println);
+                pending.set(sink.getBuffer().size());
+            }
+        };
+        Request request = TestedService.request().post(export).build();
+        RequestBody checked = Objects.requireNonNull(
+                CheckedBody.in(request, users.client().newCall(request)).body());
+        BufferedSink broken = Okio.buffer(new ForwardingSink(Okio.blackhole()) {
+            @Override
+            public void write(Buffer source, long byteCount) throws IOException {
+                throw new IOException("Broken pipe");
+            }
+        });
+
+        checked.writeTo(broken);
+
+        assertThat(pending).hasValueLessThan(20_000);
+    }
+
+    private static ServiceCallException failureOf(Call call) {
+        return ServiceCallException.find(catchThrowable(call::execute)).orElseThrow();
+    }
+}

@@ -1,0 +1,397 @@
+package io.rollcall.internal.okhttp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpExchange;
+import io.rollcall.internal.okhttp.caller.DispatcherExecutor;
+import io.rollcall.testing.HttpInstance;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ProxySelector;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.URI;
+import java.net.UnknownServiceException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.zip.GZIPOutputStream;
+import javax.net.SocketFactory;
+import okhttp3.Cache;
+import okhttp3.Call;
+import okhttp3.Callback;
+import okhttp3.ConnectionSpec;
+import okhttp3.Cookie;
+import okhttp3.CookieJar;
+import okhttp3.EventListener;
+import okhttp3.HttpUrl;
+import okhttp3.OkHttpClient;
+import okhttp3.Protocol;
+import okhttp3.Request;
+import okhttp3.Response;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** OkHttp's public behaviours through a balanced client, beside those of a plain one: the table of docs/guides/calls.md. */
+class OkHttpBehaviourTest {
+    @TempDir
+    Path directory = Path.of("");
+
+    private final TestedService users = TestedService.onRealTime();
+
+    @AfterEach
+    void end() {
+        users.close();
+    }
+
+    @Test
+    @DisplayName("an authenticator answers the instance that asked, which is the same attempt")
+    void authenticator() throws IOException {
+        HttpInstance first = users.start(exchange -> {
+            boolean known = exchange.getRequestHeaders().containsKey("Authorization");
+            HttpInstance.answer(exchange, known ? 200 : 401, known ? "in" : "out");
+        });
+        HttpInstance second = users.start();
+        OkHttpClient base = new OkHttpClient.Builder()
+                .authenticator((route, response) -> response.request()
+                        .newBuilder()
+                        .header("Authorization", "secret")
+                        .build())
+                .build();
+
+        assertThat(bodies(base, first)).containsExactly("in", "in");
+
+        assertThat(first.requests()).hasSize(4);
+        assertThat(second.requests()).isEmpty();
+        assertThat(users.kinds()).containsExactly("u-1 FIRST SUCCESS");
+    }
+
+    @Test
+    @DisplayName("a 408 of a new connection is the response; OkHttp alone would repeat the request")
+    void requestTimeout() throws IOException {
+        AtomicInteger plain = new AtomicInteger();
+        HttpInstance instance = users.start(exchange -> {
+            plain.incrementAndGet();
+            HttpInstance.answer(exchange, 408, "");
+        });
+
+        assertThat(status(new OkHttpClient(), url(instance))).isEqualTo(408);
+        assertThat(plain).hasValue(2);
+
+        assertThat(status(users.client(), "http://users/")).isEqualTo(408);
+        assertThat(plain).hasValue(3);
+    }
+
+    @Test
+    void compressedBodiesAreRead() throws IOException {
+        HttpInstance instance = users.start(OkHttpBehaviourTest::compressed);
+
+        assertThat(bodies(new OkHttpClient(), instance)).containsExactly("compressed", "compressed");
+    }
+
+    @Test
+    @DisplayName("cookies are the service's, whichever instance sets them")
+    void cookies() throws IOException {
+        HttpInstance setting = users.start(exchange -> {
+            exchange.getResponseHeaders().set("Set-Cookie", "session=7");
+            HttpInstance.answer(exchange, 503, "");
+        });
+        users.start(exchange -> HttpInstance.answer(
+                exchange, 200, String.valueOf(exchange.getRequestHeaders().getFirst("Cookie"))));
+        OkHttpClient client = users.clients.like(
+                new OkHttpClient.Builder().cookieJar(new Jar()).build());
+
+        assertThat(text(client, "http://users/")).isEqualTo("session=7");
+        assertThat(setting.requests()).hasSize(1);
+    }
+
+    @Test
+    @DisplayName("the cache holds responses of the service, and asks any instance whether they are still good")
+    void cache() throws IOException {
+        users.start(exchange -> {
+            exchange.getResponseHeaders().set("ETag", "\"1\"");
+            exchange.getResponseHeaders().set("Cache-Control", "no-cache");
+            boolean known = exchange.getRequestHeaders().containsKey("If-None-Match");
+            if (known) {
+                exchange.sendResponseHeaders(304, -1);
+            } else {
+                HttpInstance.answer(exchange, 200, "cached");
+            }
+        });
+        try (Cache cache = new Cache(directory.toFile(), 100_000)) {
+            OkHttpClient client =
+                    users.clients.like(new OkHttpClient.Builder().cache(cache).build());
+
+            assertThat(text(client, "http://users/")).isEqualTo("cached");
+            try (Response again = client.newCall(get("http://users/")).execute()) {
+                assertThat(again.body().string()).isEqualTo("cached");
+                assertThat(Objects.requireNonNull(again.networkResponse()).code())
+                        .isEqualTo(304);
+                assertThat(again.cacheResponse()).isNotNull();
+            }
+        }
+    }
+
+    @Test
+    @DisplayName("a proxy is for other hosts: no call to a service goes through it")
+    void proxyIsNotUsedForServices() throws IOException {
+        users.start();
+        OkHttpClient client = users.clients.like(new OkHttpClient.Builder()
+                .proxy(new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved("no.such.proxy", 3128)))
+                .build());
+
+        assertThat(text(client, "http://users/")).isEqualTo("u-1");
+    }
+
+    @Test
+    @DisplayName("neither do those of a selector count, which is asked for other hosts only")
+    void proxySelectorIsNotAskedForServices() throws IOException {
+        HttpInstance instance = users.start();
+        List<String> asked = new CopyOnWriteArrayList<>();
+        OkHttpClient client = users.clients.like(new OkHttpClient.Builder()
+                .proxySelector(new ProxySelector() {
+                    @Override
+                    public List<Proxy> select(URI uri) {
+                        asked.add(uri.getHost());
+                        return List.of(Proxy.NO_PROXY);
+                    }
+
+                    @Override
+                    public void connectFailed(URI uri, SocketAddress address, IOException e) {}
+                })
+                .build());
+
+        assertThat(text(client, "http://users/")).isEqualTo("u-1");
+        assertThat(text(client, url(instance))).isEqualTo("u-1");
+
+        assertThat(asked).containsExactly("127.0.0.1");
+    }
+
+    @Test
+    @DisplayName("balanced clients of one base share its connections")
+    void connectionsAreShared() throws IOException {
+        users.start();
+        OkHttpClient base = new OkHttpClient();
+
+        assertThat(text(users.clients.like(base), "http://users/")).isEqualTo("u-1");
+        assertThat(text(users.clients.like(base), "http://users/")).isEqualTo("u-1");
+
+        assertThat(users.pool().connectionCount()).isEqualTo(1);
+    }
+
+    @Test
+    @DisplayName("OkHttp's limit of asynchronous calls for a host does not hold for a service; others keep it")
+    void limitsOfOneHost() throws IOException {
+        users.startHanging();
+        OkHttpClient base = new OkHttpClient();
+        OkHttpClient client = users.clients.like(base);
+        for (int i = 0; i < 20; i++) {
+            client.newCall(get("http://users/")).enqueue(new Ignoring());
+        }
+
+        assertThat(client.dispatcher().runningCallsCount()).isEqualTo(20);
+        assertThat(DispatcherExecutor.threadsOf(client))
+                .isSameAs(base.dispatcher().executorService());
+        assertThat(base.dispatcher().getMaxRequestsPerHost()).isEqualTo(5);
+        client.dispatcher().cancelAll();
+    }
+
+    @Test
+    @DisplayName("each instance keeps its connection, though there are more than OkHttp's pool keeps")
+    void idleConnections() throws IOException {
+        Set<Integer> ports = ConcurrentHashMap.newKeySet();
+        for (int i = 0; i < 8; i++) {
+            users.start(exchange -> {
+                ports.add(exchange.getRemoteAddress().getPort());
+                HttpInstance.answer(exchange, 200, "");
+            });
+        }
+        OkHttpClient client = users.clients.like(new OkHttpClient());
+        for (int round = 0; round < 3; round++) {
+            for (HttpInstance instance : users.running) {
+                users.balancer.update(List.of(instance.instance().build()));
+                text(client, "http://users/");
+            }
+        }
+
+        assertThat(ports).hasSize(8);
+    }
+
+    @Test
+    @DisplayName("connection specs hold: without cleartext a plain instance is not called, and not blamed")
+    void connectionSpecs() {
+        HttpInstance instance = users.start();
+        users.start();
+        OkHttpClient base = new OkHttpClient.Builder()
+                .connectionSpecs(List.of(ConnectionSpec.MODERN_TLS))
+                .build();
+
+        assertThatThrownBy(() -> status(base, url(instance))).isInstanceOf(UnknownServiceException.class);
+        assertThatThrownBy(() -> status(users.clients.like(base), "http://users/"))
+                .isInstanceOf(UnknownServiceException.class);
+
+        assertThat(users.kinds()).containsExactly("u-1 FIRST CANCELLED");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @DisplayName("an event listener sees one call, whatever its attempts, and the connections of all")
+    void eventListener(boolean bounded) throws IOException {
+        try (TestedService users =
+                TestedService.on(CallRuntime.real(), p -> bounded ? p.attemptTimeout(Duration.ofMinutes(1)) : p)) {
+            users.start(503);
+            users.start();
+            List<Call> calls = new CopyOnWriteArrayList<>();
+            List<String> events = new CopyOnWriteArrayList<>();
+            OkHttpClient client = users.clients.like(new OkHttpClient.Builder()
+                    .eventListenerFactory(call -> {
+                        calls.add(call);
+                        return new Events(events);
+                    })
+                    .build());
+
+            assertThat(text(client, "http://users/")).isEqualTo("u-2");
+
+            assertThat(calls).hasSize(1);
+            assertThat(events)
+                    .containsExactlyInAnyOrder(
+                            "callStart", "connected", "headers 503", "connected", "headers 200", "callEnd")
+                    .startsWith("callStart");
+        }
+    }
+
+    @Test
+    void socketFactoryOfOnesOwnIsRefused() {
+        OkHttpClient base =
+                new OkHttpClient.Builder().socketFactory(new OwnSockets()).build();
+
+        assertThatThrownBy(() -> users.clients.like(base))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("base.socketFactory");
+    }
+
+    /** What a plain client like {@code base} gets from {@code instance}, and a balanced one from the service. */
+    private List<String> bodies(OkHttpClient base, HttpInstance instance) throws IOException {
+        return List.of(text(base, url(instance)), text(users.clients.like(base), "http://users/"));
+    }
+
+    private static void compressed(HttpExchange exchange) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (GZIPOutputStream zip = new GZIPOutputStream(bytes)) {
+            zip.write("compressed".getBytes(StandardCharsets.UTF_8));
+        }
+        exchange.getResponseHeaders().set("Content-Encoding", "gzip");
+        exchange.sendResponseHeaders(200, bytes.size());
+        exchange.getResponseBody().write(bytes.toByteArray());
+    }
+
+    private static String url(HttpInstance instance) {
+        return "http://" + instance.instance().build().authority() + "/";
+    }
+
+    private static Request get(String url) {
+        return new Request.Builder().url(url).build();
+    }
+
+    private static String text(OkHttpClient client, String url) throws IOException {
+        try (Response response = client.newCall(get(url)).execute()) {
+            return response.body().string();
+        }
+    }
+
+    private static int status(OkHttpClient client, String url) throws IOException {
+        try (Response response = client.newCall(get(url)).execute()) {
+            return response.code();
+        }
+    }
+
+    private static final class Ignoring implements Callback {
+        @Override
+        public void onFailure(Call call, IOException e) {}
+
+        @Override
+        public void onResponse(Call call, Response response) {
+            response.close();
+        }
+    }
+
+    private static final class OwnSockets extends SocketFactory {
+        @Override
+        public Socket createSocket(String host, int port) {
+            return new Socket();
+        }
+
+        @Override
+        public Socket createSocket(String host, int port, InetAddress localHost, int localPort) {
+            return new Socket();
+        }
+
+        @Override
+        public Socket createSocket(InetAddress host, int port) {
+            return new Socket();
+        }
+
+        @Override
+        public Socket createSocket(InetAddress host, int port, InetAddress localHost, int localPort) {
+            return new Socket();
+        }
+    }
+
+    private static final class Jar implements CookieJar {
+        private final Map<String, List<Cookie>> byHost = new ConcurrentHashMap<>();
+
+        @Override
+        public void saveFromResponse(HttpUrl url, List<Cookie> cookies) {
+            byHost.put(url.host(), cookies);
+        }
+
+        @Override
+        public List<Cookie> loadForRequest(HttpUrl url) {
+            return byHost.getOrDefault(url.host(), List.of());
+        }
+    }
+
+    private static final class Events extends EventListener {
+        private final List<String> seen;
+
+        private Events(List<String> seen) {
+            this.seen = seen;
+        }
+
+        @Override
+        public void callStart(Call call) {
+            seen.add("callStart");
+        }
+
+        @Override
+        public void connectEnd(Call call, InetSocketAddress address, Proxy proxy, @Nullable Protocol protocol) {
+            seen.add("connected");
+        }
+
+        @Override
+        public void responseHeadersEnd(Call call, Response response) {
+            seen.add("headers " + response.code());
+        }
+
+        @Override
+        public void callEnd(Call call) {
+            seen.add("callEnd");
+        }
+    }
+}

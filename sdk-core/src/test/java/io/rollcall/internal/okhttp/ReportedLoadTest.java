@@ -1,0 +1,84 @@
+package io.rollcall.internal.okhttp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.http.LoadHeaders;
+import io.rollcall.http.RequestsInFlight;
+import io.rollcall.internal.okhttp.request.ServiceNames;
+import io.rollcall.loadbalancer.LoadBalancer;
+import io.rollcall.loadbalancer.policy.LoadWeights;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.model.RequestContext;
+import io.rollcall.testing.HttpInstance;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import okhttp3.Request;
+import okhttp3.Response;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ReportedLoadTest {
+
+    @Test
+    void aServerThatSaysItIsBusyIsPassedOver() throws IOException {
+        LoadBalancer balancer = LoadBalancer.of("user-service");
+        try (HttpInstance busy = saying("u-1", "40");
+                HttpInstance idle = saying("u-2", "0");
+                BalancedClients clients = new BalancedClients(
+                        service -> balancer,
+                        ServiceNames.declared(Set.of()),
+                        CallRuntime.real(),
+                        CallRuntime.config())) {
+            balancer.update(List.of(busy.instance().build(), idle.instance().build()));
+            while (busy.requests().isEmpty() || idle.requests().isEmpty()) {
+                call(clients);
+            }
+
+            assertThat(balancer.choose().id()).isEqualTo("u-2");
+            assertThat(balancer.choose(RequestContext.keyed("any")).id()).isEqualTo("u-2");
+        }
+    }
+
+    /** Such as vLLM and Triton, which only tell who asks. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void serversAreAskedForTheirLoadIfItCounts(boolean counts) throws IOException {
+        LoadBalancer balancer = LoadBalancer.builder("user-service")
+                .policy(ServicePolicy.builder()
+                        .loadWeights(counts ? LoadWeights.byUtilization() : LoadWeights.off())
+                        .build())
+                .build();
+        AtomicReference<String> wanted = new AtomicReference<>("");
+        try (HttpInstance instance = HttpInstance.start("user-service", "u-1", exchange -> {
+                    wanted.set(exchange.getRequestHeaders().getFirst(LoadHeaders.WANTED));
+                    exchange.sendResponseHeaders(200, -1);
+                });
+                BalancedClients clients = new BalancedClients(
+                        service -> balancer,
+                        ServiceNames.declared(Set.of()),
+                        CallRuntime.real(),
+                        CallRuntime.config())) {
+            balancer.update(List.of(instance.instance().build()));
+            call(clients);
+
+            assertThat(wanted.get()).isEqualTo(counts ? "TEXT" : null);
+        }
+    }
+
+    private static HttpInstance saying(String id, String load) {
+        return HttpInstance.start("user-service", id, exchange -> {
+            exchange.getResponseHeaders().set(RequestsInFlight.HEADER, load);
+            exchange.sendResponseHeaders(200, -1);
+        });
+    }
+
+    private static void call(BalancedClients clients) throws IOException {
+        Request request = new Request.Builder().url("http://user-service/").build();
+        try (Response response = clients.own().newCall(request).execute()) {
+            assertThat(response.code()).isEqualTo(200);
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.rollcall.internal.okhttp.attempt;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.internal.okhttp.TestedService;
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.testing.HttpInstance;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import okhttp3.MediaType;
+import okhttp3.Request;
+import okhttp3.RequestBody;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Requests whose body waits until the instance asks for it. */
+class ExpectContinueTest {
+    private final TestedService users = TestedService.onRealTime();
+    private final ServerSocket refusing;
+
+    ExpectContinueTest() throws IOException {
+        refusing = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    }
+
+    @BeforeEach
+    void start() {
+        TestedService.OWN_THREAD.execute(this::serve);
+        users.offer(ServiceInstance.named("users")
+                .id("refusing")
+                .host("127.0.0.1")
+                .port(refusing.getLocalPort())
+                .build());
+        users.start(exchange -> HttpInstance.answer(
+                exchange, 200, new String(exchange.getRequestBody().readAllBytes(), UTF_8)));
+    }
+
+    @AfterEach
+    void end() throws IOException {
+        users.close();
+        refusing.close();
+    }
+
+    @ParameterizedTest(name = "{0}, one-shot: {1}")
+    @CsvSource({"POST, true", "POST, false", "PUT, true"})
+    @DisplayName("F61 a body that the first instance did not ask for is sent to another")
+    void bodyThatWasNotWrittenIsSentElsewhere(String method, boolean oneShot) throws IOException {
+        RequestBody body =
+                oneShot ? new TestedService.OneShot() : RequestBody.create("once", MediaType.get("text/plain"));
+        Request careful = TestedService.request()
+                .header("Expect", "100-continue")
+                .method(method, body)
+                .build();
+
+        assertThat(users.text(careful)).isEqualTo("once");
+        assertThat(users.kinds()).containsExactly("refusing FIRST GATEWAY_ERROR", "u-1 RETRY SUCCESS");
+    }
+
+    /** Answers each head with 503. */
+    private void serve() {
+        try {
+            while (true) {
+                try (Socket socket = refusing.accept()) {
+                    BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII));
+                    while (!in.readLine().isEmpty()) {}
+                    socket.getOutputStream()
+                            .write("HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\n\r\n".getBytes(US_ASCII));
+                    in.read(); // until the client closes
+                }
+            }
+        } catch (IOException e) {
+            // The test is over.
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.rollcall.internal.okhttp.attempt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.internal.okhttp.CallRuntime;
+import io.rollcall.internal.okhttp.TestedService;
+import io.rollcall.model.Outcome;
+import io.rollcall.testing.HttpInstance;
+import io.rollcall.testing.VirtualScheduler;
+import java.io.IOException;
+import okhttp3.Request;
+import okhttp3.Response;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What follows a response by which an instance says that it is full, or that a quota is spent. */
+class OverloadedInstancesTest {
+    /** The figures are those of requests in one moment, however long they take here. */
+    private final TestedService users = TestedService.on(CallRuntime.virtual(new VirtualScheduler()), policy -> policy);
+
+    @AfterEach
+    void end() {
+        users.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "429, Server, test, GET",
+        "429, Server, test, POST",
+        "503, Retry-After, 60, GET",
+        "503, X-Rollcall-Refused, true, GET",
+        "503, X-Rollcall-Refused, true, POST"
+    })
+    @DisplayName("F82 another instance gets the request at once: a POST too, if no work on it was begun")
+    void refusedRequestIsSentElsewhere(int status, String header, String value, String method) throws IOException {
+        users.start(status, header, value);
+        users.start();
+
+        assertThat(users.text(request(method))).isEqualTo("u-2");
+        assertThat(users.outcomes).containsExactly(Outcome.OVERLOADED, Outcome.SUCCESS);
+        assertThat(users.inFlight()).isZero();
+    }
+
+    @Test
+    void postIsNotSentAgainWhenAProxyMayHaveAnswered() throws IOException {
+        users.start(503, "Retry-After", "60");
+        users.start();
+
+        assertThat(users.text(request("POST"))).isEqualTo("status 503");
+    }
+
+    @Test
+    void oneShotBodyIsNotSentAgain() throws IOException {
+        users.start(429);
+        HttpInstance second = users.start();
+
+        assertThat(users.text(TestedService.request()
+                        .post(new TestedService.OneShot())
+                        .build()))
+                .isEqualTo("status 429");
+        assertThat(second.requests()).isEmpty();
+    }
+
+    @Test
+    @DisplayName("F82 if all refuse, the response has the shortest wait, and soon no request is sent twice")
+    void quotaIsAnsweredByTheFirstInstance() throws IOException {
+        HttpInstance first = users.start(429, "Retry-After", "30");
+        HttpInstance second = users.start(429, "Retry-After", "60");
+
+        for (int i = 0; i < 20; i++) {
+            try (Response response = users.call(request("GET"))) {
+                assertThat(response.code()).isEqualTo(429);
+                assertThat(response.header("Retry-After")).isEqualTo("30");
+            }
+        }
+
+        assertThat(first.requests()).hasSize(20);
+        assertThat(second.requests()).hasSize(16);
+        assertThat(users.ejections).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/report, x-plan, free", "/users?as=pdf, x-plan, free", "/users, x-tenant, 7"})
+    @DisplayName("F89 what all refuse is soon sent once, and what one refuses is sent elsewhere")
+    void quotaOfSomeRequestsIsNotThatOfOthers(String url, String header, String value) throws IOException {
+        HttpInstance full = users.start(429);
+        HttpInstance second = users.start(exchange -> {
+            boolean refused = exchange.getRequestURI().toString().equals(url)
+                    && value.equals(exchange.getRequestHeaders().getFirst(header));
+            HttpInstance.answer(exchange, refused ? 429 : 200, "u-2");
+        });
+        Request refused = new Request.Builder()
+                .url("http://users" + url)
+                .header(header, value)
+                .build();
+
+        for (int i = 0; i < 40; i++) {
+            assertThat(users.text(new Request.Builder()
+                            .url("http://users/users?as=json")
+                            .build()))
+                    .isEqualTo("u-2");
+            users.call(refused).close();
+        }
+
+        assertThat(full.requests()).hasSize(80);
+        assertThat(second.requests()).hasSize(40 + 16);
+    }
+
+    @Test
+    void onlyInstanceIsNotAskedAgainForAQuota() throws IOException {
+        HttpInstance only = users.start(429, "Retry-After", "1");
+
+        assertThat(users.text(request("GET"))).isEqualTo("status 429");
+        assertThat(only.requests()).hasSize(1);
+    }
+
+    private static Request request(String method) {
+        return method.equals("GET") ? TestedService.request().build() : TestedService.post("order");
+    }
+}

@@ -1,0 +1,107 @@
+package io.rollcall.internal.okhttp.attempt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpHandler;
+import io.rollcall.internal.okhttp.TestedService;
+import io.rollcall.server.LoadShedder;
+import io.rollcall.testing.HttpInstance;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import okhttp3.Response;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** Instances that shed load, and a caller that finds its way around them. */
+class SheddingInstancesTest {
+    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final int BURST = 60;
+
+    private final TestedService users = TestedService.onRealTime();
+
+    @AfterEach
+    void end() {
+        users.close();
+    }
+
+    @Test
+    @DisplayName("F85 a POST that a full instance refuses is served by one with room")
+    void whatAFullInstanceRefusesIsServedByOneWithRoom() {
+        CountDownLatch allAtOnce = new CountDownLatch(4);
+        HttpInstance first = users.start(shedding(2, allAtOnce));
+        HttpInstance second = users.start(shedding(2, allAtOnce));
+
+        assertThat(posts(4)).containsOnly(200);
+
+        assertThat(first.requests()).hasSize(4);
+        assertThat(second.requests()).hasSize(2);
+        assertThat(users.ejections).isEmpty();
+    }
+
+    @Test
+    void burstFindsTheInstanceWithRoom() {
+        CountDownLatch allAtOnce = new CountDownLatch(BURST);
+        users.start(shedding(1, allAtOnce));
+        users.start(shedding(BURST - 1, allAtOnce));
+
+        assertThat(posts(BURST)).containsOnly(200);
+    }
+
+    /** The statuses of so many requests, sent at once. */
+    private List<Integer> posts(int count) {
+        List<CompletableFuture<Integer>> statuses =
+                Stream.generate(this::post).limit(count).toList();
+        return statuses.stream()
+                .map(status -> status.completeOnTimeout(0, SOON.toSeconds(), TimeUnit.SECONDS)
+                        .join())
+                .toList();
+    }
+
+    private CompletableFuture<Integer> post() {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try (Response response = users.call(TestedService.post("order"))) {
+                        return response.code();
+                    } catch (IOException e) {
+                        throw new IllegalStateException(e);
+                    }
+                },
+                TestedService.OWN_THREAD);
+    }
+
+    /** Works on a request until all have come; {@code places}: on so many at once. */
+    private static HttpHandler shedding(int places, CountDownLatch allAtOnce) {
+        Semaphore free = new Semaphore(places);
+        return exchange -> {
+            if (!free.tryAcquire()) {
+                LoadShedder.refuse(exchange.getResponseHeaders()::set);
+                HttpInstance.answer(exchange, 503, "full");
+                return;
+            }
+            try {
+                allAtOnce.countDown();
+                await(allAtOnce);
+                HttpInstance.answer(exchange, 200, "done");
+            } finally {
+                free.release();
+            }
+        };
+    }
+
+    private static void await(CountDownLatch latch) throws IOException {
+        try {
+            if (!latch.await(SOON.toSeconds(), TimeUnit.SECONDS)) {
+                throw new IOException("The other instance got no request.");
+            }
+        } catch (InterruptedException e) {
+            throw new IOException("The test is over.", e);
+        }
+    }
+}

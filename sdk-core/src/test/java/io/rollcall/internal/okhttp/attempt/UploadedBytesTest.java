@@ -1,0 +1,446 @@
+package io.rollcall.internal.okhttp.attempt;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.rollcall.internal.okhttp.TestedService;
+import io.rollcall.model.ServiceInstance;
+import java.io.ByteArrayInputStream;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import mockwebserver3.Dispatcher;
+import mockwebserver3.MockResponse;
+import mockwebserver3.MockWebServer;
+import mockwebserver3.RecordedRequest;
+import okhttp3.Call;
+import okhttp3.FormBody;
+import okhttp3.MediaType;
+import okhttp3.MultipartBody;
+import okhttp3.OkHttpClient;
+import okhttp3.Protocol;
+import okhttp3.Request;
+import okhttp3.RequestBody;
+import okhttp3.Response;
+import okio.Buffer;
+import okio.BufferedSink;
+import okio.BufferedSource;
+import okio.ByteString;
+import okio.GzipSink;
+import okio.Okio;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * An upload that has to be sent twice arrives as it was sent first, or its caller gets the first answer. Each kind of
+ * body over HTTP/1.1 and HTTP/2.
+ */
+class UploadedBytesTest {
+    private static final byte[] CONTENT = new byte[100_000];
+
+    static {
+        new Random(7).nextBytes(CONTENT);
+    }
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    static Path folder;
+
+    private final List<ByteString> stored = new CopyOnWriteArrayList<>();
+    private final TestedService users = TestedService.onRealTime();
+
+    @AfterEach
+    void end() {
+        users.close();
+    }
+
+    /** How a request comes to be sent again. */
+    enum Again {
+        RETRY(503),
+        REDIRECT(307),
+        LOGIN(401),
+        NEVER(200);
+
+        private final int status;
+
+        Again(int status) {
+            this.status = status;
+        }
+    }
+
+    enum Kind {
+        BYTES(true) {
+            @Override
+            RequestBody body() {
+                return RequestBody.create(CONTENT);
+            }
+        },
+        FORM(true) {
+            @Override
+            RequestBody body() {
+                return new FormBody.Builder().add("name", "value").build();
+            }
+        },
+        FILE(true) {
+            @Override
+            RequestBody body() throws IOException {
+                return RequestBody.create(file(), null);
+            }
+        },
+        WRAPPED_BYTES(true) {
+            @Override
+            RequestBody body() {
+                return written(-1, sink -> RequestBody.create(CONTENT).writeTo(sink));
+            }
+        },
+        /** Opened for each writing. */
+        OWN_FILE(true) {
+            @Override
+            RequestBody body() throws IOException {
+                File file = file();
+                return written(file.length(), sink -> {
+                    try (InputStream in = Files.newInputStream(file.toPath())) {
+                        sink.writeAll(Okio.source(in));
+                    }
+                });
+            }
+        },
+        COMPRESSED_BYTES(true) {
+            @Override
+            RequestBody body() {
+                return compressed(RequestBody.create(CONTENT));
+            }
+        },
+        STREAM(false) {
+            @Override
+            RequestBody body() {
+                return stream(-1);
+            }
+        },
+        STREAM_OF_KNOWN_LENGTH(false) {
+            @Override
+            RequestBody body() {
+                return stream(CONTENT.length);
+            }
+        },
+        /** Its length is what is left of the stream. */
+        STREAM_OF_WHAT_IS_LEFT(false) {
+            @Override
+            RequestBody body() {
+                InputStream in = new ByteArrayInputStream(CONTENT);
+                return new Written(sink -> sink.writeAll(Okio.source(in))) {
+                    @Override
+                    public long contentLength() throws IOException {
+                        return in.available();
+                    }
+                };
+            }
+        },
+        CLOSED_STREAM(false) {
+            @Override
+            RequestBody body() {
+                BufferedSource once = Okio.buffer(Okio.source(new ByteArrayInputStream(CONTENT)));
+                return written(-1, sink -> {
+                    try (once) {
+                        sink.writeAll(once);
+                    }
+                });
+            }
+        },
+        COMPRESSED_STREAM(false) {
+            @Override
+            RequestBody body() {
+                return compressed(stream(-1));
+            }
+        },
+        STREAM_IN_MULTIPART(false) {
+            @Override
+            RequestBody body() {
+                return new MultipartBody.Builder("-")
+                        .addFormDataPart("name", "value")
+                        .addFormDataPart("file", "file", stream(-1))
+                        .build();
+            }
+        },
+        /** The next writing would give the next piece, which is as long. */
+        PIECE_OF_A_STREAM(false) {
+            @Override
+            RequestBody body() {
+                Buffer whole = new Buffer().write(CONTENT);
+                return written(CONTENT.length / 4, sink -> sink.write(whole, CONTENT.length / 4));
+            }
+        },
+        GROWING_FILE(false) {
+            @Override
+            RequestBody body() throws IOException {
+                File file = file();
+                return written(-1, sink -> {
+                    sink.writeAll(Okio.source(file));
+                    Files.write(file.toPath(), CONTENT, StandardOpenOption.APPEND);
+                });
+            }
+        };
+
+        private final boolean repeatable;
+
+        Kind(boolean repeatable) {
+            this.repeatable = repeatable;
+        }
+
+        abstract RequestBody body() throws IOException;
+
+        ByteString content() throws IOException {
+            Buffer content = new Buffer();
+            body().writeTo(content);
+            return content.readByteString();
+        }
+    }
+
+    @ParameterizedTest(name = "{0}, {1}, {2}")
+    @MethodSource("cases")
+    @DisplayName("what was sent is what arrives, or the first answer counts")
+    void whatWasSentArrives(Kind kind, Again again, Protocol protocol) throws IOException {
+        start(protocol, again);
+        OkHttpClient client = client(protocol);
+        ByteString content = kind.content();
+
+        try (Response response =
+                client.newCall(TestedService.request().put(kind.body()).build()).execute()) {
+            assertThat(response.code()).isEqualTo(kind.repeatable ? 200 : again.status);
+        }
+
+        assertThat(stored).isEqualTo(kind.repeatable ? List.of(content) : List.of());
+        assertThat(users.inFlight()).isZero();
+    }
+
+    static Stream<Arguments> cases() {
+        return Stream.of(Kind.values())
+                .flatMap(kind -> Stream.of(Again.RETRY, Again.REDIRECT, Again.LOGIN)
+                        .flatMap(again -> Stream.of(Protocol.HTTP_1_1, Protocol.H2_PRIOR_KNOWLEDGE)
+                                .map(protocol -> Arguments.of(kind, again, protocol))));
+    }
+
+    @ParameterizedTest(name = "known length: {0}, a stream: {1}")
+    @CsvSource({"true, false, true", "false, false, false", "true, true, false", "false, true, false"})
+    @DisplayName("a body that broke off is sent again only if its length tells whether it is whole")
+    void bodyThatBrokeOff(boolean known, boolean stream, boolean arrives) throws IOException {
+        byte[] zeros = new byte[100_000];
+        InputStream once = new ByteArrayInputStream(zeros);
+        CountDownLatch broken = new CountDownLatch(1);
+        try (ServerSocket breaking = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            TestedService.OWN_THREAD.execute(() -> breakOff(breaking, broken));
+            users.offer(ServiceInstance.named("users")
+                    .host("127.0.0.1")
+                    .port(breaking.getLocalPort())
+                    .build());
+            start(Protocol.HTTP_1_1, Again.NEVER);
+            RequestBody body = written(known ? zeros.length : -1, sink -> {
+                InputStream in = stream ? once : new ByteArrayInputStream(zeros);
+                sink.write(in.readNBytes(zeros.length / 2)).flush();
+                await(broken);
+                sink.write(in.readAllBytes()).flush();
+            });
+            Request upload = TestedService.request().put(body).build();
+
+            if (arrives) {
+                users.call(upload).close();
+            } else {
+                assertThatThrownBy(() -> users.call(upload)).isInstanceOf(IOException.class);
+            }
+        }
+        assertThat(stored).isEqualTo(arrives ? List.of(ByteString.of(zeros)) : List.of());
+    }
+
+    @Test
+    @DisplayName("the rest of a large stream is not read only to see that it is none to send again")
+    void restOfAStreamIsNotReadInVain() throws IOException {
+        long length = 1L << 30;
+        Random content = new Random(7);
+        AtomicLong read = new AtomicLong();
+        RequestBody stream = written(length, sink -> {
+            for (byte[] piece = new byte[8_192]; read.get() < length; read.addAndGet(piece.length)) {
+                content.nextBytes(piece);
+                sink.write(piece);
+            }
+        });
+        try (ServerSocket breaking = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            TestedService.OWN_THREAD.execute(() -> breakOff(breaking, new CountDownLatch(1)));
+            users.offer(ServiceInstance.named("users")
+                    .host("127.0.0.1")
+                    .port(breaking.getLocalPort())
+                    .build());
+            start(Protocol.HTTP_1_1, Again.NEVER);
+
+            assertThatThrownBy(
+                            () -> users.call(TestedService.request().put(stream).build()))
+                    .isInstanceOf(IOException.class);
+        }
+        assertThat(read.get()).isLessThan(length / 2);
+    }
+
+    @Test
+    @DisplayName("a call that is cancelled does not go on to read what it might send again")
+    void bodyOfACancelledCallIsNotReadOn() throws IOException {
+        AtomicInteger read = new AtomicInteger();
+        AtomicReference<Call> call = new AtomicReference<>();
+        start(Protocol.HTTP_1_1, Again.RETRY);
+        RequestBody body = written(-1, sink -> {
+            for (int piece = 0; piece < 100; piece++) {
+                if (read.getAndIncrement() == 100) {
+                    requireNonNull(call.get()).cancel();
+                }
+                sink.write(CONTENT);
+            }
+        });
+        call.set(users.client().newCall(TestedService.request().put(body).build()));
+
+        assertThatThrownBy(() -> requireNonNull(call.get()).execute()).isInstanceOf(IOException.class);
+        assertThat(read.get()).isLessThan(110);
+    }
+
+    /** Ends the first connection when a part of the request has arrived. */
+    private static void breakOff(ServerSocket server, CountDownLatch broken) {
+        try (Socket socket = server.accept()) {
+            socket.getInputStream().readNBytes(1_000);
+            socket.setSoLinger(true, 0);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            broken.countDown();
+        }
+    }
+
+    private static void await(CountDownLatch latch) throws IOException {
+        try {
+            latch.await();
+        } catch (InterruptedException e) {
+            throw new IOException(e);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"WRAPPED_BYTES", "STREAM"})
+    @DisplayName("a 408 that ends an idle connection is the answer to a body that cannot be sent again")
+    void requestTimeout(Kind kind) throws IOException {
+        MockWebServer server = users.start(new MockWebServer());
+        server.enqueue(new MockResponse.Builder().build());
+        server.enqueue(new MockResponse.Builder()
+                .code(408)
+                .addHeader("Connection", "close")
+                .build());
+        server.enqueue(new MockResponse.Builder().build());
+        users.text(TestedService.request().build());
+
+        try (Response response =
+                users.call(TestedService.request().put(kind.body()).build())) {
+            assertThat(response.code()).isEqualTo(kind.repeatable ? 200 : 408);
+        }
+        assertThat(server.getRequestCount()).isEqualTo(kind.repeatable ? 3 : 2);
+    }
+
+    private void start(Protocol protocol, Again again) throws IOException {
+        AtomicInteger asked = new AtomicInteger();
+        for (int i = 0; i < 2; i++) {
+            MockWebServer server = new MockWebServer();
+            server.setProtocols(List.of(protocol));
+            server.setDispatcher(new Dispatcher() {
+                @Override
+                public MockResponse dispatch(RecordedRequest request) {
+                    if (asked.getAndIncrement() == 0 && again != Again.NEVER) {
+                        return new MockResponse.Builder()
+                                .code(again.status)
+                                .addHeader("Location", "/elsewhere")
+                                .build();
+                    }
+                    stored.add(request.getBody() == null ? ByteString.EMPTY : request.getBody());
+                    return new MockResponse.Builder().build();
+                }
+            });
+            users.start(server);
+        }
+    }
+
+    private OkHttpClient client(Protocol protocol) {
+        return users.clients.like(new OkHttpClient.Builder()
+                .protocols(List.of(protocol))
+                .authenticator((route, response) -> response.request()
+                        .newBuilder()
+                        .header("Authorization", "known")
+                        .build())
+                .build());
+    }
+
+    private interface Writer {
+        void writeTo(BufferedSink sink) throws IOException;
+    }
+
+    /** A body as callers write them. */
+    private static class Written extends RequestBody {
+        private final Writer writer;
+
+        Written(Writer writer) {
+            this.writer = writer;
+        }
+
+        @Override
+        public @Nullable MediaType contentType() {
+            return null;
+        }
+
+        @Override
+        public void writeTo(BufferedSink sink) throws IOException {
+            writer.writeTo(sink);
+        }
+    }
+
+    private static RequestBody written(long length, Writer writer) {
+        return new Written(writer) {
+            @Override
+            public long contentLength() {
+                return length;
+            }
+        };
+    }
+
+    private static RequestBody stream(long length) {
+        InputStream in = new ByteArrayInputStream(CONTENT);
+        return written(length, sink -> sink.writeAll(Okio.source(in)));
+    }
+
+    /** As OkHttp's own recipe does it: the end of the compressed stream closes the body. */
+    private static RequestBody compressed(RequestBody body) {
+        return written(-1, sink -> {
+            try (BufferedSink compressing = Okio.buffer(new GzipSink(sink))) {
+                body.writeTo(compressing);
+            }
+        });
+    }
+
+    private static File file() throws IOException {
+        return Files.write(Files.createTempFile(folder, "upload", ""), CONTENT).toFile();
+    }
+}

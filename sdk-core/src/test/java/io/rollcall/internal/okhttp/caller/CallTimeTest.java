@@ -1,0 +1,63 @@
+package io.rollcall.internal.okhttp.caller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.internal.SdkRuntime;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.random.Randomness;
+import io.rollcall.testing.VirtualScheduler;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import okhttp3.Call;
+import okhttp3.OkHttpClient;
+import okhttp3.Request;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+class CallTimeTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private final VirtualScheduler time = new VirtualScheduler();
+    private final Call call = new OkHttpClient()
+            .newCall(new Request.Builder().url("http://orders/").build());
+    private final CallTime callTime = new CallTime(
+            call,
+            "orders",
+            ServicePolicy.defaults(),
+            new SdkRuntime(time, Randomness.seeded(1), time, Runnable::run, Runnable::run));
+
+    @Test
+    @DisplayName("F24 a call of an app's own client that waits for its retry when the SDK is closed goes on")
+    void closingEndsThePause() {
+        CompletableFuture<Void> paused = pause();
+
+        time.shutdownNow().forEach(task -> ((Future<?>) task).cancel(false));
+
+        assertThat(paused).succeedsWithin(PATIENCE);
+    }
+
+    @Test
+    void cancellingEndsThePause() {
+        CompletableFuture<Void> paused = pause();
+
+        call.cancel();
+
+        assertThat(paused).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("Canceled");
+    }
+
+    private CompletableFuture<Void> pause() {
+        CompletableFuture<Void> paused = CompletableFuture.runAsync(() -> {
+            try {
+                callTime.pause(Duration.ofHours(1), Cancellation.of(call));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        await().atMost(PATIENCE).until(() -> time.pending() == 1);
+        return paused;
+    }
+}

@@ -1,0 +1,193 @@
+package io.rollcall.internal.okhttp.caller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.call.Deadline;
+import io.rollcall.http.ServiceCallException;
+import io.rollcall.http.ServiceCallException.Reason;
+import io.rollcall.internal.okhttp.CallRuntime;
+import io.rollcall.internal.okhttp.TestedService;
+import io.rollcall.internal.okhttp.request.OnlyInstance;
+import io.rollcall.loadbalancer.policy.Bulkhead;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.model.Outcome;
+import io.rollcall.testing.HttpInstance;
+import io.rollcall.testing.VirtualScheduler;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import okhttp3.Call;
+import okhttp3.Callback;
+import okhttp3.OkHttpClient;
+import okhttp3.Response;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Calls of a service whose bulkhead has one place, which a hanging call holds. */
+class QueuedCallTest {
+    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Bulkhead ONE = Bulkhead.defaults().withMaxConcurrentCalls(1);
+
+    private final VirtualScheduler time = new VirtualScheduler();
+    private final TestedService users = TestedService.on(CallRuntime.virtual(time), policy -> policy.bulkhead(ONE));
+    private final HttpInstance hanging = users.startHanging();
+    private final OkHttpClient client = users.client();
+    private final Call holder = newCall();
+
+    QueuedCallTest() {
+        enqueue(holder);
+        await().atMost(SOON).until(() -> hanging.requests().size() == 1);
+    }
+
+    @AfterEach
+    void stop() {
+        users.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void queuedCallFailsAtItsTimeout(boolean blocking) {
+        change(policy -> policy.timeout(Duration.ofSeconds(1)));
+        CompletableFuture<Throwable> queued = start(blocking);
+        awaitQueued();
+
+        time.advance(Duration.ofSeconds(1));
+
+        assertThat(queued).succeedsWithin(SOON).isInstanceOf(SocketTimeoutException.class);
+        ServiceCallException failure = ServiceCallException.find(queued.join()).orElseThrow();
+        assertThat(failure.reason()).isEqualTo(Reason.TIMEOUT);
+        assertThat(failure.mayHaveBeenProcessed()).isFalse();
+        assertThat(hanging.requests()).hasSize(1);
+    }
+
+    @Test
+    void timeInQueueCountsTowardTimeout() {
+        change(policy -> policy.timeout(Duration.ofSeconds(1)));
+        enqueue(newCall());
+        time.advance(Duration.ofMillis(700));
+
+        holder.cancel();
+
+        await().atMost(SOON).until(() -> hanging.requests().size() == 2);
+        assertThat(hanging.requests().get(1).getRequestHeaders().getFirst(Deadline.HEADER))
+                .isEqualTo("300");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void timeoutAfterLongWaitInQueueDoesNotCountAgainstInstance(boolean blocking) {
+        change(policy -> policy.timeout(Duration.ofSeconds(1)));
+        CompletableFuture<Throwable> queued = start(blocking);
+        awaitQueued();
+        time.advance(Duration.ofMillis(700));
+        holder.cancel();
+        await().atMost(SOON).until(() -> hanging.requests().size() == 2);
+
+        time.advance(Duration.ofMillis(300));
+
+        assertThat(reason(queued)).isEqualTo(Reason.TIMEOUT);
+        assertThat(users.outcomes).containsOnly(Outcome.CANCELLED);
+    }
+
+    @Test
+    void pollOfOneInstanceNeedsNoPlace() {
+        OnlyInstance polled = new OnlyInstance(hanging.instance().build());
+
+        enqueue(client.newCall(
+                TestedService.request().tag(OnlyInstance.class, polled).build()));
+
+        assertThat(users.clients.calls().bulkheads().queued("users")).isZero();
+        await().atMost(SOON).until(() -> hanging.requests().size() == 2);
+    }
+
+    @Test
+    void rejectedCallFailsImmediately() {
+        change(policy -> policy.bulkhead(ONE.withMaxQueuedCalls(0)));
+
+        assertThat(reason(enqueue(newCall()))).isEqualTo(Reason.BULKHEAD_FULL);
+        assertThatThrownBy(newCall()::execute)
+                .isInstanceOfSatisfying(
+                        ServiceCallException.class, e -> assertThat(e.reason()).isEqualTo(Reason.BULKHEAD_FULL));
+    }
+
+    @Test
+    void cancelledCallLeavesQueue() {
+        Call call = newCall();
+        CompletableFuture<Throwable> queued = enqueue(call);
+
+        call.cancel();
+
+        assertThat(queued)
+                .succeedsWithin(SOON)
+                .satisfies(e -> assertThat(ServiceCallException.find(e)).isEmpty());
+        assertThat(users.clients.calls().bulkheads().queued("users")).isZero();
+    }
+
+    @Test
+    void closingFailsQueuedAndLaterCalls() {
+        CompletableFuture<Throwable> queued = enqueue(newCall());
+
+        users.clients.close();
+
+        assertThat(reason(queued)).isEqualTo(Reason.CLOSED);
+        assertThat(reason(enqueue(newCall()))).isEqualTo(Reason.CLOSED);
+    }
+
+    @Test
+    void callsContinueAfterLibraryShutsDownExecutor() {
+        client.dispatcher().executorService().shutdown();
+
+        holder.cancel();
+        enqueue(newCall());
+
+        await().atMost(SOON).until(() -> hanging.requests().size() == 2);
+    }
+
+    private CompletableFuture<Throwable> start(boolean blocking) {
+        return blocking
+                ? CompletableFuture.supplyAsync(() -> catchThrowable(newCall()::execute), TestedService.OWN_THREAD)
+                : enqueue(newCall());
+    }
+
+    private void awaitQueued() {
+        await().atMost(SOON).until(() -> users.clients.calls().bulkheads().queued("users") == 1);
+    }
+
+    private void change(UnaryOperator<ServicePolicy.Builder> change) {
+        users.balancer.setPolicy(
+                change.apply(users.balancer.policy().toBuilder()).build());
+    }
+
+    private Call newCall() {
+        return client.newCall(TestedService.request().build());
+    }
+
+    private static Reason reason(CompletableFuture<Throwable> failure) {
+        assertThat(failure).succeedsWithin(SOON);
+        return ServiceCallException.find(failure.join()).orElseThrow().reason();
+    }
+
+    private static CompletableFuture<Throwable> enqueue(Call call) {
+        CompletableFuture<Throwable> failure = new CompletableFuture<>();
+        call.enqueue(new Callback() {
+            @Override
+            public void onFailure(Call failed, IOException e) {
+                failure.complete(e);
+            }
+
+            @Override
+            public void onResponse(Call done, Response response) {
+                response.close();
+                failure.completeExceptionally(new AssertionError("There was a response."));
+            }
+        });
+        return failure;
+    }
+}

@@ -1,0 +1,97 @@
+package io.rollcall.internal.okhttp.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.call.Deadline;
+import io.rollcall.internal.okhttp.CallRuntime;
+import io.rollcall.internal.okhttp.TestedService;
+import io.rollcall.loadbalancer.policy.Hedging;
+import io.rollcall.testing.HttpInstance;
+import io.rollcall.testing.VirtualScheduler;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import okhttp3.Interceptor;
+import okhttp3.OkHttpClient;
+import okhttp3.Response;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Interceptors that read the caller's thread, and a hedge that runs on another. */
+class HedgedRequestTest {
+    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration DELAY = Duration.ofMillis(100);
+    private static final ThreadLocal<String> USER = ThreadLocal.withInitial(() -> "anonymous");
+    private static final Interceptor SENDS_USER = chain -> chain.proceed(
+            chain.request().newBuilder().addHeader("X-User", USER.get()).build());
+
+    private final VirtualScheduler time = new VirtualScheduler();
+    private final TestedService users = TestedService.on(
+            CallRuntime.virtual(time),
+            policy -> policy.hedging(Hedging.after(DELAY)).timeout(SOON));
+    private final CountDownLatch mayRespond = new CountDownLatch(1);
+    private final HttpInstance slow = users.start(exchange -> {
+        await().atMost(SOON).until(() -> mayRespond.getCount() == 0);
+        HttpInstance.answer(exchange, 200, "slow");
+    });
+
+    @AfterEach
+    void stop() {
+        mayRespond.countDown();
+        users.close();
+    }
+
+    @Test
+    void hedgeSendsFirstAttemptsHeadersWithItsOwnDeadline() {
+        HttpInstance fast = users.start();
+
+        CompletableFuture<String> response = hedged(users.client().newBuilder().addInterceptor(SENDS_USER));
+
+        assertThat(response).succeedsWithin(SOON).isEqualTo("u-2");
+        assertThat(fast.requests().get(0).getRequestHeaders().get("X-User")).containsExactly("alice");
+        assertThat(fast.requests().get(0).getRequestHeaders().get(Deadline.HEADER))
+                .containsExactly("59900");
+    }
+
+    @Test
+    void noHedgeIsSentWhenNetworkInterceptorChangesHeaders() {
+        HttpInstance fast = users.start();
+
+        CompletableFuture<String> response = hedged(users.client().newBuilder().addNetworkInterceptor(SENDS_USER));
+        mayRespond.countDown();
+
+        assertThat(response).succeedsWithin(SOON).isEqualTo("slow");
+        assertThat(fast.requests()).isEmpty();
+        assertThat(users.kinds()).containsExactly("u-1 FIRST SUCCESS");
+    }
+
+    @Test
+    void unauthorizedHedgeDoesNotBeatFirstAttempt() {
+        users.start(401);
+
+        CompletableFuture<String> response = hedged(users.client().newBuilder());
+        await().atMost(SOON).until(() -> users.inFlight() == 2 && users.attempts.size() == 1);
+        mayRespond.countDown();
+
+        assertThat(response).succeedsWithin(SOON).isEqualTo("slow");
+    }
+
+    /** Starts a call as Alice, and lets the hedging delay pass. */
+    private CompletableFuture<String> hedged(OkHttpClient.Builder client) {
+        CompletableFuture<String> body = new CompletableFuture<>();
+        TestedService.OWN_THREAD.execute(() -> {
+            USER.set("alice");
+            try (Response response =
+                    client.build().newCall(TestedService.request().build()).execute()) {
+                body.complete(response.body().string());
+            } catch (IOException e) {
+                body.completeExceptionally(e);
+            }
+        });
+        await().atMost(SOON).until(() -> slow.requests().size() == 1);
+        time.advance(DELAY);
+        return body;
+    }
+}

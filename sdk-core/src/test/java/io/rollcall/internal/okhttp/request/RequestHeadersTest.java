@@ -1,0 +1,46 @@
+package io.rollcall.internal.okhttp.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.internal.jdkclient.BalancedHttpClient;
+import io.rollcall.internal.okhttp.TestedService;
+import io.rollcall.testing.HttpInstance;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import okhttp3.Request;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class RequestHeadersTest {
+    private final TestedService users = TestedService.onRealTime();
+    private final HttpInstance instance = users.start();
+
+    @AfterEach
+    void stop() {
+        users.close();
+    }
+
+    @Test
+    void hostIsInstancesAddressOnlyForNameWithUnderscore() throws IOException {
+        users.text(new Request.Builder().url("http://order_service/").build());
+        users.text(new Request.Builder().url("http://order-service/").build());
+
+        assertThat(instance.requests())
+                .map(request -> request.getRequestHeaders().getFirst("Host"))
+                .containsExactly(instance.instance().build().authority(), "order-service");
+    }
+
+    @Test
+    void jdkClientSendsQuestionMarkForCharacterOutsideAscii() throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://users/"))
+                .header("X-Name", "Ren\u00e9e")
+                .build();
+
+        BalancedHttpClient.over(users.client()).send(request, BodyHandlers.discarding());
+
+        assertThat(instance.requests().get(0).getRequestHeaders().getFirst("X-Name"))
+                .isEqualTo("Ren?e");
+    }
+}

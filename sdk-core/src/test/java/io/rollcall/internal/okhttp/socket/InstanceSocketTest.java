@@ -1,0 +1,149 @@
+package io.rollcall.internal.okhttp.socket;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.internal.okhttp.TestedService;
+import io.rollcall.testing.Certificate;
+import io.rollcall.time.TimeSource;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import mockwebserver3.MockResponse;
+import mockwebserver3.MockWebServer;
+import okhttp3.OkHttpClient;
+import okhttp3.Protocol;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which sockets connections to instances have. */
+class InstanceSocketTest {
+    private final TestedService users = TestedService.onRealTime();
+    private final List<Boolean> channels = new ArrayList<>();
+
+    @AfterEach
+    void end() {
+        users.close();
+    }
+
+    @Test
+    @DisplayName(
+            "every method is the other socket's, or made of such, but those that matter before connecting or for urgent data")
+    void everyMethodIsTheOtherSockets() {
+        List<String> inherited = Stream.of(DelegatingSocket.class.getMethods())
+                .filter(method -> method.getDeclaringClass() == Socket.class)
+                .filter(method -> !Modifier.isStatic(method.getModifiers()))
+                .map(Method::getName)
+                .toList();
+
+        assertThat(inherited)
+                .containsExactlyInAnyOrder(
+                        "getRemoteSocketAddress",
+                        "getLocalSocketAddress",
+                        "connect",
+                        "bind",
+                        "setReuseAddress",
+                        "getReuseAddress",
+                        "setPerformancePreferences",
+                        "setOOBInline",
+                        "getOOBInline",
+                        "sendUrgentData");
+    }
+
+    @Test
+    @DisplayName("an interrupted caller closes the socket of a channel, so connections of many calls have none")
+    void sharedConnectionsHaveNoChannel() throws IOException {
+        users.start(serving(Protocol.H2_PRIOR_KNOWLEDGE));
+
+        call(new OkHttpClient.Builder().protocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE)), "GET");
+
+        assertThat(channels).containsExactly(false);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @DisplayName("over TLS the first connection shows which sockets the instance needs")
+    void protocolOverTlsIsLearnt(boolean http2) throws Exception {
+        Certificate certificate = Certificate.of("users");
+        MockWebServer server = http2 ? serving(Protocol.HTTP_2, Protocol.HTTP_1_1) : serving(Protocol.HTTP_1_1);
+        server.useHttps(certificate.context().getSocketFactory());
+        users.startSecure(server);
+        OkHttpClient.Builder trusting = new OkHttpClient.Builder()
+                .sslSocketFactory(certificate.context().getSocketFactory(), certificate.trust());
+
+        call(trusting, "GET", "GET", "POST", "POST");
+
+        assertThat(channels).containsExactly(false, false, !http2, !http2);
+        assertThat(server.getRequestCount()).isEqualTo(4);
+    }
+
+    @Test
+    @DisplayName(
+            "F60 a body that can be written only once waits until what the server had sent is read, such as GOAWAY")
+    void waitsForTheReader() throws IOException {
+        Arriving arriving = new Arriving();
+        InstanceSocket socket = new InstanceSocket(
+                new Socket() {
+                    @Override
+                    public InputStream getInputStream() {
+                        return arriving;
+                    }
+                },
+                null,
+                TimeSource.system());
+        arriving.whileReading = socket::awaitReader;
+
+        assertThat(socket.getInputStream().read(new byte[1], 0, 1)).isEqualTo(-1);
+
+        assertThat(arriving.unread).isZero();
+    }
+
+    /** Of a connection whose own thread needs a while. */
+    private static final class Arriving extends InputStream {
+        private Runnable whileReading = () -> {};
+        private int unread = 3;
+
+        @Override
+        public int available() {
+            return unread == 0 ? 0 : unread--;
+        }
+
+        @Override
+        public int read() {
+            whileReading.run();
+            return -1;
+        }
+    }
+
+    private static MockWebServer serving(Protocol... protocols) {
+        MockWebServer server = new MockWebServer();
+        server.setProtocols(List.of(protocols));
+        for (int i = 0; i < 4; i++) {
+            server.enqueue(new MockResponse.Builder().build());
+        }
+        return server;
+    }
+
+    private void call(OkHttpClient.Builder base, String... methods) throws IOException {
+        OkHttpClient client = users.clients
+                .like(base.build())
+                .newBuilder()
+                .addNetworkInterceptor(chain -> {
+                    channels.add(chain.connection().socket().getChannel() != null);
+                    return chain.proceed(chain.request());
+                })
+                .build();
+        for (String method : methods) {
+            client.newCall(method.equals("GET") ? TestedService.request().build() : TestedService.post("order"))
+                    .execute()
+                    .close();
+        }
+    }
+}

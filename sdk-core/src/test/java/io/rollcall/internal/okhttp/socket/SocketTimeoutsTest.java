@@ -1,0 +1,93 @@
+package io.rollcall.internal.okhttp.socket;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.internal.jdkclient.BalancedHttpClient;
+import io.rollcall.internal.okhttp.TestedService;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
+import okhttp3.Interceptor;
+import okhttp3.OkHttpClient;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SocketTimeoutsTest {
+    private static final int MINUTE = 60_000;
+
+    private final TestedService users = TestedService.onRealTime();
+    private final List<Integer> connectReadWrite = new CopyOnWriteArrayList<>();
+    private final Interceptor recording = chain -> {
+        connectReadWrite.addAll(
+                List.of(chain.connectTimeoutMillis(), chain.readTimeoutMillis(), chain.writeTimeoutMillis()));
+        return chain.proceed(chain.request());
+    };
+    private final OkHttpClient.Builder derived =
+            users.clients.own().newBuilder().addNetworkInterceptor(recording);
+
+    SocketTimeoutsTest() {
+        users.start();
+    }
+
+    @AfterEach
+    void stop() {
+        users.close();
+    }
+
+    @Test
+    void keepsDefaultsWithoutLongerTimeout() throws IOException {
+        set(policy -> policy.timeout(Duration.ofSeconds(9)));
+        call(derived.build());
+
+        assertThat(connectReadWrite).map(millis -> millis / 1000).containsExactly(2, 10, 10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void longerTimeoutRaisesReadAndWriteTimeouts(boolean perAttempt) throws IOException {
+        Duration minute = Duration.ofMillis(MINUTE);
+        set(policy -> perAttempt ? policy.attemptTimeout(minute) : policy.timeout(minute));
+
+        call(derived.build());
+        call(users.clients.like(
+                new OkHttpClient.Builder().addNetworkInterceptor(recording).build()));
+
+        assertThat(connectReadWrite).containsExactly(2_000, MINUTE, MINUTE, 10_000, MINUTE, MINUTE);
+    }
+
+    @Test
+    void keepsTimeoutThatUserSet() throws IOException {
+        set(policy -> policy.timeout(Duration.ofMillis(MINUTE)));
+        call(derived.readTimeout(Duration.ofSeconds(10)).build());
+
+        assertThat(connectReadWrite).containsExactly(2_000, 10_000, MINUTE);
+    }
+
+    @Test
+    void jdkClientHasOnlyTimeoutsThatUserSet() throws Exception {
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create("http://users/")).build();
+
+        BalancedHttpClient.over(derived.build()).send(request, BodyHandlers.discarding());
+        BalancedHttpClient.over(derived.readTimeout(Duration.ofSeconds(10)).build())
+                .send(request, BodyHandlers.discarding());
+
+        assertThat(connectReadWrite).containsExactly(2_000, 0, 0, 2_000, 10_000, 0);
+    }
+
+    private void set(UnaryOperator<ServicePolicy.Builder> change) {
+        users.balancer.setPolicy(change.apply(ServicePolicy.builder()).build());
+    }
+
+    private static void call(OkHttpClient client) throws IOException {
+        client.newCall(TestedService.request().build()).execute().close();
+    }
+}
