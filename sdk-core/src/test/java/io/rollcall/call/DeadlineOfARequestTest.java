@@ -14,7 +14,7 @@ class DeadlineOfARequestTest {
     private final VirtualScheduler time = new VirtualScheduler();
 
     @Test
-    void itPassesWhenTheCallersTimeIsOver() {
+    void expiresAfterReceivedDuration() {
         Deadline deadline = Deadline.in(Duration.ofMillis(300), time);
 
         time.advance(Duration.ofMillis(299));
@@ -35,7 +35,7 @@ class DeadlineOfARequestTest {
     }
 
     @Test
-    void aCallerWithNoTimeLeftHasLeft() {
+    void zeroDurationIsAlreadyExpired() {
         assertThat(Deadline.received("0").isPassed()).isTrue();
         assertThat(Deadline.received("60000").isPassed()).isFalse();
     }

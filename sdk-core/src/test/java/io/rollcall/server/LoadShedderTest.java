@@ -103,7 +103,7 @@ class LoadShedderTest {
     }
 
     @Test
-    void aPoolThatHalfOfTheRequestsNeedIsFollowed() {
+    void adaptsToPoolThatHalfOfRequestsUse() {
         SimulatedServer server = new SimulatedServer(10, 200, POOL);
         server.run(60, 1.6);
         Result usual = server.run(60, 1.6);
@@ -173,7 +173,7 @@ class LoadShedderTest {
     }
 
     @Test
-    void aRequestWhoseEndNobodyTellsTakesNoPlaceForEver() {
+    void evictsRequestThatNeverReportsCompletion() {
         SimulatedServer server = new SimulatedServer(0, 100, Need.about(0.01, 0));
         server.shedder.admit(none -> null);
         server.run(59, 0.001);
@@ -184,7 +184,7 @@ class LoadShedderTest {
     }
 
     @Test
-    void eventStreamsAndUpgradesTakeNoPlace() {
+    void doesNotCountEventStreamsAndUpgrades() {
         LoadShedder shedder = new LoadShedder();
 
         assertThat(shedder.admit(Map.of("accept", "text/event-stream")::get)).isPresent();
@@ -203,7 +203,7 @@ class LoadShedderTest {
     }
 
     @Test
-    void aRefusalIsMarkedSoThatCallersSendEvenAPostElsewhere() {
+    void marksRejectionSoThatPostCanBeRetried() {
         Map<String, String> headers = new HashMap<>();
         LoadShedder.refuse(headers::put);
 

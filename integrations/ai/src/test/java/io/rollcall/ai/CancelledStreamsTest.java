@@ -113,7 +113,7 @@ class CancelledStreamsTest {
 
     @ParameterizedTest
     @EnumSource
-    void serverLearnsIt(Client client) throws InterruptedException {
+    void closesConnectionWhenStreamIsCancelled(Client client) throws InterruptedException {
         servers.endless = true;
 
         client.readABit(rollcall);

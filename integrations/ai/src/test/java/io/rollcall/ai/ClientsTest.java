@@ -120,7 +120,7 @@ class ClientsTest {
 
     @ParameterizedTest
     @EnumSource
-    void questionWithoutAByteOfItsAnswerGoesElsewhere(Client client) {
+    void retriesRequestThatFailsBeforeFirstByte(Client client) {
         servers.failures.add(ModelServers.CRASH);
 
         String answer = client.over(rollcall, Duration.ofMinutes(1)).apply("hello");
@@ -159,7 +159,7 @@ class ClientsTest {
     @ParameterizedTest
     @EnumSource
     @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void serverLearnsThatTheCallerNoLongerWaits(Client client) throws InterruptedException {
+    void abortsRequestWhenCallerStopsWaiting(Client client) throws InterruptedException {
         warm(client);
         servers.endless = true;
 
@@ -174,7 +174,7 @@ class ClientsTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LANGCHAIN4J") // The JDK's timeout ends with the headers.
     @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void serverLearnsThatTheCallerNoLongerReads(Client client) throws InterruptedException {
+    void abortsStreamWhenCallerStopsReading(Client client) throws InterruptedException {
         warm(client);
         servers.endless = true;
         servers.finish();

@@ -46,7 +46,7 @@ class ConversationKeyTest {
     }
 
     @Test
-    void differsWithEachPartThatStaysTheSame() throws IOException {
+    void changesWhenAnyConstantPartDiffers() throws IOException {
         assertThat(new String[] {
                     key("{'model': 'm', 'system': 's', 'messages': [" + FIRST + "], 'tools': [{'name': 't'}]}"),
                     key("{'model': 'n', 'system': 's', 'messages': [" + FIRST + "], 'tools': [{'name': 't'}]}"),
@@ -59,7 +59,7 @@ class ConversationKeyTest {
     }
 
     @Test
-    void isTheCallersOwnWhereItStatesOne() throws IOException {
+    void usesPromptCacheKeyIfPresent() throws IOException {
         assertThat(key("{'model': 'm', 'input': 'hello', 'prompt_cache_key': 'k'}"))
                 .isNotNull()
                 .isEqualTo(key("{'model': 'm', 'input': 'again', 'prompt_cache_key': 'k'}"))
@@ -67,7 +67,7 @@ class ConversationKeyTest {
     }
 
     @Test
-    void onlyQuestionsToAModelHaveOne() throws IOException {
+    void returnsKeyOnlyForInferenceRequests() throws IOException {
         assertThat(key("{'model': 'm', 'training_file': 'f'}")).isNull();
         assertThat(key("{'input_file_id': 'f'}")).isNull();
         assertThat(key("no JSON")).isNull();
@@ -87,7 +87,7 @@ class ConversationKeyTest {
     }
 
     @Test
-    void textsWithQuotesAndBackslashesEndWhereTheyEnd() throws IOException {
+    void parsesStringsWithQuotesAndBackslashes() throws IOException {
         String quoting = "{'role': 'user', 'content': 'a ~', ~~'}";
 
         assertThat(key("{'model': 'm', 'messages': [" + quoting + REST + "]}"))

@@ -82,7 +82,7 @@ class FailingServersTest {
 
     @ParameterizedTest(name = "headers before the first byte: {0}")
     @ValueSource(booleans = {false, true})
-    void ofAKilledServersStreamsOnlyBegunOnesFail(boolean headersFirst) {
+    void failsOnlyStartedStreamsWhenServerIsKilled(boolean headersFirst) {
         servers.places = BEGUN + WAITING;
         servers.headersFirst = headersFirst;
         List<Stream> begun = streams("begun", BEGUN);
@@ -123,7 +123,7 @@ class FailingServersTest {
 
     /** As llama.cpp's server leaves its streams when it stops; a model that thinks is as silent. */
     @Test
-    void silentStreamEndsOnlyIfItsServerHasLeft() {
+    void cancelsIdleStreamOnlyIfServerDeregistered() {
         ServiceInstance gone = ServiceInstance.named("llama").id("gone").port(1).build();
         Stream stays = stream("stays", watching(null));
         Stream ends = stream("ends", watching(gone));
@@ -153,7 +153,7 @@ class FailingServersTest {
 
     /** The SDKs ask three times. */
     @Test
-    void afterTwoTimeoutsOthersAnswerForASilentServer() {
+    void ejectsUnresponsiveServerAfterTwoTimeouts() {
         servers.silent = Integer.parseInt(Chat.ask(ai, "hello"));
         OpenAIClient impatient = Chat.client(rollcall)
                 .timeout(Duration.ofSeconds(1))
@@ -170,7 +170,7 @@ class FailingServersTest {
 
     /** As llama.cpp's server and Ollama do while they load their model. */
     @Test
-    void questionIsAnsweredOnceTheServersHaveLoaded() {
+    void requestSucceedsOnceServersHaveLoadedModel() {
         servers.failures.addAll(Collections.nCopies(3 + 3, 503));
 
         assertThat(Chat.ask(ai, "hello")).isNotEmpty();
@@ -180,7 +180,7 @@ class FailingServersTest {
     }
 
     @Test
-    void spentQuotaReachesTheCallerAtOnce() {
+    void reportsExhaustedQuotaImmediately() {
         servers.places = 0;
         servers.retryAfter = "3600";
 
@@ -194,7 +194,7 @@ class FailingServersTest {
 
     /** Rollcall notices it by eight refusals in a row, and looks every few seconds whether it still holds. */
     @Test
-    void spentQuotaCausesNoStorm() {
+    void exhaustedQuotaCausesNoRetryStorm() {
         servers.places = 0;
         OpenAIClient once = Chat.client(rollcall).maxRetries(0).build();
         int askedOne = 0;

@@ -60,7 +60,7 @@ class LoadPollerTest {
     }
 
     @Test
-    void questionsPassServerWithQueueOfOtherCallers() {
+    void skipsServerWithQueueOfOtherCallers() {
         String full = Chat.ask(ai, "hello");
         servers.metrics.put(Integer.parseInt(full), queue(20));
 
@@ -72,7 +72,7 @@ class LoadPollerTest {
      */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void firstQuestionPassesServerWithQueue(boolean isSilent) {
+    void firstRequestSkipsServerWithQueue(boolean isSilent) {
         String home = Chat.ask(ai, "hello");
         servers.metrics.put(Integer.parseInt(home), queue(20));
         if (isSilent) {
@@ -88,7 +88,7 @@ class LoadPollerTest {
 
     /** Such a page tells of no queue, and other callers may have filled the server long ago. */
     @Test
-    void manyFirstQuestionsPassServerWithoutFreeSlots() {
+    void concurrentFirstRequestsSkipServerWithoutFreeSlots() {
         servers.metrics.put(0, "[{\"is_processing\":true}]");
 
         await().atMost(PATIENCE).until(() -> {
@@ -115,7 +115,7 @@ class LoadPollerTest {
 
     /** Some servers have a thread for each connection, and all may be busy. */
     @Test
-    void questionsDoNotWaitForSilentPages() {
+    void requestsDoNotWaitForUnresponsiveMetricsEndpoint() {
         Chat.ask(ai, "hello");
         await().atMost(PATIENCE).until(() -> servers.pages.size() > 3);
         servers.silentPages.addAll(List.of(0, 1, 2));
@@ -126,7 +126,7 @@ class LoadPollerTest {
     }
 
     @Test
-    void asksNobodyBeforeTheFirstQuestionAndWithItsCredentialsThen() {
+    void pollsOnlyAfterFirstRequestAndWithItsCredentials() {
         assertThat(servers.pages).isEmpty();
 
         Chat.ask(ai, "hello");

@@ -57,7 +57,7 @@ class ModelsTest {
     }
 
     @Test
-    void questionFromAStreamIsNotReadForItsKey() throws IOException {
+    void doesNotReadStreamedBodyForKey() throws IOException {
         Buffer stream = new Buffer().writeUtf8("{'model': 'm', 'messages': []}".replace('\'', '"'));
         Request question = new Request.Builder()
                 .url("http://llama/v1/chat/completions")
@@ -92,7 +92,7 @@ class ModelsTest {
     }
 
     @Test
-    void noQuestionFailsWhileAPlaceIsFree() {
+    void noRequestFailsWhileAServerHasCapacity() {
         assertThat(streamsAtOnce(3 * ModelServers.PLACES)).isEqualTo(3 * ModelServers.PLACES);
     }
 
@@ -123,7 +123,7 @@ class ModelsTest {
     }
 
     @Test
-    void questionWithoutAByteOfItsAnswerGoesElsewhere() {
+    void retriesRequestThatFailsBeforeFirstByte() {
         servers.failures.add(ModelServers.CRASH);
 
         Chat.ask(Chat.client(rollcall).maxRetries(0).build(), "hello");
@@ -144,7 +144,7 @@ class ModelsTest {
     }
 
     @Test
-    void repetitionOfTheSdkIsNotSentFromServerToServer() {
+    void doesNotRetryRetriesOfVendorSdk() {
         servers.failures.addAll(Collections.nCopies(100, ModelServers.CRASH));
 
         assertThatThrownBy(() -> Chat.ask(Chat.client(rollcall).maxRetries(1).build(), "hello"))
@@ -154,7 +154,7 @@ class ModelsTest {
     }
 
     @Test
-    void sdksTimeoutHolds() {
+    void appliesTimeoutOfVendorSdk() {
         Chat.ask(ai, "hello");
         Chat.ask(Chat.client(rollcall).timeout(Duration.ofMinutes(1)).build(), "hello");
 
@@ -164,7 +164,7 @@ class ModelsTest {
     }
 
     @Test
-    void namedHostOfTheCallerStays() throws IOException {
+    void keepsHostHeaderThatCallerSet() throws IOException {
         post("http://llama/v1/chat/completions", "Host", "models.example.org");
 
         assertThat(servers.questions)
@@ -173,7 +173,7 @@ class ModelsTest {
     }
 
     @Test
-    void serversRedirectToItselfKeepsTheKeyOfTheApi() throws IOException {
+    void keepsApiKeyWhenServerRedirectsToItself() throws IOException {
         post("http://llama/v1/chat/completions/", "Authorization", "Bearer key");
 
         assertThat(servers.questions)

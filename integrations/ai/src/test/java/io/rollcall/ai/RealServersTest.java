@@ -133,7 +133,7 @@ class RealServersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--metrics", "--slots"})
-    void questionsPassServerWithQueueOfOtherCallers(String page) throws IOException {
+    void skipsServerWithQueueOfOtherCallers(String page) throws IOException {
         startLlamas(page);
         Rollcall rollcall = connect();
         OpenAIClient ai = Chat.client(rollcall).build();
@@ -203,7 +203,7 @@ class RealServersTest {
 
     /** It loads the model meanwhile, and takes no requests for other names than its own. */
     @Test
-    void coldOllamaAnswersManyQuestionsAtOnce() throws IOException {
+    void coldOllamaServesManyConcurrentRequests() throws IOException {
         String address = "127.0.0.1:" + ServerProcess.freePort();
         TinyModel.write(folder.resolve("tiny.gguf"));
         Path file = Files.writeString(folder.resolve("Modelfile"), "FROM ./tiny.gguf\nPARAMETER num_thread 1\n");

@@ -58,7 +58,7 @@ class ChannelTest {
     }
 
     @Test
-    void aNewInstanceIsCalledAtOnce() throws Exception {
+    void callsNewInstanceImmediately() throws Exception {
         fleet.server("a");
         ManagedChannel channel = fleet.channel();
         call(channel, 10);
@@ -167,7 +167,7 @@ class ChannelTest {
     }
 
     @Test
-    void anUnreachableInstanceFailsCallsAtOnceAndNotForGood() throws Exception {
+    void failsFastUntilUnreachableInstanceRecovers() throws Exception {
         GreeterServer killed = fleet.server("a");
         killed.close();
         ManagedChannel channel = fleet.channel();
@@ -206,7 +206,7 @@ class ChannelTest {
 
     /** Each connection wakes all calls that wait. */
     @Test
-    void aNewChannelTakesThousandsOfCallsForHundredsOfInstancesAtOnce() throws Exception {
+    void newChannelHandlesThousandsOfConcurrentCalls() throws Exception {
         try (GreeterFleet hashed =
                 new GreeterFleet(builder -> builder.defaultPolicy(policy -> policy.strategy(Strategies.ringHash())))) {
             GreeterServer server = hashed.add(GreeterServer.start("a"));
@@ -248,7 +248,7 @@ class ChannelTest {
     }
 
     @Test
-    void aChannelHearsFromAServerThatItServesAgain() throws Exception {
+    void resumesCallsWhenServerIsServingAgain() throws Exception {
         HealthStatusManager health = new HealthStatusManager();
         health.setStatus("", ServingStatus.NOT_SERVING);
         fleet.add(GreeterServer.start("a", ServerBuilder.forPort(0).addService(health.getHealthService())))

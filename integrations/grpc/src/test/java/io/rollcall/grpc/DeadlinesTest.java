@@ -52,7 +52,7 @@ class DeadlinesTest {
     }
 
     @Test
-    void theSoonerOneHolds() throws Exception {
+    void earlierDeadlineTakesPrecedence() throws Exception {
         serve();
         CallOptions brief = CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS);
 

@@ -75,7 +75,7 @@ class OutcomesTest {
         "DATA_LOSS, SERVER_ERROR",
         "CANCELLED, CONNECTION_ERROR",
     })
-    void theInstancesStatusIsAnOutcome(Status.Code status, String outcome) {
+    void mapsStatusToOutcome(Status.Code status, String outcome) {
         server.answering("fail", answer -> answer.onError(status.toStatus().asException()));
 
         assertThatThrownBy(() -> greet(channel, "fail")).hasMessageContaining(status.name());
@@ -84,14 +84,14 @@ class OutcomesTest {
     }
 
     @Test
-    void successIsOne() {
+    void reportsOkAsSuccess() {
         greet(channel);
 
         expect("SUCCESS");
     }
 
     @Test
-    void anInstanceThatAsksForAPauseIsFull() {
+    void reportsPushbackAsOverloaded() {
         Metadata trailers = new Metadata();
         trailers.put(PUSHBACK, "100");
         server.answering("full", answer -> answer.onError(Status.UNAVAILABLE.asException(trailers)));
@@ -102,7 +102,7 @@ class OutcomesTest {
     }
 
     @Test
-    void whatTheCallerCancelsIsNotTheInstancesFault() {
+    void cancelledCallDoesNotCountAgainstInstance() {
         ClientCall<String, String> call = channel.newCall(GreeterServer.GREET, CallOptions.DEFAULT);
         ClientCalls.asyncUnaryCall(call, "nothing", new Ignoring());
         call.cancel("enough", null);
@@ -118,7 +118,7 @@ class OutcomesTest {
     }
 
     @Test
-    void whatEndsWithTheCallersChannelIsNotTheInstancesFault() throws Exception {
+    void closedChannelDoesNotCountAgainstInstance() throws Exception {
         ManagedChannel closed = fleet.channel();
         CountDownLatch served = new CountDownLatch(1);
         server.answering("wait", answer -> served.countDown());

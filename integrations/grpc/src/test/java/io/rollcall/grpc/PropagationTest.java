@@ -72,7 +72,7 @@ class PropagationTest {
     }
 
     @Test
-    void alsoThoseOnAnotherThreadInItsContext() {
+    void propagatesLaneToOtherThreadsInSameContext() {
         assertThat(greet(preview, "relay later")).isEqualTo("preview");
     }
 

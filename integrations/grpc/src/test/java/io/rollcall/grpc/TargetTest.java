@@ -32,12 +32,12 @@ class TargetTest {
     }
 
     @Test
-    void channelsOfOthersAreLeftAlone() {
+    void ignoresChannelsWithOtherSchemes() {
         assertThat(NameResolverRegistry.getDefaultRegistry().getDefaultScheme()).isEqualTo("dns");
     }
 
     @Test
-    void aTargetThatCannotBeMeantIsRefused() {
+    void rejectsInvalidTarget() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() ->
                         ManagedChannelBuilder.forTarget("rollcall:///greeter").build())

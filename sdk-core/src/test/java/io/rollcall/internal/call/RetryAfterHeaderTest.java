@@ -12,14 +12,14 @@ class RetryAfterHeaderTest {
     private final VirtualScheduler time = new VirtualScheduler();
 
     @Test
-    void isSecondsOrADate() {
+    void parsesSecondsAndDates() {
         assertThat(RetryAfterHeader.parse("7", time)).isEqualTo(Duration.ofSeconds(7));
         assertThat(RetryAfterHeader.parse("Thu, 01 Jan 2026 00:00:30 GMT", time))
                 .isEqualTo(Duration.ofSeconds(30));
     }
 
     @Test
-    void aDateThatIsPastIsNow() {
+    void returnsZeroForPastDate() {
         time.advance(Duration.ofSeconds(40));
 
         assertThat(RetryAfterHeader.parse("Thu, 01 Jan 2026 00:00:30 GMT", time))
@@ -28,12 +28,12 @@ class RetryAfterHeaderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "soon", "-1", "9999999999", "\u00fc", "1\n2"})
-    void whatIsNeitherIsNothing(String value) {
+    void returnsNullForInvalidValue(String value) {
         assertThat(RetryAfterHeader.parse(value, time)).isNull();
     }
 
     @Test
-    void noHeaderIsNothing() {
+    void returnsNullForMissingHeader() {
         assertThat(RetryAfterHeader.parse(null, time)).isNull();
     }
 }

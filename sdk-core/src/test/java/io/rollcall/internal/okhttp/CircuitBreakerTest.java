@@ -46,7 +46,7 @@ class CircuitBreakerTest {
     }
 
     @Test
-    void instanceWhoseBreakerOpensIsTakenOut() throws IOException {
+    void ejectsInstanceWhenBreakerOpens() throws IOException {
         HttpInstance failing = users.start(500);
         users.start();
 
@@ -59,7 +59,7 @@ class CircuitBreakerTest {
     }
 
     @Test
-    void openBreakerIsPassedOverThoughItsInstanceIsNotOut() throws IOException {
+    void skipsInstanceWithOpenBreaker() throws IOException {
         HttpInstance failing = users.start(500);
         users.start();
         get();
@@ -162,7 +162,7 @@ class CircuitBreakerTest {
     }
 
     @Test
-    void theInstanceThatAsksForALaterRetryIsNotAskedWhenItsBreakerIsOpen() throws IOException {
+    void ignoresRetryAfterWhenBreakerIsOpen() throws IOException {
         HttpInstance only = users.start(502, "Retry-After", "0");
 
         CompletableFuture<String> answer = users.getMeanwhile();

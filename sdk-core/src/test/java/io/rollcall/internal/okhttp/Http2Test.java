@@ -89,7 +89,7 @@ class Http2Test {
     }
 
     @Test
-    void oneShotBodyIsNotWrittenAgainEvenThen() throws IOException {
+    void doesNotReplayOneShotBodyAfterRefusedStream() throws IOException {
         start(closing(REFUSED_STREAM));
         MockWebServer second = start(ok());
         Request once = TestedService.request().post(new TestedService.OneShot()).build();
@@ -99,7 +99,7 @@ class Http2Test {
     }
 
     @Test
-    void norIsOneThatIsWrittenWhileTheAnswerIsRead() throws IOException {
+    void doesNotReplayDuplexBodyAfterRefusedStream() throws IOException {
         start(closing(REFUSED_STREAM));
         MockWebServer second = start(ok());
         Request duplex = TestedService.request().put(new Duplex()).build();

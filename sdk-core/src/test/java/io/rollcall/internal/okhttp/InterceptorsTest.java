@@ -61,7 +61,7 @@ class InterceptorsTest {
     }
 
     @Test
-    void redirectsWithoutEndAreNotTriedElsewhere() {
+    void doesNotRetryRedirectLoop() {
         users.start(302, "Location", "/");
         HttpInstance second = users.start();
 

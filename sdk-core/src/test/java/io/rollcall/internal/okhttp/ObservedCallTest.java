@@ -38,7 +38,7 @@ class ObservedCallTest {
     }
 
     @Test
-    void theyLearnOfEachAttemptAndOfOneEnd() throws IOException {
+    void reportsEachAttemptAndOneResult() throws IOException {
         users.start(503);
         users.start();
 
@@ -65,14 +65,14 @@ class ObservedCallTest {
     }
 
     @Test
-    void theyLearnThatThereWasNoInstance() {
+    void reportsFailureWhenThereIsNoInstance() {
         assertThatThrownBy(() -> users.text(TestedService.request().build())).isInstanceOf(IOException.class);
 
         assertThat(observer.calls()).containsExactly("begin users", "failed ServiceCallException");
     }
 
     @Test
-    void theirHeadersAreThoseOfTheCallersThreadAndReachEachInstanceAndTheRoutes() {
+    void observerHeadersFromCallersThreadReachInstancesAndRoutes() {
         HttpInstance first = users.start(503);
         HttpInstance second = users.start();
         String caller = Thread.currentThread().getName();
@@ -106,7 +106,7 @@ class ObservedCallTest {
     }
 
     @Test
-    void callsToOtherHostsAreNotTheirs() throws IOException {
+    void doesNotObserveCallsToOtherHosts() throws IOException {
         HttpInstance elsewhere = users.start();
 
         assertThat(users.text(TestedService.request()
@@ -119,7 +119,7 @@ class ObservedCallTest {
     }
 
     @Test
-    void theirHeadersDoNotFollowARedirectToAnotherHost() throws IOException {
+    void dropsObserverHeadersOnRedirectToAnotherHost() throws IOException {
         HttpInstance elsewhere = HttpInstance.start("elsewhere", "e-1");
         users.running.add(elsewhere);
         users.start(
@@ -133,7 +133,7 @@ class ObservedCallTest {
     }
 
     @Test
-    void aClientWithListenersOfItsOwnHasBoth() throws IOException {
+    void notifiesObserverAndCustomListener() throws IOException {
         users.start();
         List<Call> started = new java.util.concurrent.CopyOnWriteArrayList<>();
         OkHttpClient base = new OkHttpClient.Builder()

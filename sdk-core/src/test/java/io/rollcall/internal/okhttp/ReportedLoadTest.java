@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReportedLoadTest {
 
     @Test
-    void aServerThatSaysItIsBusyIsPassedOver() throws IOException {
+    void avoidsServerThatReportsHighLoad() throws IOException {
         LoadBalancer balancer = LoadBalancer.of("user-service");
         try (HttpInstance busy = saying("u-1", "40");
                 HttpInstance idle = saying("u-2", "0");
@@ -45,7 +45,7 @@ class ReportedLoadTest {
     /** Such as vLLM and Triton, which only tell who asks. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void serversAreAskedForTheirLoadIfItCounts(boolean counts) throws IOException {
+    void requestsLoadReportsIfPolicyUsesThem(boolean counts) throws IOException {
         LoadBalancer balancer = LoadBalancer.builder("user-service")
                 .policy(ServicePolicy.builder()
                         .loadWeights(counts ? LoadWeights.byUtilization() : LoadWeights.off())

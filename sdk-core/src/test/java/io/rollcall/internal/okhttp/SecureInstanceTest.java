@@ -155,7 +155,7 @@ class SecureInstanceTest {
     }
 
     @Test
-    void ownClientTellsWhatItTrusts() {
+    void builtInClientExposesTrustedIssuers() {
         Certificate certificate = Certificate.of("user-service");
 
         X509TrustManager trust =

@@ -78,7 +78,7 @@ class SpringAiTest {
     }
 
     @Test
-    void whatPropertiesSayOfAServiceStays() {
+    void propertiesOverrideModelPolicy() {
         application
                 .withPropertyValues("rollcall.services.llama.strategy=round-robin")
                 .run(context -> {

@@ -85,7 +85,7 @@ class SpringAiToolsTest {
     }
 
     @Test
-    void serviceThatIsAwayAtTheStartIsAskedWhenItIsThere() throws IOException {
+    void listsToolsOfServiceThatStartsLater() throws IOException {
         start("inventory", "book", "stock");
         application.run(context -> {
             ToolCallbackProvider tools = context.getBean(ToolCallbackProvider.class);
@@ -99,7 +99,7 @@ class SpringAiToolsTest {
     }
 
     @Test
-    void othersToolsAreThereBesideASilentServer() throws IOException {
+    void listsOtherToolsWhenOneServerIsUnresponsive() throws IOException {
         start("inventory", "book", "book");
         ToolServer orders = start("orders", "book");
         orders.silent = true;
@@ -109,7 +109,7 @@ class SpringAiToolsTest {
 
     @ParameterizedTest
     @MethodSource
-    void listsThatAreNonsenseOrTooLongAreLeftOutUntilTheyAreNot(String list) throws IOException {
+    void skipsInvalidOrOversizedToolListsUntilFixed(String list) throws IOException {
         ToolServer orders = start("orders", "book");
         orders.list = list;
         start("inventory", "book");
@@ -123,7 +123,7 @@ class SpringAiToolsTest {
         });
     }
 
-    static Stream<String> listsThatAreNonsenseOrTooLongAreLeftOutUntilTheyAreNot() {
+    static Stream<String> skipsInvalidOrOversizedToolListsUntilFixed() {
         return Stream.of(
                 "[]",
                 "{\"tools\":7}",
@@ -157,7 +157,7 @@ class SpringAiToolsTest {
 
     /** The registry does not know yet that the session's instance has died. */
     @Test
-    void toolsAreThoseOfTheInstanceWithWhichTheSessionBeginsAnew() throws IOException {
+    void refreshesToolsWhenSessionRestartsOnAnotherInstance() throws IOException {
         start("inventory", "book");
         start("inventory", "book", "stock");
         application.run(context -> {
@@ -175,7 +175,7 @@ class SpringAiToolsTest {
     }
 
     @Test
-    void callInProgressEndsWithTheInstanceThatLeaves() throws IOException {
+    void runningCallCompletesOnDrainingInstance() throws IOException {
         start("inventory", "book");
         start("inventory", "book");
         application.run(context -> {
@@ -200,7 +200,7 @@ class SpringAiToolsTest {
 
     /** Many are valid for five minutes, and a session for days. */
     @Test
-    void sessionGoesOnWithTheLatestToken() throws IOException {
+    void movedSessionUsesLatestToken() throws IOException {
         start("inventory", "book");
         start("inventory", "book");
         AtomicInteger tokens = new AtomicInteger();
@@ -239,7 +239,7 @@ class SpringAiToolsTest {
     }
 
     @Test
-    void applicationsOwnNamesAndFilterCount() throws IOException {
+    void usesCustomNameGeneratorAndFilter() throws IOException {
         start("inventory", "book", "stock");
         application
                 .withBean(McpToolNamePrefixGenerator.class, () -> (connection, tool) -> "my_" + tool.name())
@@ -250,7 +250,7 @@ class SpringAiToolsTest {
     }
 
     @Test
-    void severalWaysToNameToolsAreNone() throws IOException {
+    void usesDefaultNamesIfSeveralGeneratorsExist() throws IOException {
         start("inventory", "book");
         application
                 .withBean("one", McpToolNamePrefixGenerator.class, () -> (connection, tool) -> "one_" + tool.name())

@@ -26,7 +26,7 @@ class ToolNamesTest {
     }
 
     @Test
-    void sayTheConnection() {
+    void prefixesNameWithConnection() {
         assertThat(name("inventory", "book")).isEqualTo("inventory_book");
         assertThat(name("order-service", "find_book")).isEqualTo("order-service_find_book");
     }
@@ -38,7 +38,7 @@ class ToolNamesTest {
         "an-inventory-with-a-name-that-is-long, a-tool-with-a-name-that-is-long-too",
         "inventory, 'Ü ☂'"
     })
-    void areLegalForModels(String connection, String tool) {
+    void producesNamesThatModelsAccept(String connection, String tool) {
         assertThat(name(connection, tool)).matches("[a-zA-Z0-9_-]{1,64}");
     }
 

@@ -43,7 +43,7 @@ class KnownHostsTest {
 
     /** Otherwise each look-up would replace a connection. */
     @Test
-    void anotherOrderIsNoOtherAddress() throws Exception {
+    void ignoresReorderedAddresses() throws Exception {
         dns.put("a.test", addresses("10.0.0.1", "10.0.0.2"));
         lookUp("a.test");
 
@@ -54,7 +54,7 @@ class KnownHostsTest {
     }
 
     @Test
-    void anUnknownHostIsNotOneThatIsStillLookedUp() {
+    void distinguishesUnknownHostFromPendingLookup() {
         hosts.lookUp(Set.of("a.test"));
         assertThat(hosts.of("a.test")).isEmpty();
         assertThat(hosts.isComplete()).isFalse();
@@ -103,7 +103,7 @@ class KnownHostsTest {
     }
 
     @Test
-    void anIpAddressWaitsForNoName() throws Exception {
+    void resolvesIpLiteralWithoutWaitingForDns() throws Exception {
         hosts.lookUp(Set.of("a.test", "10.0.0.1", "::1", "255.0.0.256"));
 
         assertThat(hosts.of("10.0.0.1")).contains(addresses("10.0.0.1"));

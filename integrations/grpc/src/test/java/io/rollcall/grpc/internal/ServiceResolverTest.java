@@ -70,7 +70,7 @@ class ServiceResolverTest {
 
     /** Rollcall would choose none of them, but gRPC's own policies would call what they are told. */
     @Test
-    void onlyInstancesThatTakeCallsAreTold() {
+    void publishesOnlyInstancesThatAcceptCalls() {
         register("10.0.0.1");
         rollcall.register(ServiceInstance.named("greeter")
                 .host("10.0.0.2")
@@ -107,7 +107,7 @@ class ServiceResolverTest {
 
     /** gRPC ends it for a channel that is closed, and for one that nobody has used for half an hour. */
     @Test
-    void nothingOfAnEndedChannelIsKept() throws Exception {
+    void releasesResourcesOfClosedChannel() throws Exception {
         register("10.0.0.1");
         WeakReference<NameResolver> ended = startAndEnd();
 

@@ -40,7 +40,7 @@ class GrpcServerRegistrationTest {
     }
 
     @Test
-    void besideAWebServerThePortIsAFurtherOne() {
+    void registersGrpcPortAsMetadataIfWebServerExists() {
         try (ConfigurableApplicationContext context = start()) {
             int port = context.getBean(GrpcServerLifecycle.class).getPort();
 

@@ -47,7 +47,7 @@ class DelegatedCallTest extends DelegatedCalls {
     }
 
     @Test
-    void anInstanceIsToldItsTimeAndIsNotToBlameIfThatWasTooShort() throws IOException {
+    void sendsDeadlineAndDoesNotBlameInstanceIfItWasTooShort() throws IOException {
         DelegatedCall call;
         try (Deadline.Scope served = Deadline.in(Duration.ofMillis(80), time).open()) {
             call = call();
@@ -91,7 +91,7 @@ class DelegatedCallTest extends DelegatedCalls {
 
     @ParameterizedTest
     @MethodSource("ownFailures")
-    void noInstanceIsToBlameForWhatTheSenderReads(IOException own) {
+    void sendersReadErrorDoesNotCountAgainstInstance(IOException own) {
         assertThatThrownBy(() -> call().execute(attempt -> {
                     throw own;
                 }))
@@ -125,7 +125,7 @@ class DelegatedCallTest extends DelegatedCalls {
     }
 
     @Test
-    void countsAsNothingWithoutAResult() throws IOException {
+    void attemptWithoutResultIsNotCounted() throws IOException {
         call().first().close();
 
         assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.CANCELLED);
@@ -154,7 +154,7 @@ class DelegatedCallTest extends DelegatedCalls {
     }
 
     @Test
-    void brokenConnectionsOfAnInstanceThatCanBeConnectedToCountOnceThereAreManyInARow() throws IOException {
+    void consecutiveLostConnectionsCountAgainstReachableInstance() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             balancer.update(List.of(instance("u-1", socket.getLocalPort())));
             for (int i = 0; i < 3; i++) {
@@ -179,7 +179,7 @@ class DelegatedCallTest extends DelegatedCalls {
     }
 
     @Test
-    void boundOfTheCallHoldsForAllItsAttempts() throws IOException {
+    void callTimeoutCoversAllAttempts() throws IOException {
         policy(policy -> policy.timeout(Duration.ofSeconds(3)).attemptTimeout(Duration.ofSeconds(2)));
         DelegatedCall call = call();
         DelegatedAttempt attempt = call.first();
@@ -193,7 +193,7 @@ class DelegatedCallTest extends DelegatedCalls {
     }
 
     @Test
-    void withoutBoundsThereIsNone() throws IOException {
+    void attemptHasNoTimeoutByDefault() throws IOException {
         assertThat(call().first().timeout()).isNull();
     }
 
@@ -207,7 +207,7 @@ class DelegatedCallTest extends DelegatedCalls {
     }
 
     @Test
-    void openCircuitBreakerIsPassedOver() throws IOException {
+    void skipsInstanceWithOpenCircuitBreaker() throws IOException {
         breaker = CircuitBreakerConfig.custom()
                 .slidingWindowSize(1)
                 .minimumNumberOfCalls(1)

@@ -143,7 +143,7 @@ class DelegatedRetriesTest extends DelegatedCalls {
 
     @ParameterizedTest
     @EnumSource(names = {"BROKEN", "TIMED_OUT"})
-    void whatMayHaveBeenServedIsSentAgainOnlyIfThatDoesNoHarm(AttemptFailure failure) throws IOException {
+    void retriesPossiblyProcessedRequestOnlyIfIdempotent(AttemptFailure failure) throws IOException {
         assertThat(isRetried(failure)).isTrue();
         idempotent = false;
         assertThat(isRetried(failure)).isFalse();
@@ -153,7 +153,7 @@ class DelegatedRetriesTest extends DelegatedCalls {
     }
 
     @Test
-    void whatWasNotBegunIsSentAgainIfItCanBe() throws IOException {
+    void retriesUnprocessedRequestIfReplayable() throws IOException {
         idempotent = false;
         assertThat(isRetried(AttemptFailure.REFUSED)).isTrue();
         replayable = false;
@@ -184,7 +184,7 @@ class DelegatedRetriesTest extends DelegatedCalls {
     }
 
     @Test
-    void refusedRequestIsRetriedAtOnce() throws IOException {
+    void retriesRejectedRequestImmediately() throws IOException {
         DelegatedCall call = call();
         DelegatedAttempt attempt = call.first();
         attempt.responded(429, Map.of("Retry-After", "60")::get);
@@ -199,7 +199,7 @@ class DelegatedRetriesTest extends DelegatedCalls {
     }
 
     @Test
-    void onlyInstanceIsAskedAgainWhenItWantsToBe() throws IOException {
+    void retriesSoleInstanceAfterRetryAfter() throws IOException {
         instances(1);
         DelegatedCall call = call();
         DelegatedAttempt attempt = call.first();

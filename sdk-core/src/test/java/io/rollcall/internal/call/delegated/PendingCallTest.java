@@ -28,7 +28,7 @@ class PendingCallTest extends DelegatedCalls {
     private final List<CompletableFuture<Object>> replies = new ArrayList<>();
 
     @Test
-    void connectionsThatFailAreTriedElsewhereAtOnce() {
+    void retriesFailedConnectionImmediately() {
         PendingCall<Object> call = start();
 
         replies.get(0).completeExceptionally(new CompletionException(REFUSED));
@@ -42,7 +42,7 @@ class PendingCallTest extends DelegatedCalls {
     }
 
     @Test
-    void aFleetThatRefusesAtOnceDoesNotExhaustTheStack() {
+    void manyImmediateRefusalsDoNotOverflowStack() {
         instances(20);
         List<Integer> depths = new ArrayList<>();
 
@@ -87,7 +87,7 @@ class PendingCallTest extends DelegatedCalls {
     }
 
     @Test
-    void aReplyThatAnotherAttemptFollowsIsClosed() {
+    void closesReplyBeforeRetry() {
         AtomicBoolean closed = new AtomicBoolean();
         PendingCall<Object> call = start(attempt -> {
             attempt.responded(replies.isEmpty() ? 503 : 200);
@@ -103,7 +103,7 @@ class PendingCallTest extends DelegatedCalls {
     }
 
     @Test
-    void cancellingItCancelsItsAttemptAndBlamesNobody() {
+    void cancellationAbortsAttemptWithoutBlamingInstance() {
         PendingCall<Object> call = start();
 
         call.cancel(true);
@@ -114,7 +114,7 @@ class PendingCallTest extends DelegatedCalls {
     }
 
     @Test
-    void cancellingItEndsTheWaitForTheNextAttempt() {
+    void cancellationAbortsBackoff() {
         PendingCall<Object> call = start(attempt -> {
             attempt.responded(503);
             return CompletableFuture.completedFuture("unavailable");
@@ -128,7 +128,7 @@ class PendingCallTest extends DelegatedCalls {
     }
 
     @Test
-    void whatTheSenderThrowsIsTheCallsFailure() {
+    void failsCallWithSendersException() {
         RuntimeException mistake = new IllegalArgumentException("on purpose");
 
         PendingCall<Object> call = start(attempt -> {
@@ -140,7 +140,7 @@ class PendingCallTest extends DelegatedCalls {
     }
 
     @Test
-    void waitsForTheFirstLookUpAsLongAsItMayTake() {
+    void waitsForFirstLookupUntilTimeout() {
         policy(policy -> policy.timeout(Duration.ofSeconds(1)));
         PendingCall<Object> call = new PendingCall<>(call(), this::send).start(new CompletableFuture<>());
 

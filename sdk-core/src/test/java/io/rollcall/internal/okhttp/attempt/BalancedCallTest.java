@@ -146,7 +146,7 @@ class BalancedCallTest {
     }
 
     @Test
-    void afterThreeAttemptsTheErrorSaysWhoWasTried() throws IOException {
+    void errorListsInstancesAfterThreeAttempts() throws IOException {
         offer(goneInstance("u-1"), goneInstance("u-2"), goneInstance("u-3"), goneInstance("u-4"));
         assertThatThrownBy(() -> get("/")).hasMessageContaining("there is no other instance.");
 
@@ -209,7 +209,7 @@ class BalancedCallTest {
     }
 
     @Test
-    void aClientOfOnesOwnKeepsWhatItIs() throws IOException {
+    void keepsSettingsOfCustomClient() throws IOException {
         offer(start("u-1"));
         OkHttpClient base = new OkHttpClient.Builder()
                 .addInterceptor(chain -> chain.proceed(

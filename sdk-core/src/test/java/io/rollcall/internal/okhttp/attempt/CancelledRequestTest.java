@@ -44,7 +44,7 @@ class CancelledRequestTest {
     }
 
     @Test
-    void givesItsConnectionBack() throws IOException {
+    void cancelledRequestReleasesConnection() throws IOException {
         server.setProtocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE));
         server.enqueue(new MockResponse.Builder().build());
         server.enqueue(new MockResponse.Builder().build());

@@ -236,7 +236,7 @@ class HedgeTest {
     }
 
     @Test
-    void aShareOfTheCallsIsHedgedOnceEnoughIsKnown() {
+    void hedgesByPercentileOnceLatenciesAreKnown() {
         users.close();
         users = TestedService.on(CallRuntime.virtual(time), policy -> policy.hedging(Hedging.atPercentile(0.9)));
         int[] asked = {0};

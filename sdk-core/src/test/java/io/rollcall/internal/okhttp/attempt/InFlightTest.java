@@ -45,7 +45,7 @@ class InFlightTest {
     }
 
     @Test
-    void untilTheBodyIsClosed() throws IOException {
+    void staysInFlightUntilBodyIsClosed() throws IOException {
         users.start(this::beginAndHang);
 
         Response response = users.call(TestedService.request().build());
@@ -58,7 +58,7 @@ class InFlightTest {
     }
 
     @Test
-    void untilTheBodyIsReadToItsEnd() throws IOException {
+    void staysInFlightUntilBodyIsFullyRead() throws IOException {
         users.start();
 
         try (Response response = users.call(TestedService.request().build())) {
@@ -68,7 +68,7 @@ class InFlightTest {
     }
 
     @Test
-    void untilTheHeadersIfThereIsNoBody() throws IOException {
+    void completesAtHeadersIfThereIsNoBody() throws IOException {
         users.start(exchange -> exchange.sendResponseHeaders(204, -1));
 
         try (Response response = users.call(TestedService.request().build())) {
@@ -78,7 +78,7 @@ class InFlightTest {
     }
 
     @Test
-    void untilTheLastBodyWhereItIsRedirected() throws IOException {
+    void staysInFlightUntilLastBodyAfterRedirect() throws IOException {
         users.start(exchange -> {
             if (exchange.getRequestURI().getPath().equals("/")) {
                 exchange.getResponseHeaders().set("Location", "/next");
@@ -97,7 +97,7 @@ class InFlightTest {
 
     @ParameterizedTest
     @ValueSource(ints = {200, 204})
-    void noLongerThanItsBodyThoughItsCallGoesOn(int status) throws IOException {
+    void completesWithBodyEvenIfCallContinues(int status) throws IOException {
         users.start(exchange -> exchange.sendResponseHeaders(status, -1));
         List<Integer> seen = new ArrayList<>();
         OkHttpClient base = new OkHttpClient.Builder()
@@ -135,7 +135,7 @@ class InFlightTest {
     }
 
     @Test
-    void bodiesThatKeepBreakingTakeTheInstanceOut() throws IOException {
+    void ejectsInstanceAfterRepeatedTruncatedBodies() throws IOException {
         users.start(exchange -> {
             exchange.sendResponseHeaders(200, 1_000);
             exchange.getResponseBody().write('x');
@@ -201,7 +201,7 @@ class InFlightTest {
     }
 
     @Test
-    void untilItsCallIsCancelledThoughItIsNotRead() throws IOException {
+    void unreadResponseCompletesOnCancellation() throws IOException {
         users.start(this::beginAndHang);
         Call call = users.client().newCall(TestedService.request().build());
         Response response = call.execute();

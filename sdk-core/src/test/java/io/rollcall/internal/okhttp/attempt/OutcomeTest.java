@@ -84,7 +84,7 @@ class OutcomeTest {
     }
 
     @Test
-    void anInterruptedCallerIsNotLedToOthers() throws IOException {
+    void doesNotRetryAfterInterrupt() throws IOException {
         balancer.update(List.of(instance.instance().build()));
         call().execute().close();
 

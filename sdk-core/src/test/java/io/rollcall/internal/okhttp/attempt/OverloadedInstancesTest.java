@@ -45,7 +45,7 @@ class OverloadedInstancesTest {
     }
 
     @Test
-    void postIsNotSentAgainWhenAProxyMayHaveAnswered() throws IOException {
+    void doesNotRetryPostWhenProxyMayHaveResponded() throws IOException {
         users.start(503, "Retry-After", "60");
         users.start();
 
@@ -53,7 +53,7 @@ class OverloadedInstancesTest {
     }
 
     @Test
-    void oneShotBodyIsNotSentAgain() throws IOException {
+    void doesNotReplayOneShotBody() throws IOException {
         users.start(429);
         HttpInstance second = users.start();
 
@@ -110,7 +110,7 @@ class OverloadedInstancesTest {
     }
 
     @Test
-    void onlyInstanceIsNotAskedAgainForAQuota() throws IOException {
+    void doesNotRetrySoleInstanceWithExhaustedQuota() throws IOException {
         HttpInstance only = users.start(429, "Retry-After", "1");
 
         assertThat(users.text(request("GET"))).isEqualTo("status 429");

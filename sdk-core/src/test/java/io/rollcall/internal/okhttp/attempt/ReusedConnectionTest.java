@@ -37,7 +37,7 @@ class ReusedConnectionTest {
     }
 
     @Test
-    void idleConnectionThatALivingInstanceClosedIsNoAttempt() throws IOException {
+    void staleConnectionDoesNotCountAsAttempt() throws IOException {
         users.start(closingAfterEachResponse());
         users.start();
 
@@ -59,7 +59,7 @@ class ReusedConnectionTest {
     }
 
     @Test
-    void silenceOnAConnectionThatServedCountsAgainstTheInstance() throws IOException {
+    void timeoutOnReusedConnectionCountsAgainstInstance() throws IOException {
         AtomicInteger asked = new AtomicInteger();
         users.start(exchange -> {
             if (asked.incrementAndGet() > 1) {

@@ -95,7 +95,7 @@ class StatusRetryTest {
     }
 
     @Test
-    void lastResponseIsTheCallersWhenAllFail() throws IOException {
+    void returnsLastResponseWhenAllAttemptsFail() throws IOException {
         users.start(503);
         users.start(502);
         users.start(504);
@@ -109,7 +109,7 @@ class StatusRetryTest {
     }
 
     @Test
-    void responseStaysTheCallersWithoutABudget() throws IOException {
+    void returnsResponseWhenBudgetIsExhausted() throws IOException {
         users.close();
         users = TestedService.on(
                 CallRuntime.real(), p -> p.retry(r -> r.budget(0).minPerSecond(0)));
@@ -138,7 +138,7 @@ class StatusRetryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"POST", "PATCH"})
-    void postIsNotRepeatedUnlessItsCallerSaysThatItMayBe(String method) throws IOException {
+    void retriesPostOnlyIfMarkedIdempotent(String method) throws IOException {
         users.start(503);
         users.start();
         Request order = TestedService.request()
@@ -151,7 +151,7 @@ class StatusRetryTest {
     }
 
     @Test
-    void oneShotBodyIsNotSentAgain() throws IOException {
+    void doesNotReplayOneShotBody() throws IOException {
         users.start(503);
         HttpInstance second = users.start();
         RequestBody once = new TestedService.OneShot();
@@ -194,7 +194,7 @@ class StatusRetryTest {
     }
 
     @Test
-    void retryWaitsALittle() {
+    void backsOffBeforeRetry() {
         onVirtualTime();
         users.start(503);
         HttpInstance second = users.start();
@@ -222,7 +222,7 @@ class StatusRetryTest {
     }
 
     @Test
-    void onlyInstanceIsAskedAgainWhenItSaid() {
+    void retriesSoleInstanceAfterRetryAfter() {
         onVirtualTime();
         int[] asked = {0};
         users.start(exchange -> {
@@ -242,7 +242,7 @@ class StatusRetryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "2", "soon", "Sun, 06 Nov 2999 08:49:37 GMT"})
-    void onlyInstanceThatDoesNotSayOrSaysALongTimeHasTheLastWord(String retryAfter) throws IOException {
+    void doesNotRetrySoleInstanceWithoutShortRetryAfter(String retryAfter) throws IOException {
         HttpInstance only = users.start(503, "Retry-After", retryAfter);
 
         assertThat(users.text(TestedService.request().build())).isEqualTo("status 503");

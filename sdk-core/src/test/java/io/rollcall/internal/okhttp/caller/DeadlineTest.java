@@ -99,7 +99,7 @@ class DeadlineTest {
     }
 
     @Test
-    void aPostThatTakesTooLongIsNotSentAgain() {
+    void doesNotRetryPostAfterTimeout() {
         onVirtualTime(policy -> policy.attemptTimeout(TICK));
         HttpInstance hanging = users.startHanging();
         HttpInstance other = users.start();
@@ -133,7 +133,7 @@ class DeadlineTest {
     }
 
     @Test
-    void allAttemptsTogetherHaveABound() {
+    void timeoutCoversAllAttempts() {
         onVirtualTime(policy -> policy.attemptTimeout(TICK).timeout(Duration.ofMillis(500)));
         HttpInstance first = users.startHanging();
         HttpInstance second = users.startHanging();
@@ -158,7 +158,7 @@ class DeadlineTest {
     }
 
     @Test
-    void onlyTheTotalIsBoundedToo() {
+    void timeoutAppliesWithoutAttemptTimeout() {
         onVirtualTime(policy -> policy.timeout(TICK));
         HttpInstance hanging = users.startHanging();
         users.start();
@@ -176,7 +176,7 @@ class DeadlineTest {
     }
 
     @Test
-    void whatCannotBeWaitedForIsNot() {
+    void skipsRetryWhoseDelayExceedsTimeout() {
         onVirtualTime(policy -> policy.timeout(Duration.ofMillis(10)));
         users.start(503);
         users.start();
@@ -186,7 +186,7 @@ class DeadlineTest {
     }
 
     @Test
-    void aResponseThatBeginsWhenTheBoundIsReachedIsNoResponse() {
+    void discardsResponseThatArrivesAtTimeout() {
         onVirtualTime(policy -> policy.timeout(TICK));
         users.start();
         OkHttpClient late = users.clients.like(new OkHttpClient.Builder()
@@ -232,7 +232,7 @@ class DeadlineTest {
     }
 
     @Test
-    void okHttpsBoundOfTheCallHoldsForTheBodyOfALaterAttempt() throws IOException {
+    void okHttpCallTimeoutCoversBodyOfRetry() throws IOException {
         users.start(503);
         users.start(exchange -> inTwoParts(exchange, new CountDownLatch(1)));
         var impatient =

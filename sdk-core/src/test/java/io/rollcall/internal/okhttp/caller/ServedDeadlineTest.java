@@ -59,7 +59,7 @@ class ServedDeadlineTest {
 
     @ParameterizedTest
     @CsvSource({"300, CANCELLED", "600, TIMEOUT"})
-    void aCallEndsWhenTheServedRequestsCallerLeavesAndTheInstanceIsToBlameIfItHadEnoughTime(
+    void failsAtDeadlineAndBlamesInstanceOnlyIfItHadEnoughTime(
             long served, Outcome outcome) {
         HttpInstance slow = users.startHanging();
         users.start();
@@ -81,7 +81,7 @@ class ServedDeadlineTest {
     }
 
     @Test
-    void nothingIsSentForACallerThatHasLeft() {
+    void sendsNothingAfterDeadlineExpired() {
         HttpInstance instance = users.start();
 
         try (Deadline.Scope scope = in(0).open()) {

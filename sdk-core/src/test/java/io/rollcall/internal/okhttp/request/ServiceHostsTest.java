@@ -27,7 +27,7 @@ class ServiceHostsTest {
         "http://billing.v2/,billing.v2",
         "http://user-service/,User-Service",
     })
-    void namesOfServices(String url, String service) {
+    void recognizesServiceNames(String url, String service) {
         assertThat(hosts.serviceOf(HttpUrl.get(url))).isEqualTo(service);
     }
 
@@ -41,12 +41,12 @@ class ServiceHostsTest {
                 "http://orders:8080/",
                 "https://orders:80/",
             })
-    void othersAreLeftAlone(String url) {
+    void ignoresHostsThatAreNotServices(String url) {
         assertThat(hosts.serviceOf(HttpUrl.get(url))).isNull();
     }
 
     @Test
-    void namesAreComparedAsHostsAre() {
+    void comparesNamesIgnoringCase() {
         assertThat(hosts.serviceOf(HttpUrl.get("http://USER-SERVICE/"))).isEqualTo("User-Service");
     }
 }
