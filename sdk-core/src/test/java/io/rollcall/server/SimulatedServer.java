@@ -15,8 +15,8 @@ import java.util.Random;
 import java.util.function.Function;
 
 /**
- * A server on virtual time. Each request first waits for something that is not scarce. Some then need one of a few
- * workers, such as processors or a pool's connections, and stand in line for it. Requests arrive at random.
+ * A simulated server on virtual time, with randomly arriving requests. Each request first waits for an unlimited
+ * resource. Some requests then queue for one of a few workers, which stand for CPUs or pooled connections.
  */
 final class SimulatedServer implements TimeSource {
     private final Random random = new Random(7);
@@ -30,9 +30,9 @@ final class SimulatedServer implements TimeSource {
 
     final LoadShedder shedder = new LoadShedder(20, this);
 
-    /** What a request needs, in seconds; {@code work} is 0 if it needs no worker. */
+    /** The waiting time and the working time of a request, in seconds. {@code work} is 0 if no worker is needed. */
     record Need(double waiting, double work) {
-        /** Both vary by half. */
+        /** Varies both times randomly by up to 50%. */
         static Function<Random, Need> about(double wait, double work) {
             return random -> new Need(wait * (0.5 + random.nextDouble()), work * (0.5 + random.nextDouble()));
         }
@@ -42,14 +42,14 @@ final class SimulatedServer implements TimeSource {
 
     private record Job(LoadShedder.Admitted admitted, Priority priority, double arrived, Need need) {}
 
-    /** {@code capacity}: in requests a second. */
+    /** Creates a server whose {@code capacity} is given in requests per second. */
     SimulatedServer(int workers, double capacity, Function<Random, Need> requests) {
         this.idle = workers;
         this.capacity = capacity;
         this.requests = requests;
     }
 
-    /** What became of the requests of a while. */
+    /** The statistics of one run. */
     static final class Result {
         private final Map<Priority, Integer> asked = new EnumMap<>(Priority.class);
         private final Map<Priority, Integer> admitted = new EnumMap<>(Priority.class);
@@ -61,7 +61,7 @@ final class SimulatedServer implements TimeSource {
             this.possible = possible;
         }
 
-        /** Requests that a worker served, as a share of what all can serve. */
+        /** Returns the requests that the workers served, as a fraction of their capacity. */
         double goodput() {
             return inLine.size() / possible;
         }
@@ -74,12 +74,12 @@ final class SimulatedServer implements TimeSource {
             return 1 - served(Priority.NORMAL);
         }
 
-        /** Of all requests, from their arrival. */
+        /** Returns the 99th percentile of the total latency of all requests. */
         double slowestOfAHundred() {
             return slowestOfAHundred(latencies);
         }
 
-        /** Of those that need a worker, while they stand in line and have one. */
+        /** Returns the 99th percentile of the queueing and working time of requests that need a worker. */
         double slowestOfAHundredInLine() {
             return slowestOfAHundred(inLine);
         }
@@ -90,17 +90,17 @@ final class SimulatedServer implements TimeSource {
         }
     }
 
-    /** From now on they need something else. */
+    /** Changes the workload of future requests. */
     void change(Function<Random, Need> next) {
         requests = next;
     }
 
-    /** {@code demand}: normal requests, as a share of the capacity. */
+    /** Runs normal-priority requests. {@code demand} is a fraction of the capacity. */
     Result run(double seconds, double demand) {
         return run(seconds, Map.of(Priority.NORMAL, demand));
     }
 
-    /** {@code demand}: requests of each priority, as shares of the capacity. */
+    /** Runs requests of several priorities. Each {@code demand} is a fraction of the capacity. */
     Result run(double seconds, Map<Priority, Double> demand) {
         result = new Result(seconds * capacity);
         double end = now + seconds;
@@ -159,7 +159,7 @@ final class SimulatedServer implements TimeSource {
         }));
     }
 
-    /** Like a server that finds nothing: its requests show as much as any others. */
+    /** Completes a request with a status such as 404, which must count like any other completion. */
     private void end(Job job) {
         result.latencies.add(now - job.arrived);
         job.admitted.end(404);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Who closes or cancels a stream ends the server's work, too. */
+/** Tests that closing or cancelling a stream also stops the server's work. */
 class CancelledStreamsTest {
     private ModelServers servers;
     private Rollcall rollcall;

@@ -6,7 +6,7 @@ import com.openai.models.chat.completions.ChatCompletionChunk;
 import com.openai.models.chat.completions.ChatCompletionCreateParams;
 import io.rollcall.Rollcall;
 
-/** Questions by openai-java. */
+/** Sends chat requests with openai-java. */
 final class Chat {
     private Chat() {}
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each client of models, as docs/integrations/ai-models.md builds it, reaches servers in the same way. */
+/** Tests that all model clients from docs/integrations/ai-models.md behave the same way. */
 class ClientsTest {
     private ModelServers servers;
     private Rollcall rollcall;
@@ -133,7 +133,7 @@ class ClientsTest {
                 .hasToString(answer);
     }
 
-    /** Ollama on loopback refuses requests for any other name. */
+    /** Ollama on a loopback address rejects requests for any other host name. */
     @ParameterizedTest
     @EnumSource
     void serverIsCalledByItsOwnAddress(Client client) {
@@ -172,7 +172,7 @@ class ClientsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LANGCHAIN4J") // The JDK's timeout ends with the headers.
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LANGCHAIN4J") // The timeout of the JDK's client does not cover the body.
     @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void abortsStreamWhenCallerStopsReading(Client client) throws InterruptedException {
         warm(client);
@@ -185,7 +185,7 @@ class ClientsTest {
         assertThat(servers.abandoned.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
     }
 
-    /** Its first question takes seconds on a busy machine. */
+    /** Warms up the client, whose first request takes seconds on a busy machine. */
     private void warm(Client client) {
         assertThat(client.over(rollcall, Duration.ofMinutes(1)).apply("hello")).isNotEmpty();
     }

@@ -25,7 +25,7 @@ class ConversationKeyTest {
                 .isEqualTo(key("{'messages': [" + system + FIRST + "], 'model': 'm', 'temperature': 0.2}"));
     }
 
-    /** The prefixes of long conversations cost most, and openai-java writes the model last. */
+    /** Long conversations benefit most from the prefix cache, and openai-java writes the model field last. */
     @Test
     void staysWhileTheConversationGrowsBeyondAMegabyte() throws IOException {
         String more = ", {'role': 'assistant', 'content': '" + "x".repeat(2 << 20) + "'}";
@@ -74,7 +74,7 @@ class ConversationKeyTest {
         assertThat(key("")).isNull();
     }
 
-    /** The question follows a picture, and openai-java writes the model last. */
+    /** The user's text follows an image, and openai-java writes the model field last. */
     @Test
     void staysWhenMorePicturesFollow() throws IOException {
         String shown = "{'messages': [{'role': 'user', 'content': [" + picture(6 << 20) + ", {'text': 'what is it?'}]}";
@@ -96,7 +96,7 @@ class ConversationKeyTest {
                 .isNotEqualTo(key("{'model': 'm', 'messages': [" + FIRST + "]}"));
     }
 
-    /** Sixteen callers with pictures would otherwise exhaust a small heap. */
+    /** Sixteen concurrent requests with images would otherwise exhaust a small heap. */
     @Test
     void takesLessMemoryThanTheLongestText() throws IOException {
         int length = 7 << 20;
@@ -113,12 +113,14 @@ class ConversationKeyTest {
         return "{'type': 'image_url', 'image_url': {'url': 'data:image/png;base64," + "A".repeat(length) + "'}}";
     }
 
-    /** The key of {@code json} with {@code '} for quotes and {@code ~} for backslashes. */
+    /** Returns the key of {@code json}, in which {@code '} stands for a quote and {@code ~} for a backslash. */
     private static @Nullable String key(String json) throws IOException {
         return ConversationKey.of(RequestBody.create(json(json), null));
     }
 
-    /** The key of a body with {@code length} more bytes after {@code begin}, which is written in small parts. */
+    /**
+     * Returns the key of a body that has {@code length} more bytes after {@code begin} and is written in small chunks.
+     */
     private static @Nullable String key(String begin, int length, String end) throws IOException {
         byte[] part = "x".repeat(1 << 10).getBytes(StandardCharsets.US_ASCII);
         return ConversationKey.of(new RequestBody() {

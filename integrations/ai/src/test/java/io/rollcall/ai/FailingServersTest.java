@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What callers notice of servers that die, say nothing or refuse everything. */
+/** Tests calls to servers that die, stop responding, or reject every request. */
 class FailingServersTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final int BEGUN = 20;
@@ -53,7 +53,7 @@ class FailingServersTest {
         callers.shutdownNow();
     }
 
-    /** The answer to a question, which streams until the servers {@link ModelServers#finish finish}. */
+    /** A response that keeps streaming until {@link ModelServers#finish} is called. */
     private record Stream(CompletableFuture<String> first, CompletableFuture<String> last) {}
 
     private Stream stream(String text) {
@@ -121,7 +121,7 @@ class FailingServersTest {
         return streams;
     }
 
-    /** As llama.cpp's server leaves its streams when it stops; a model that thinks is as silent. */
+    /** llama.cpp leaves its streams open when it stops, which looks the same as a slow model. */
     @Test
     void cancelsIdleStreamOnlyIfServerDeregistered() {
         ServiceInstance gone = ServiceInstance.named("llama").id("gone").port(1).build();
@@ -136,7 +136,9 @@ class FailingServersTest {
         assertThat(stays.last()).succeedsWithin(PATIENCE);
     }
 
-    /** Looks after each moment of silence whether its server, or {@code other}, has left. */
+    /**
+     * Returns a client whose idle streams frequently check whether their server, or {@code other}, has deregistered.
+     */
     private OpenAIClient watching(@Nullable ServiceInstance other) {
         OkHttpClient.Builder client = Models.httpClient(rollcall).newBuilder();
         if (other != null) {
@@ -151,7 +153,7 @@ class FailingServersTest {
                 .build();
     }
 
-    /** The SDKs ask three times. */
+    /** The vendors' SDKs make three attempts. */
     @Test
     void ejectsUnresponsiveServerAfterTwoTimeouts() {
         servers.silent = Integer.parseInt(Chat.ask(ai, "hello"));
@@ -168,7 +170,7 @@ class FailingServersTest {
         assertThat(Chat.ask(ai, "hello")).isNotEqualTo(Integer.toString(servers.silent));
     }
 
-    /** As llama.cpp's server and Ollama do while they load their model. */
+    /** llama.cpp and Ollama reject requests while they load their model. */
     @Test
     void requestSucceedsOnceServersHaveLoadedModel() {
         servers.failures.addAll(Collections.nCopies(3 + 3, 503));
@@ -192,7 +194,7 @@ class FailingServersTest {
         assertThat(servers.questions).hasSize(3);
     }
 
-    /** Rollcall notices it by eight refusals in a row, and looks every few seconds whether it still holds. */
+    /** Rollcall detects an exhausted quota after eight consecutive rejections, and checks again every few seconds. */
     @Test
     void exhaustedQuotaCausesNoRetryStorm() {
         servers.places = 0;

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Servers hold back questions when their places are full, and only their own pages tell. */
+/** Tests with servers that queue requests when they are full and report the queue only through their metrics. */
 class LoadPollerTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final int QUESTIONS = 24;
@@ -67,9 +67,7 @@ class LoadPollerTest {
         await().atMost(PATIENCE).until(() -> IntStream.range(0, QUESTIONS).noneMatch(i -> askNew().equals(full)));
     }
 
-    /**
-     * The servers' pages come within moments, but the machine may be busy: then a process that starts later has them.
-     */
+    /** On a busy machine, the first poll may time out. The test then tries again with a new client. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void firstRequestSkipsServerWithQueue(boolean isSilent) {
@@ -86,7 +84,7 @@ class LoadPollerTest {
         });
     }
 
-    /** Such a page tells of no queue, and other callers may have filled the server long ago. */
+    /** The slots endpoint reports no queue length, and other callers may have filled the server long ago. */
     @Test
     void concurrentFirstRequestsSkipServerWithoutFreeSlots() {
         servers.metrics.put(0, "[{\"is_processing\":true}]");
@@ -113,7 +111,7 @@ class LoadPollerTest {
         await().atMost(PATIENCE).until(() -> Chat.ask(ai, "hello").equals(home));
     }
 
-    /** Some servers have a thread for each connection, and all may be busy. */
+    /** Some servers use one thread per connection, and all threads may be busy. */
     @Test
     void requestsDoNotWaitForUnresponsiveMetricsEndpoint() {
         Chat.ask(ai, "hello");

@@ -1,6 +1,9 @@
 package io.rollcall.ai;
 
-/** How a server answers with its number, in the format that the path of the question asks for. */
+/**
+ * The response formats of the fake model servers. The request path selects the format, and each response contains the
+ * server's number.
+ */
 enum ModelFormat {
     OPENAI {
         @Override
@@ -74,15 +77,15 @@ enum ModelFormat {
         return path.endsWith("/messages") ? ANTHROPIC : OPENAI;
     }
 
-    /** A whole answer. */
+    /** Returns a complete response. */
     abstract String answer(int number);
 
-    /** The first events of a stream. */
+    /** Returns the first events of a stream. */
     abstract String begin(int number);
 
-    /** One more event. */
+    /** Returns one further event. */
     abstract String more(int number);
 
-    /** The last events of a stream. */
+    /** Returns the last events of a stream. */
     abstract String end();
 }

@@ -28,15 +28,16 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Servers of one model, in the formats of OpenAI and Anthropic. Each has a few places and refuses further questions.
- * They answer with their number; a stream begins at once and ends with {@link #finish}.
+ * Fake model servers that speak the OpenAI and Anthropic formats. Each server has a few slots and rejects requests when
+ * they are full. A server responds with its number. A stream starts immediately and ends when {@link #finish} is
+ * called.
  */
 public final class ModelServers implements AutoCloseable {
     static final int PLACES = 2;
-    /** A failure without a status: the connection ends before a byte of an answer. */
+    /** A failure in which the connection closes before the first byte of the response. */
     public static final int CRASH = 0;
 
-    /** A question that a server got. */
+    /** A request that a server received. */
     public record Question(int server, Headers headers, String body) {
 
         String header(String name) {
@@ -45,32 +46,32 @@ public final class ModelServers implements AutoCloseable {
     }
 
     public final List<Question> questions = new CopyOnWriteArrayList<>();
-    /** How the next questions fail: by a status or {@link #CRASH}. */
+    /** The failures of the next requests, each a status or {@link #CRASH}. */
     public final Queue<Integer> failures = new ConcurrentLinkedQueue<>();
-    /** How many of the next streams end with their connection, after their first bytes. */
+    /** The number of upcoming streams whose connection closes after the first bytes. */
     public final AtomicInteger breaks = new AtomicInteger();
-    /** Released when an endless answer finds nobody who reads it. */
+    /** Released when the client of an endless response disconnects. */
     public final Semaphore abandoned = new Semaphore(0);
 
-    /** How many questions a server answers at once. */
+    /** The number of concurrent requests that a server accepts. */
     public volatile int places = PLACES;
 
-    /** The header of refusals. */
+    /** The {@code Retry-After} header of rejections. */
     volatile @Nullable String retryAfter;
-    /** Whether answers begin only after {@link #finish}. */
+    /** Whether responses start only after {@link #finish}. */
     volatile boolean late;
-    /** Whether the headers of late answers are sent at once, as by vLLM. */
+    /** Whether the headers of a late response are sent immediately, as vLLM does. */
     volatile boolean headersFirst;
-    /** Whether answers never end. */
+    /** Whether responses never end. */
     public volatile boolean endless;
-    /** The server that takes questions and says nothing. */
+    /** The number of the server that accepts requests but never responds. */
     volatile int silent = -1;
 
-    /** What each server says of its load, by its number: a list at {@code /slots}, other text at {@code /metrics}. */
+    /** The load report of each server. A JSON array is served at {@code /slots}, and other text at {@code /metrics}. */
     final Map<Integer, String> metrics = new ConcurrentHashMap<>();
-    /** The servers whose pages never come. */
+    /** The servers whose metrics endpoints never respond. */
     final Set<Integer> silentPages = ConcurrentHashMap.newKeySet();
-    /** The requests for them. */
+    /** The requests to the metrics endpoints. */
     final List<Question> pages = new CopyOnWriteArrayList<>();
 
     private final CountDownLatch finished = new CountDownLatch(1);
@@ -103,7 +104,7 @@ public final class ModelServers implements AutoCloseable {
         servers.add(server);
     }
 
-    /** A list of these servers as the service "llama", with the policy for models. */
+    /** Returns a Rollcall that knows these servers as the service "llama" and uses the policy for models. */
     Rollcall connect() {
         return Rollcall.builder()
                 .registry(registry())
@@ -117,12 +118,12 @@ public final class ModelServers implements AutoCloseable {
                 .collect(Collectors.joining(",", "static:llama=", ""));
     }
 
-    /** Ends this server and its connections. */
+    /** Stops the server and closes its connections. */
     void kill(int server) {
         servers.get(server).stop(0);
     }
 
-    /** Lets all streams end. */
+    /** Completes all streams. */
     public void finish() {
         finished.countDown();
     }
@@ -166,14 +167,14 @@ public final class ModelServers implements AutoCloseable {
         }
     }
 
-    /** As FastAPI does, and so vLLM: to the address that the request names. */
+    /** Redirects to the address in the request's Host header, as FastAPI and therefore vLLM do. */
     private static void redirect(HttpExchange exchange, String path) throws IOException {
         String host = exchange.getRequestHeaders().getFirst("Host");
         exchange.getResponseHeaders().set("Location", "http://" + host + path);
         exchange.sendResponseHeaders(307, -1);
     }
 
-    /** The address of this server. */
+    /** Returns the address of the server. */
     String authority(int server) {
         return "127.0.0.1:" + servers.get(server).getAddress().getPort();
     }
@@ -192,7 +193,7 @@ public final class ModelServers implements AutoCloseable {
             await(finished);
         }
         boolean breaks = this.breaks.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
-        // A body that is shorter than its stated length ends with its connection.
+        // The connection closes because the body is shorter than its declared length.
         try (OutputStream out = begin(exchange, 200, "text/event-stream", breaks ? Long.MAX_VALUE : 0)) {
             if (late && headersFirst) {
                 await(finished);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the policy and the client for models promise, through openai-java. */
+/** Tests the policy and the client for model servers with openai-java. */
 class ModelsTest {
     private ModelServers servers;
     private Rollcall rollcall;
@@ -96,7 +96,7 @@ class ModelsTest {
         assertThat(streamsAtOnce(3 * ModelServers.PLACES)).isEqualTo(3 * ModelServers.PLACES);
     }
 
-    /** How many of {@code wanted} equal questions are answered while all before them are still being answered. */
+    /** Opens {@code wanted} concurrent streams with identical requests, and returns how many of them succeed. */
     private int streamsAtOnce(int wanted) {
         if (wanted == 0) {
             return 0;

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The servers of llama.cpp and Ollama, which do more than they are told. */
+/** Tests against real llama.cpp and Ollama servers. */
 @Tag("process")
 @Tag("slow")
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
@@ -75,7 +75,7 @@ class RealServersTest {
                 name, "ROLLCALL_MODEL_SERVERS_DIR", "model-servers", "integrations/ai/install-model-servers.sh");
     }
 
-    /** Starts three servers of llama.cpp, with two places each. */
+    /** Starts three llama.cpp servers with two slots each. */
     private void startLlamas(String... options) throws IOException {
         Path server = program("llama.cpp/bin/llama-server");
         Path model = TinyModel.write(folder.resolve("tiny.gguf"));
@@ -120,7 +120,7 @@ class RealServersTest {
         return connected;
     }
 
-    /** Asks this many different questions, each by a caller of its own, and waits for the answers. */
+    /** Sends the given number of different requests concurrently, and waits for the responses. */
     private void ask(OpenAIClient ai, int questions) {
         List<CompletableFuture<Void>> answers = IntStream.range(0, questions)
                 .mapToObj(i ->
@@ -148,7 +148,7 @@ class RealServersTest {
 
         assertPassedOver(full, ai);
         rollcall.close();
-        assertPassedOver(full, Chat.client(connect()).build()); // which knows nothing yet
+        assertPassedOver(full, Chat.client(connect()).build()); // This client has no load reports yet.
     }
 
     private void assertPassedOver(String full, OpenAIClient ai) {
@@ -159,7 +159,7 @@ class RealServersTest {
         assertThat(asked).hasSize(24).filteredOn(full::equals).hasSizeLessThan(3);
     }
 
-    /** One long answer after the other. */
+    /** Keeps a server busy with consecutive long requests. */
     private void occupy(String address) {
         String question = "{'model': 'm', 'ignore_eos': true, 'messages': [{'role': 'user', 'content': 'hello'}]}";
         Request request = new Request.Builder()
@@ -170,7 +170,7 @@ class RealServersTest {
             try {
                 DIRECT.newCall(request).execute().close();
             } catch (IOException e) {
-                // It has waited for too long, or the test is over.
+                // The request timed out, or the test has ended.
             }
         }
     }
@@ -201,7 +201,7 @@ class RealServersTest {
                 .hasSizeGreaterThan(11);
     }
 
-    /** It loads the model meanwhile, and takes no requests for other names than its own. */
+    /** Ollama loads the model during these requests, and it accepts only its own host name. */
     @Test
     void coldOllamaServesManyConcurrentRequests() throws IOException {
         String address = "127.0.0.1:" + ServerProcess.freePort();

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * A model for llama.cpp and Ollama, in the format GGUF: random weights, and a token for each letter. Its answers are
- * nonsense, but they take time, and so do prompts that are not in the cache.
+ * A tiny GGUF model for llama.cpp and Ollama, with random weights and one token per letter. Its output is meaningless,
+ * but generation and uncached prompts take measurable time.
  *
  * @see <a href="https://github.com/ggml-org/ggml/blob/master/docs/gguf.md">GGUF</a>
  */
@@ -169,7 +169,7 @@ final class TinyModel {
         weights.writeBytes(values.array());
     }
 
-    /** Answers consist of letters, until the end comes by chance. */
+    /** Limits the output to letters and the end token. */
     private static boolean isNeverSaid(int token) {
         return token != END && token < SPECIAL.size() - 1;
     }

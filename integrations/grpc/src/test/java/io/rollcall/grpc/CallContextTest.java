@@ -19,7 +19,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What routes and hash strategies read of a call. */
+/** Tests the attributes of a call that routes and hash strategies read. */
 class CallContextTest {
 
     @Test
@@ -28,8 +28,7 @@ class CallContextTest {
                 "greeter",
                 policy -> policy.route(Route.when(attribute("x-canary").is("true"))
                                 .to(version("2.x"))
-                                .strict()) // Otherwise a call leaves it if the machine is so busy that connecting is
-                        // slow.
+                                .strict()) // Otherwise a call could use a fallback if connecting is slow on a busy machine.
                         .route(Route.when(attribute(RequestContext.PATH).is("/greeter.Greeter/Greet"))
                                 .to(version("1.x")))))) {
             fleet.server("old", instance -> instance.version("1.0.0"));

@@ -95,7 +95,7 @@ class ChannelTest {
                 .contains("a not reachable (connection refused)"));
     }
 
-    /** Otherwise the first calls would try them, one after the other. */
+    /** Otherwise the first calls would try each unknown host in turn. */
     @Test
     void rollcallLearnsOfHostsThatDnsDoesNotKnowBeforeACallTriesThem() throws Exception {
         fleet.server("a");
@@ -156,7 +156,7 @@ class ChannelTest {
                         StatusRuntimeException.class,
                         failure -> assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE))
                 .hasMessageContaining("greeter")
-                .hasNoCause(); // Its stack would be in the message of a call that waited until its deadline.
+                .hasNoCause(); // The stack trace of a cause would appear in the message of a call that waited until its deadline.
         CompletableFuture<String> waiting = CompletableFuture.supplyAsync(() -> ClientCalls.blockingUnaryCall(
                 channel, GreeterServer.GREET, CallOptions.DEFAULT.withWaitForReady(), "hello"));
 

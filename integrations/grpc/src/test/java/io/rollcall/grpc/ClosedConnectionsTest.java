@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Connections that servers and callers close while the instances stay. */
+/** Tests connections that are closed while their instances stay registered. */
 class ClosedConnectionsTest {
     private final GreeterFleet fleet = new GreeterFleet();
 
@@ -59,7 +59,7 @@ class ClosedConnectionsTest {
         await().until(() -> channel.getState(false) == ConnectivityState.READY);
     }
 
-    /** An exception would end the channel for good. */
+    /** An exception would permanently break the channel. */
     @Test
     void aStrategyThatNeedsACallsKeyMayFailWithoutACall() throws Exception {
         try (GreeterFleet keyed =

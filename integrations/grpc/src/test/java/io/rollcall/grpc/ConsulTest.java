@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A changing fleet in a real registry that pushes. */
+/** Tests a changing set of instances with a real Consul server. */
 @Tag("process")
 class ConsulTest {
     private static final Duration SOON = Duration.ofSeconds(30);

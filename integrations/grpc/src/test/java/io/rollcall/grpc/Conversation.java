@@ -8,7 +8,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A stream in both directions. */
+/** A bidirectional stream. */
 record Conversation(StreamObserver<String> out, BlockingQueue<String> in) {
     static Conversation begin(Channel channel) {
         BlockingQueue<String> in = new LinkedBlockingQueue<>();

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A request's deadline passes through a service that speaks both HTTP and gRPC. */
+/** Tests deadline propagation through a service that uses both HTTP and gRPC. */
 class DeadlinesTest {
     private final GreeterFleet fleet = new GreeterFleet();
 
@@ -23,7 +23,7 @@ class DeadlinesTest {
         fleet.close();
     }
 
-    /** Answers with the deadline that calls of its handler would have. */
+    /** The deadline that the handler's outgoing calls would have. */
     private final AtomicReference<Deadline> served = new AtomicReference<>();
 
     private void serve() throws Exception {

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A registry, a caller, and the servers that a test starts; all on loopback. */
+/** A registry, a caller and the servers of a test, all on loopback addresses. */
 final class GreeterFleet implements AutoCloseable {
     final MockRegistry registry = MockRegistry.start();
     final List<String> outcomes = new CopyOnWriteArrayList<>();
@@ -40,7 +40,11 @@ final class GreeterFleet implements AutoCloseable {
         this(null, options);
     }
 
-    /** @param elsewhere the URL of another registry, or null */
+    /**
+     * Creates the fleet.
+     *
+     * @param elsewhere the URL of another registry, or null
+     */
     GreeterFleet(@Nullable URI elsewhere, Consumer<RollcallBuilder> options) {
         RollcallBuilder builder = Rollcall.builder()
                 .registry((elsewhere == null ? registry.uri() : elsewhere).toString())
@@ -61,7 +65,7 @@ final class GreeterFleet implements AutoCloseable {
         return server(name, instance -> instance);
     }
 
-    /** Starts a server, and returns when callers know it. */
+    /** Starts a server, and waits until the caller has discovered it. */
     GreeterServer server(String name, UnaryOperator<ServiceInstance.Builder> more) throws IOException {
         GreeterServer server = add(GreeterServer.start(name));
         server.register(rollcall, more);
@@ -87,7 +91,7 @@ final class GreeterFleet implements AutoCloseable {
         return channel;
     }
 
-    /** Retries by gRPC, as an application asks for them. */
+    /** Returns a service config that enables gRPC's retries. */
     static Map<String, Object> retries(String... codes) {
         Map<String, Object> policy = Map.of(
                 "maxAttempts",
@@ -103,7 +107,7 @@ final class GreeterFleet implements AutoCloseable {
         return Map.of("methodConfig", List.of(Map.of("name", List.of(Map.of()), "retryPolicy", policy)));
     }
 
-    /** Makes calls one after the other, and counts who answered. */
+    /** Makes sequential calls, and counts the responses of each server. */
     static Map<String, Integer> call(Channel channel, int times) {
         Map<String, Integer> by = new TreeMap<>();
         for (int i = 0; i < times; i++) {
@@ -112,7 +116,7 @@ final class GreeterFleet implements AutoCloseable {
         return by;
     }
 
-    /** Makes calls until each of these has answered them. On a busy machine, a connection may take long. */
+    /** Makes calls until each named server has responded. Connecting can be slow on a busy machine. */
     static void callAll(Channel channel, String... servers) {
         await().untilAsserted(() -> assertThat(call(channel, 40)).containsOnlyKeys(servers));
     }

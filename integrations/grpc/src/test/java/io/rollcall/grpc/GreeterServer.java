@@ -27,14 +27,14 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A server on a loopback port, of a service without generated classes: it greets with its name. */
+/** A gRPC server on a loopback port that responds with its name. It uses no generated classes. */
 public final class GreeterServer implements AutoCloseable {
     static final MethodDescriptor<String, String> GREET = method(MethodType.UNARY, "greeter.Greeter/Greet");
     static final MethodDescriptor<String, String> CHAT = method(MethodType.BIDI_STREAMING, "greeter.Greeter/Chat");
 
     private final Server server;
     private final int port;
-    /** What a call answers, by its request; the name if there is nothing. */
+    /** The handler for each request message. Other requests get the server's name. */
     private final ConcurrentHashMap<String, Consumer<StreamObserver<String>>> answers = new ConcurrentHashMap<>();
 
     private final String name;
@@ -59,7 +59,7 @@ public final class GreeterServer implements AutoCloseable {
         return new GreeterServer(name, builder);
     }
 
-    /** Calls with this request are answered so. */
+    /** Sets the handler for calls with the given request message. */
     GreeterServer answering(String request, Consumer<StreamObserver<String>> answer) {
         answers.put(request, answer);
         return this;
@@ -107,7 +107,7 @@ public final class GreeterServer implements AutoCloseable {
         };
     }
 
-    /** For servers that others start. */
+    /** Returns the service definition, for servers that are started elsewhere. */
     public static ServerServiceDefinition service(BiConsumer<String, StreamObserver<String>> greeting) {
         return ServerServiceDefinition.builder("greeter.Greeter")
                 .addMethod(GREET, ServerCalls.asyncUnaryCall(greeting::accept))
@@ -122,13 +122,13 @@ public final class GreeterServer implements AutoCloseable {
         return ClientCalls.blockingUnaryCall(channel, GREET, CallOptions.DEFAULT, request);
     }
 
-    /** Another process on the port of this one, which is closed. */
+    /** Starts a new server on the port of this closed server. */
     GreeterServer again(String other) throws IOException {
         Objects.requireNonNull(held).close();
         return start(other, ServerBuilder.forPort(port));
     }
 
-    /** As a process that is killed: its calls end, and nothing listens any more. Its port stays reserved. */
+    /** Simulates a killed process. Running calls fail and the server stops listening, but its port stays reserved. */
     @Override
     public void close() {
         if (held != null) {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How a call ends for its caller, and what that says of the instance: the table in docs/integrations/grpc.md. */
+/** Tests the table in docs/integrations/grpc.md that maps call results to outcomes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OutcomesTest {
     private static final Metadata.Key<String> PUSHBACK =
@@ -159,7 +159,7 @@ class OutcomesTest {
         });
     }
 
-    /** On a busy machine, the deadlines of some pass before they are sent. */
+    /** On a busy machine, some calls exceed their deadline before they are sent. */
     private void expectOfLateCalls(String outcome, ThrowingCallable call) {
         await().untilAsserted(() -> {
             assertThatThrownBy(call).hasMessageContaining("DEADLINE_EXCEEDED");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class PicksTest {
 
-    /** Also if the application has grpc-services, whose health checks would copy it twice. */
+    /** This must also hold with grpc-services, whose health checks would copy the pick result twice. */
     @Test
     void eachPickOfAConnectedInstanceReturnsTheSameObject() throws Exception {
         Recording policy = new Recording();
@@ -38,7 +38,7 @@ class PicksTest {
         }
     }
 
-    /** Rollcall's policy; keeps what a channel receives of it. */
+    /** Wraps Rollcall's policy and records the pickers that the channel receives. */
     private static final class Recording extends LoadBalancerProvider {
         final List<PickResult> picks = new CopyOnWriteArrayList<>();
 

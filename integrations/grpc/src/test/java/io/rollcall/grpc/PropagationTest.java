@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A lane passes through servers that call others, here the same service once more. */
+/** Tests that a lane is propagated through a server that calls its own service again. */
 class PropagationTest {
     private final GreeterFleet fleet =
             new GreeterFleet(builder -> builder.defaultPolicy(policy -> policy.laneHeader("x-lane")));

@@ -41,7 +41,7 @@ class RetriesTest {
         }
     }
 
-    /** On a busy machine, a connection may take so long that a retry does not wait for it. */
+    /** On a busy machine, connecting may be so slow that a retry does not wait for it. */
     @Test
     void aRetryConnectsToAnotherInstance() throws Exception {
         try (GreeterFleet fleet = new GreeterFleet()) {
@@ -59,7 +59,7 @@ class RetriesTest {
         }
     }
 
-    /** A hash would choose the first one again. For the rest, see above. */
+    /** A hash strategy would choose the first instance again. */
     @Test
     void aRetryOfACallWithAKeyConnectsToAnotherInstance() throws Exception {
         try (GreeterFleet fleet =

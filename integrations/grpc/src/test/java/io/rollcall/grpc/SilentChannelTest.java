@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Connections on which nothing arrives, because a firewall has forgotten them or because the server is slow. */
+/** Tests connections that receive no data, because they are half-open or the server is slow. */
 class SilentChannelTest {
     private final GreeterFleet fleet = new GreeterFleet();
     private final AtomicInteger connections = new AtomicInteger();
@@ -115,7 +115,7 @@ class SilentChannelTest {
         assertThat(conversation.say("still there?")).isEqualTo("a");
     }
 
-    /** Each late call looks like one over a dead connection. */
+    /** Each timeout looks like a call on a half-open connection. */
     @Test
     void aServerThatIsOnlySlowGetsNoConnectionForEachLateCall() {
         for (int i = 0; i < 20; i++) {

@@ -21,7 +21,7 @@ import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a channel makes of {@code rollcall:///greeter}. */
+/** Tests how a channel resolves {@code rollcall:///greeter}. */
 class TargetTest {
     private final GreeterFleet fleet = new GreeterFleet();
     private int instances;
@@ -89,7 +89,7 @@ class TargetTest {
         assertThat(greet(fleet.channel())).isEqualTo("a");
     }
 
-    /** An instance whose own port does not speak gRPC. */
+    /** Returns an instance whose main port does not serve gRPC. */
     private ServiceInstance.Builder instance(String id) {
         return ServiceInstance.named("greeter").id(id).host("127.0.0.1").port(++instances);
     }

@@ -59,7 +59,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** As the JDK's client is used, against real servers. */
+/** Tests typical uses of the JDK's client against real servers. */
 class BalancedHttpClientTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String LARGE = "0123456789".repeat(100_000);
@@ -79,7 +79,7 @@ class BalancedHttpClientTest {
             new SdkRuntime(TimeSource.system(), Randomness.perThread(), scheduler, Runnable::run, Runnable::run),
             CallConfig.on(Thread::new).withAttempts(attempts::add));
     private final BalancedHttpClient client = BalancedHttpClient.over(clients.own());
-    /** No bound of its own ends a call. */
+    /** A client without a read timeout. */
     private final BalancedHttpClient patient = BalancedHttpClient.over(
             clients.own().newBuilder().readTimeout(Duration.ofMinutes(2)).build());
 
@@ -168,7 +168,7 @@ class BalancedHttpClientTest {
             @Override
             public void execute(Runnable task) {
                 if (tasks.incrementAndGet() == 2) {
-                    task.run(); // The call is the first task, the body's value the second: it is made at once.
+                    task.run(); // The first task is the call. The second task obtains the body's value, and it runs immediately.
                 } else {
                     super.execute(task);
                 }

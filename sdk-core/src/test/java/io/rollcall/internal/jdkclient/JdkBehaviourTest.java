@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Documented behaviours of the JDK's client through the balanced one: the table of docs/guides/calls.md. */
+/** Tests that the balanced client keeps the documented behavior of the JDK's client. */
 class JdkBehaviourTest {
     @TempDir
     Path directory = Path.of("");

@@ -1,4 +1,4 @@
-/** Balanced calls on real sockets. */
+/** Tests of the balanced JDK client on real sockets. */
 @NullMarked
 package io.rollcall.internal.jdkclient;
 

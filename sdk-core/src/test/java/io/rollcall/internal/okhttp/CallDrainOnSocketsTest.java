@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Which open responses a process that ends waits for. */
+/** Tests which open responses shutdown waits for. */
 class CallDrainOnSocketsTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

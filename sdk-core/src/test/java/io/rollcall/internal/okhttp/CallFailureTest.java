@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a failed call reports beyond the cases that all clients share. */
+/** Tests the client-specific details that a failed call reports. */
 class CallFailureTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

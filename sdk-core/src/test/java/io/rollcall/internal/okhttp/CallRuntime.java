@@ -9,7 +9,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 
-/** What balanced calls run on, in tests. */
+/** The runtimes and the configuration for tests of balanced calls. */
 public final class CallRuntime {
     private static final ThreadFactory DAEMONS = task -> {
         Thread thread = new Thread(task, "test-http");
@@ -20,17 +20,20 @@ public final class CallRuntime {
 
     private CallRuntime() {}
 
-    /** This machine's time. */
+    /** Returns a runtime that uses the system clock. */
     public static SdkRuntime real() {
         return new SdkRuntime(TimeSource.system(), Randomness.perThread(), SCHEDULER, Runnable::run, Runnable::run);
     }
 
-    /** Timeouts, hedges and waits come when {@code time} is moved; bytes come when they come. */
+    /**
+     * Returns a runtime whose timeouts, hedges and delays fire when {@code time} advances. Network I/O runs in real
+     * time.
+     */
     public static SdkRuntime virtual(VirtualScheduler time) {
         return new SdkRuntime(time, Randomness.seeded(7), time, Runnable::run, Runnable::run);
     }
 
-    /** Without listener and circuit breakers. */
+    /** Returns a configuration without a listener or circuit breakers. */
     public static CallConfig config() {
         return CallConfig.on(DAEMONS);
     }

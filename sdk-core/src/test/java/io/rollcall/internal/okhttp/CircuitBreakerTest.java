@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The circuit breaker before each instance, where there is one. */
+/** Tests the optional circuit breaker of each instance. */
 class CircuitBreakerTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final CircuitBreakerConfig TWO_OF_TWO = CircuitBreakerConfig.custom()
@@ -65,7 +65,7 @@ class CircuitBreakerTest {
         get();
         get();
 
-        users.balancer.setPolicy(users.balancer.policy()); // also takes the ejection's plan over again
+        users.balancer.setPolicy(users.balancer.policy()); // This also lets the balancer apply the ejection.
         time.advance(Duration.ofSeconds(9));
         users.balancer.tick();
 

@@ -27,10 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** New instances are connected to before their first call. */
+/** Tests that connections to new instances are opened before their first call. */
 class EarlyConnectionsTest {
     private static final Duration SOON = Duration.ofSeconds(60);
-    /** The longest delay. */
+    /** The maximum delay before connecting. */
     private static final Duration LATER = Duration.ofSeconds(5);
 
     private final VirtualScheduler time = new VirtualScheduler();

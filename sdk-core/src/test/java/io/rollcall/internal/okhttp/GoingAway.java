@@ -8,15 +8,15 @@ import java.net.Socket;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * An HTTP/2 server that takes no request: it answers the first with GOAWAY, as one that it has not begun.
+ * An HTTP/2 server that responds to the first request with GOAWAY, which marks the request as unprocessed.
  *
- * <p><b>Concurrency.</b> One thread serves one connection.
+ * <p><em>Concurrency:</em> one thread serves one connection.
  */
 final class GoingAway implements AutoCloseable {
     private static final int PREFACE = 24;
     private static final int HEADERS = 1;
     private static final byte[] SETTINGS = {0, 0, 0, 4, 0, 0, 0, 0, 0};
-    /** Last stream begun: 0. Error: none. */
+    /** A GOAWAY frame with last stream ID 0 and no error. */
     private static final byte[] GO_AWAY = {0, 0, 8, 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0};
 
     private final ServerSocket server;

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** HTTP/2: many calls share a connection, and a server may say what it has not begun. */
+/** Tests HTTP/2, where calls share a connection and a server can report unprocessed requests. */
 class Http2Test {
     private static final int REFUSED_STREAM = 7;
     private static final int INTERNAL_ERROR = 2;
@@ -275,7 +275,10 @@ class Http2Test {
         return server;
     }
 
-    /** Once the body has arrived: the server answers what comes after the end of a stream with another end. */
+    /**
+     * Resets the stream after the body has arrived. Data after an earlier reset would make the server send a second
+     * reset.
+     */
     private static MockResponse closing(int code) {
         return new MockResponse.Builder()
                 .onResponseStart(new SocketEffect.CloseStream(code))
@@ -302,7 +305,7 @@ class Http2Test {
         }
     }
 
-    /** The server looks at a response before it takes it: the next request must not come in between. */
+    /** The server peeks at a response before it takes it, and the next request must not arrive in between. */
     private static final class Dispatched extends QueueDispatcher {
         private final AtomicInteger count = new AtomicInteger();
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Balanced calls among the other things that an OkHttp client does. */
+/** Tests balanced calls together with interceptors and other OkHttp features. */
 class InterceptorsTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

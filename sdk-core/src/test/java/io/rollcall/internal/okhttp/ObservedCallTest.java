@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What observers learn of calls of the OkHttp client, and do to them. */
+/** Tests observers of calls through the OkHttp client. */
 class ObservedCallTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

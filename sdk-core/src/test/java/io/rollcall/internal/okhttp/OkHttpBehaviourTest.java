@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** OkHttp's public behaviours through a balanced client, beside those of a plain one: the table of docs/guides/calls.md. */
+/** Compares the documented behavior of a plain OkHttp client with that of a balanced client. */
 class OkHttpBehaviourTest {
     @TempDir
     Path directory = Path.of("");
@@ -286,7 +286,10 @@ class OkHttpBehaviourTest {
                 .hasMessageContaining("base.socketFactory");
     }
 
-    /** What a plain client like {@code base} gets from {@code instance}, and a balanced one from the service. */
+    /**
+     * Returns the body that the plain client gets from {@code instance}, and the body that a balanced client gets from
+     * the service.
+     */
     private List<String> bodies(OkHttpClient base, HttpInstance instance) throws IOException {
         return List.of(text(base, url(instance)), text(users.clients.like(base), "http://users/"));
     }

@@ -42,7 +42,7 @@ class ReportedLoadTest {
         }
     }
 
-    /** Such as vLLM and Triton, which only tell who asks. */
+    /** Servers such as vLLM and Triton report their load only on request. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void requestsLoadReportsIfPolicyUsesThem(boolean counts) throws IOException {

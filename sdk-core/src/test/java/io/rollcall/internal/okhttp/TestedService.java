@@ -37,9 +37,9 @@ import okhttp3.RequestBody;
 import okhttp3.Response;
 import okio.BufferedSink;
 
-/** A service {@code users} whose instances are tried in the order in which they were started, and a client for it. */
+/** A {@code users} service and a client for it. The instances are tried in the order in which they were started. */
 public final class TestedService implements AutoCloseable {
-    /** Not the common pool, which may have one thread only. */
+    /** Starts a thread per task, because the common pool may have only one thread. */
     public static final Executor OWN_THREAD = task -> new Thread(task).start();
 
     public final List<Outcome> outcomes = new CopyOnWriteArrayList<>();
@@ -56,7 +56,7 @@ public final class TestedService implements AutoCloseable {
         balancer = LoadBalancer.builder("users")
                 .policy(policy)
                 .clock(runtime.time())
-                .randomness(() -> 0) // The next one to try is the first of those left.
+                .randomness(() -> 0) // The strategy always picks the first remaining instance.
                 .listener(new Recording())
                 .build();
         clients = new BalancedClients(
@@ -85,18 +85,18 @@ public final class TestedService implements AutoCloseable {
         return instance;
     }
 
-    /** Answers its id. */
+    /** Starts an instance that responds with its ID. */
     public HttpInstance start() {
         String id = "u-" + (running.size() + 1);
         return start(exchange -> HttpInstance.answer(exchange, 200, id));
     }
 
-    /** Answers what was enqueued. */
+    /** Starts an instance that sends the responses enqueued in {@code server}. */
     public MockWebServer start(MockWebServer server) throws IOException {
         return start(server, false);
     }
 
-    /** The same over TLS. */
+    /** Starts a TLS instance that sends the responses enqueued in {@code server}. */
     public MockWebServer startSecure(MockWebServer server) throws IOException {
         return start(server, true);
     }
@@ -114,7 +114,7 @@ public final class TestedService implements AutoCloseable {
         return server;
     }
 
-    /** Answers a status. */
+    /** Starts an instance that responds with the given status. */
     public HttpInstance start(int status, String... header) {
         return start(exchange -> {
             if (header.length > 0) {
@@ -124,7 +124,7 @@ public final class TestedService implements AutoCloseable {
         });
     }
 
-    /** Answers nothing until the test is over. */
+    /** Starts an instance that does not respond until the test ends. */
     public HttpInstance startHanging() {
         return start(exchange -> hang());
     }
@@ -142,7 +142,7 @@ public final class TestedService implements AutoCloseable {
         balancer.update(List.copyOf(offered));
     }
 
-    /** The own client, but patient: no read timeout does what a test wants to see done by another. */
+    /** Returns the built-in client with a read timeout that is too long to interfere with the timeout under test. */
     public OkHttpClient client() {
         return clients.own().newBuilder().readTimeout(Duration.ofMinutes(2)).build();
     }
@@ -172,7 +172,7 @@ public final class TestedService implements AutoCloseable {
         }
     }
 
-    /** Status and body of a GET that runs on another thread. */
+    /** Sends a GET on another thread, and returns its status and body. */
     public CompletableFuture<String> getMeanwhile() {
         return getMeanwhile(client());
     }
@@ -234,7 +234,7 @@ public final class TestedService implements AutoCloseable {
         }
     }
 
-    /** A body that can be written once. */
+    /** A request body that can be written only once. */
     public static final class OneShot extends RequestBody {
         @Override
         public MediaType contentType() {

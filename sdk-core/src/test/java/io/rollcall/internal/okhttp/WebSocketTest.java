@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code client.newWebSocket} to a service. */
+/** Tests {@code client.newWebSocket} with a service. */
 class WebSocketTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

@@ -9,12 +9,12 @@ import okhttp3.WebSocket;
 import okhttp3.WebSocketListener;
 import org.jspecify.annotations.Nullable;
 
-/** The two sides of a WebSocket, in tests. */
+/** The server side and the client side of a test WebSocket. */
 final class WebSockets {
 
     private WebSockets() {}
 
-    /** An instance that sends back what it receives. */
+    /** Returns a server that echoes each message. */
     static MockWebServer echoing() {
         MockWebServer server = new MockWebServer();
         server.enqueue(upgrade());
@@ -37,7 +37,7 @@ final class WebSockets {
                 .build();
     }
 
-    /** What the caller receives. */
+    /** Records what the client receives. */
     static final class Recording extends WebSocketListener {
         final List<String> all = new CopyOnWriteArrayList<>();
 

@@ -62,7 +62,7 @@ class SpringAiTest {
         });
     }
 
-    /** Only that: Spring AI needs an older anthropic-java than the one that the other tests call. */
+    /** Checks only the customizer, because Spring AI needs an older anthropic-java than the other tests use. */
     @Test
     void anthropicsClientIsCustomizedToo() {
         application.run(context -> assertThat(context)

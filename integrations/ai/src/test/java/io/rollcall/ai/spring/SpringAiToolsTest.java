@@ -35,7 +35,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** Spring AI's MCP client, whose connections name services. */
+/** Tests Spring AI's MCP client with connections to services. */
 class SpringAiToolsTest {
     private static final Duration SOON = Duration.ofMinutes(1);
 
@@ -198,7 +198,7 @@ class SpringAiToolsTest {
         });
     }
 
-    /** Many are valid for five minutes, and a session for days. */
+    /** Tokens often expire after five minutes, whereas a session can last for days. */
     @Test
     void movedSessionUsesLatestToken() throws IOException {
         start("inventory", "book");
@@ -268,7 +268,7 @@ class SpringAiToolsTest {
                         .hasSameClassAs(SyncMcpToolCallbackProvider.builder().build()));
     }
 
-    /** As with Spring AI 1.1, which has no such customizers. */
+    /** Spring AI 1.1 does not have these customizers. */
     @Test
     void withoutTheMcpClientTheApplicationStartsAsBefore() {
         new ApplicationContextRunner()

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** An instance of a service with tools: the protocol MCP, with sessions. Each tool answers with the instance's id. */
+/** A fake MCP server with sessions. Each tool returns the instance ID. */
 final class ToolServer implements AutoCloseable {
     private static final Pattern MESSAGE = Pattern.compile("\"method\":\"([^\"]*)\"(?:,\"id\":\"([^\"]*)\")?");
 
@@ -30,13 +30,13 @@ final class ToolServer implements AutoCloseable {
     final Set<String> sessions = ConcurrentHashMap.newKeySet();
     final AtomicInteger calls = new AtomicInteger();
 
-    /** Who has begun a session: the header {@code Authorization}, or null. */
+    /** The {@code Authorization} header of the request that started a session, or null. */
     volatile @Nullable String client;
-    /** What it answers instead of its list of tools, or null. */
+    /** The response to send instead of the tool list, or null. */
     volatile @Nullable String list;
-    /** Whether it says nothing. */
+    /** Whether the server never responds. */
     volatile boolean silent;
-    /** Runs before a call is answered. */
+    /** Runs before the server responds to a tool call. */
     volatile Runnable onCall = () -> {};
 
     private final MockRegistry registry;
@@ -60,7 +60,7 @@ final class ToolServer implements AutoCloseable {
         id = service + "-" + server.getAddress().getPort();
     }
 
-    /** Starts and registers one. */
+    /** Starts and registers a server. */
     static ToolServer start(MockRegistry registry, String service, String... tools) throws IOException {
         ToolServer started = new ToolServer(registry, service, List.of(tools));
         registry.register(RegistrationRequest.of(
@@ -76,7 +76,7 @@ final class ToolServer implements AutoCloseable {
         if (silent) {
             hold();
         } else if (!exchange.getRequestHeaders().getFirst("Host").startsWith("127.0.0.1:")) {
-            exchange.sendResponseHeaders(403, -1); // As servers on loopback do, by the SDKs for TypeScript and Python.
+            exchange.sendResponseHeaders(403, -1); // Servers built with the TypeScript and Python SDKs do this on loopback addresses.
         } else if (session != null && !sessions.contains(session)) {
             exchange.sendResponseHeaders(404, -1);
         } else {
@@ -124,7 +124,7 @@ final class ToolServer implements AutoCloseable {
                 calls.incrementAndGet();
                 onCall.run();
                 if (!sessions.contains(exchange.getRequestHeaders().getFirst("Mcp-Session-Id"))) {
-                    throw new IOException("Its session has ended."); // So do the SDKs for TypeScript and Python.
+                    throw new IOException("Its session has ended."); // The TypeScript and Python SDKs do the same.
                 }
                 yield "{\"content\":[{\"type\":\"text\",\"text\":\"" + id + "\"}]}";
             }
@@ -142,7 +142,7 @@ final class ToolServer implements AutoCloseable {
                 .collect(Collectors.joining(",", "{\"tools\":[", "]}"));
     }
 
-    /** Ends without a word to the registry. */
+    /** Stops the server without deregistering it. */
     void kill() {
         closed.countDown();
         server.stop(0);

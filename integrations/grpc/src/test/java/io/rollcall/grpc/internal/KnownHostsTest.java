@@ -41,7 +41,7 @@ class KnownHostsTest {
         assertThat(hosts.of("a.test")).contains(addresses("10.0.0.2"));
     }
 
-    /** Otherwise each look-up would replace a connection. */
+    /** Otherwise each lookup would replace a connection. */
     @Test
     void ignoresReorderedAddresses() throws Exception {
         dns.put("a.test", addresses("10.0.0.1", "10.0.0.2"));
@@ -93,7 +93,7 @@ class KnownHostsTest {
         }
         hosts.lookUp(many);
         lookups.remove().run();
-        lookups.clear(); // DNS does not answer for the others.
+        lookups.clear(); // DNS does not respond for the other hosts.
 
         dns.put("a.test", addresses("10.0.0.2"));
         hosts.lookUp(many);
@@ -108,7 +108,7 @@ class KnownHostsTest {
 
         assertThat(hosts.of("10.0.0.1")).contains(addresses("10.0.0.1"));
         assertThat(hosts.of("::1")).contains(addresses("::1"));
-        assertThat(hosts.of("255.0.0.256")).isEmpty(); // Java asks DNS for it.
+        assertThat(hosts.of("255.0.0.256")).isEmpty(); // Java resolves this name through DNS.
         assertThat(lookups).hasSize(2);
     }
 

@@ -51,7 +51,7 @@ class LoadInTrailersTest {
             .clock(time)
             .build();
 
-    @SuppressWarnings("NullAway") // It neither breaks nor falls silent.
+    @SuppressWarnings("NullAway") // A connection that stays healthy.
     private final Connection connection = new Connection(
             null,
             null,
@@ -59,7 +59,7 @@ class LoadInTrailersTest {
             null,
             new EquivalentAddressGroup(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1)));
 
-    /** Each instance says that it served 30 calls in the last second, the large one with a quarter of its capacity. */
+    /** Each instance reports 30 calls in the last second. The large instance reports 25% utilization. */
     @Test
     void anInstanceWithMoreCapacityGetsMoreCalls() {
         balancer.update(List.of(instance("small", 1), instance("large", 2)));
@@ -91,7 +91,7 @@ class LoadInTrailersTest {
         return calls;
     }
 
-    /** An OrcaLoadReport with rps_fractional, its field 6, and application_utilization, its field 9. */
+    /** Encodes an OrcaLoadReport with rps_fractional (field 6) and application_utilization (field 9). */
     private static byte[] message(double callsPerSecond, double utilization) {
         return ByteBuffer.allocate(18)
                 .order(ByteOrder.LITTLE_ENDIAN)

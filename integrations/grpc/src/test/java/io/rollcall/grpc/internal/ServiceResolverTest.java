@@ -29,7 +29,7 @@ class ServiceResolverTest {
     private final MockRegistry registry = MockRegistry.start();
     private final Rollcall rollcall = Rollcall.connect(registry.uri());
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    /** How many instances each answer had, or its error. */
+    /** The number of instances in each resolution result, or its error. */
     private final List<Object> told = new CopyOnWriteArrayList<>();
 
     @AfterEach
@@ -68,7 +68,7 @@ class ServiceResolverTest {
         await().untilAsserted(() -> assertThat(told).last().isEqualTo(0));
     }
 
-    /** Rollcall would choose none of them, but gRPC's own policies would call what they are told. */
+    /** Rollcall would skip these instances, but gRPC's built-in policies call every address that they receive. */
     @Test
     void publishesOnlyInstancesThatAcceptCalls() {
         register("10.0.0.1");
@@ -105,7 +105,7 @@ class ServiceResolverTest {
                 .startsWith("The instances of greeter are not known: " + registry.uri()));
     }
 
-    /** gRPC ends it for a channel that is closed, and for one that nobody has used for half an hour. */
+    /** gRPC shuts down the resolver when the channel is closed or has been idle for 30 minutes. */
     @Test
     void releasesResourcesOfClosedChannel() throws Exception {
         register("10.0.0.1");

@@ -33,7 +33,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.grpc.client.GrpcChannelFactory;
 import org.springframework.grpc.server.GlobalServerInterceptor;
 
-/** An application that serves gRPC and no HTTP, and calls itself through the registry. */
+/** Tests a gRPC-only application that calls itself through the registry. */
 @SpringBootTest(
         properties = {
             "spring.application.name=greeter",
@@ -42,8 +42,7 @@ import org.springframework.grpc.server.GlobalServerInterceptor;
             "spring.grpc.client.channel.greeter.target=rollcall:///greeter",
             "spring.grpc.client.channel.greeter.default.deadline=5m",
             "spring.grpc.client.channel.greeter.service-config.method[0].name[0].service=greeter.Greeter",
-            "spring.grpc.client.channel.greeter.service-config.method[0].wait-for-ready=true", // until it has
-            // registered
+            "spring.grpc.client.channel.greeter.service-config.method[0].wait-for-ready=true", // Retry until the application has registered.
             "spring.grpc.client.channel.greeter.service-config.method[0].retry.max-attempts=3",
             "spring.grpc.client.channel.greeter.service-config.method[0].retry.initial-backoff=10ms",
             "spring.grpc.client.channel.greeter.service-config.method[0].retry.max-backoff=10ms",
@@ -102,7 +101,7 @@ class GreeterApplicationTest {
 
     @Test
     void theLaneOfTheRequestBeingServedTravelsInTheMetadata(@Autowired List<Metadata> received) {
-        // HTTP has names that gRPC does not permit.
+        // HTTP allows header names that gRPC does not.
         PropagatedHeaders served = new PropagatedHeaders(Map.of("x-lane", "pr-417", "x!team", "a", "x-raw-bin", "b"));
         try (PropagatedHeaders.Scope scope = served.open()) {
             GreeterServer.greet(channels.createChannel("greeter"));
@@ -118,7 +117,7 @@ class GreeterApplicationTest {
     @SpringBootConfiguration
     @EnableAutoConfiguration
     static class Greeter {
-        /** How many of the next calls fail. */
+        /** The number of upcoming calls that fail. */
         @Bean
         AtomicInteger failures() {
             return new AtomicInteger();

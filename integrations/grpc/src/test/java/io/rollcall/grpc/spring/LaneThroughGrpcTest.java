@@ -23,7 +23,7 @@ import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
-/** An application that serves HTTP and gRPC, and calls itself as a service: from HTTP to gRPC, again, and back. */
+/** Tests an application that calls itself from HTTP to gRPC, to gRPC again, and back to HTTP. */
 @SpringBootTest(
         webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
         properties = {

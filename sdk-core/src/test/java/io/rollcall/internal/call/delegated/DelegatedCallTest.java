@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A call whose attempts another client makes. */
+/** Tests calls whose attempts are sent by the application's own client. */
 class DelegatedCallTest extends DelegatedCalls {
     @Test
     void failureListsTheAttemptsAndWhyThereIsNoOther() throws IOException {

@@ -32,7 +32,7 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Calls of a service with three instances, whose attempts a test makes, on virtual time. */
+/** A fixture with a service of three instances on virtual time. The test sends the attempts itself. */
 abstract class DelegatedCalls {
     static final int UNUSED_PORT = 1;
     static final IOException REFUSED = new ConnectException("Connection refused");
@@ -58,17 +58,17 @@ abstract class DelegatedCalls {
         return attempt;
     }
 
-    /** The attempt after {@code ended}, which has a result. */
+    /** Returns the attempt that follows the completed attempt {@code ended}. */
     static DelegatedAttempt next(DelegatedCall call, DelegatedAttempt ended) {
         return call.begin(selected(call.next(ended)), Kind.RETRY);
     }
 
-    /** The instance of the next attempt. */
+    /** Returns the selection for the next attempt. */
     static Selection selected(RetryDecision decision) {
         return Objects.requireNonNull(decision.next(), "there is no other attempt");
     }
 
-    /** Why the call failed with {@code last}. */
+    /** Returns the exception of a call whose final attempt is {@code last}. */
     static @Nullable Throwable failure(DelegatedCall call, DelegatedAttempt last) {
         RetryDecision decision = call.next(last);
         assertThat(decision.next()).isNull();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Which attempts follow another. */
+/** Tests which attempts are retried. */
 class DelegatedRetriesTest extends DelegatedCalls {
     @Test
     void failedConnectionIsTriedAtEachOtherInstance() throws IOException {

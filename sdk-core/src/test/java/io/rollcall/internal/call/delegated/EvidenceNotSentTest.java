@@ -23,7 +23,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A client that follows redirects fails alike whether the instance or the redirect's target is unreachable. */
+/**
+ * A client that follows redirects throws the same exception for an unreachable instance and an unreachable redirect
+ * target.
+ */
 class EvidenceNotSentTest extends DelegatedCalls {
     private final ServerSocket listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final AtomicInteger sent = new AtomicInteger();

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** A call whose client does not block. */
+/** Tests calls through a non-blocking client. */
 class PendingCallTest extends DelegatedCalls {
     private final List<CompletableFuture<Object>> replies = new ArrayList<>();
 

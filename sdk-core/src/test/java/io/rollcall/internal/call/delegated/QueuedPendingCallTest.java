@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Calls of {@code callAsync} to a service whose bulkhead has one place. */
+/** Tests {@code callAsync} with a bulkhead that allows one call. */
 class QueuedPendingCallTest extends DelegatedCalls {
     private static final Bulkhead ONE = Bulkhead.defaults().withMaxConcurrentCalls(1);
 

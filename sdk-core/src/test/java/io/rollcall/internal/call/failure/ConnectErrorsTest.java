@@ -10,7 +10,7 @@ import java.net.SocketTimeoutException;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** {@code OkHttpBehaviourTest} shows that OkHttp makes its exceptions so. */
+/** Tests the classification of connect failures, using exceptions that are built like OkHttp's. */
 class ConnectErrorsTest {
 
     @Test
@@ -66,7 +66,7 @@ class ConnectErrorsTest {
                 .isFalse();
     }
 
-    /** As OkHttp throws it. */
+    /** Builds the exception as OkHttp does. */
     private static IOException failed(String cause) {
         IOException failed = new ConnectException("Failed to connect to users/10.0.0.1:80");
         failed.initCause(new ConnectException(cause));

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** How long a process that ends waits for its own calls. */
+/** Tests how long shutdown waits for outgoing calls. */
 class CallDrainTest {
     private final VirtualScheduler time = new VirtualScheduler();
     private final CallEnvironment calls = CallEnvironment.of(
@@ -40,7 +40,7 @@ class CallDrainTest {
         outgoing.answered();
         time.advance(ofMillis(150));
         outgoing.begun();
-        outgoing.answered(); // Between two checks.
+        outgoing.answered(); // This falls between two checks.
         time.advance(ofMillis(180));
         assertThat(over).isNotDone();
 

@@ -276,7 +276,7 @@ class BalancedCallTest {
         return clients.own().newCall(request.build()).execute();
     }
 
-    /** A body that can be written once. */
+    /** A request body that can be written only once. */
     private static final class OneShot extends RequestBody {
         @Override
         public MediaType contentType() {

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the caller's own code throws during a call. */
+/** Tests exceptions that the caller's code throws during a call. */
 class CallersOwnFailureTest {
     private static final int CALLS = 6;
     private static final IOException OWN = new FileNotFoundException("orders.csv");
@@ -134,7 +134,7 @@ class CallersOwnFailureTest {
         users = TestedService.on(CallRuntime.real(), policy);
     }
 
-    /** A file that is not there, or no longer after some bytes. */
+    /** A body whose file is missing from the start, or disappears after a few bytes. */
     private static final class Missing extends RequestBody {
         private final int bytes;
 

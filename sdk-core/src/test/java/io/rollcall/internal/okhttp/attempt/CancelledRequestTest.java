@@ -30,12 +30,15 @@ import okhttp3.Request;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A call that is cancelled while its request is written, and whose response is faster than OkHttp's look at that. */
+/**
+ * Tests a call that is cancelled while its request is written, and whose response arrives before OkHttp notices the
+ * cancellation.
+ */
 class CancelledRequestTest {
     private final MockWebServer server = new MockWebServer();
     private final AtomicLong received = new AtomicLong();
     private volatile boolean isWaiting;
-    /** Whether writing takes until the response was read, as it may on a busy machine. */
+    /** Whether the write blocks until the response has been read, as can happen on a busy machine. */
     private volatile boolean writesSlowly;
 
     @AfterEach
@@ -100,7 +103,7 @@ class CancelledRequestTest {
                         public void write(byte[] bytes, int from, int length) throws IOException {
                             long before = received.get();
                             out.write(bytes, from, length);
-                            // OkHttp's own threads acknowledge settings, which gets no response.
+                            // OkHttp's background threads acknowledge settings, and those writes get no response.
                             if (writesSlowly && Thread.currentThread().equals(caller)) {
                                 await().atMost(Duration.ofSeconds(60))
                                         .pollInSameThread()

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Requests whose body waits until the instance asks for it. */
+/** Tests requests with {@code Expect: 100-continue}. */
 class ExpectContinueTest {
     private final TestedService users = TestedService.onRealTime();
     private final ServerSocket refusing;
@@ -64,7 +64,7 @@ class ExpectContinueTest {
         assertThat(users.kinds()).containsExactly("refusing FIRST GATEWAY_ERROR", "u-1 RETRY SUCCESS");
     }
 
-    /** Answers each head with 503. */
+    /** Responds to the headers of each request with 503. */
     private void serve() {
         try {
             while (true) {
@@ -73,7 +73,7 @@ class ExpectContinueTest {
                     while (!in.readLine().isEmpty()) {}
                     socket.getOutputStream()
                             .write("HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\n\r\n".getBytes(US_ASCII));
-                    in.read(); // until the client closes
+                    in.read(); // Read until the client closes the connection.
                 }
             }
         } catch (IOException e) {

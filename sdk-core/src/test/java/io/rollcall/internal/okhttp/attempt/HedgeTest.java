@@ -34,7 +34,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A call that takes long is sent to a second instance as well. */
+/** Tests hedging, which sends a slow call to a second instance. */
 @Isolated("an exception in another thread fails the waits of all tests")
 class HedgeTest {
     private static final Duration SOON = Duration.ofSeconds(60);

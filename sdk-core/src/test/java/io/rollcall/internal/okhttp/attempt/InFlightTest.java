@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** For how long a call counts as in flight, and whether its body counts against the instance. */
+/** Tests how long a call stays in flight, and when a failed body counts against the instance. */
 class InFlightTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 
@@ -139,7 +139,7 @@ class InFlightTest {
         users.start(exchange -> {
             exchange.sendResponseHeaders(200, 1_000);
             exchange.getResponseBody().write('x');
-            exchange.getResponseBody().flush(); // or newer JDKs keep the head back
+            exchange.getResponseBody().flush(); // Otherwise newer JDKs buffer the response headers.
             HttpInstance.breakOff(exchange);
         });
         users.start();

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The outcomes that are reported to the balancer. */
+/** Tests the outcomes that are reported to the load balancer. */
 class OutcomeTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

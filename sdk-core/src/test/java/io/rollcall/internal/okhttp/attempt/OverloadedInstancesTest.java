@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What follows a response by which an instance says that it is full, or that a quota is spent. */
+/** Tests retries after an instance reports an overload or an exhausted quota. */
 class OverloadedInstancesTest {
-    /** The figures are those of requests in one moment, however long they take here. */
+    /** Virtual time makes the requests simultaneous, however long they really take. */
     private final TestedService users = TestedService.on(CallRuntime.virtual(new VirtualScheduler()), policy -> policy);
 
     @AfterEach

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** When a connection breaks that had served before, and what counts against the instance. */
+/** Tests which failures of a pooled connection count against the instance. */
 class ReusedConnectionTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Instances that shed load, and a caller that finds its way around them. */
+/** Tests calls to instances that shed load. */
 class SheddingInstancesTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final int BURST = 60;
@@ -54,7 +54,7 @@ class SheddingInstancesTest {
         assertThat(posts(BURST)).containsOnly(200);
     }
 
-    /** The statuses of so many requests, sent at once. */
+    /** Sends {@code count} concurrent requests, and returns their statuses. */
     private List<Integer> posts(int count) {
         List<CompletableFuture<Integer>> statuses =
                 Stream.generate(this::post).limit(count).toList();
@@ -76,7 +76,9 @@ class SheddingInstancesTest {
                 TestedService.OWN_THREAD);
     }
 
-    /** Works on a request until all have come; {@code places}: on so many at once. */
+    /**
+     * Returns a handler that accepts {@code places} concurrent requests and holds them until all requests have arrived.
+     */
     private static HttpHandler shedding(int places, CountDownLatch allAtOnce) {
         Semaphore free = new Semaphore(places);
         return exchange -> {

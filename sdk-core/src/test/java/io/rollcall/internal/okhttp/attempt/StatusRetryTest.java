@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What follows a response with a status that is retried. */
+/** Tests retries after a retryable status. */
 class StatusRetryTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

@@ -4,14 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.internal.okhttp.TestedService;
 import java.io.IOException;
+import java.util.logging.Logger;
+import okhttp3.OkHttpClient;
+import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** OkHttp 5 may give the connection of a response that was dropped unread to another call. */
+/** OkHttp 5 may reuse the connection of a leaked, unread response for another call. */
 class UnclosedResponseTest {
+    private static final String URL = "http://leaked-on-purpose/";
+    private static final Request REQUEST = new Request.Builder().url(URL).build();
+    private static final Logger OKHTTP_LOG = Logger.getLogger(OkHttpClient.class.getName());
+
     private final TestedService users = TestedService.onRealTime();
+
+    /** The filter stays in place, because OkHttp may report the deliberate leaks after the test has ended. */
+    @BeforeAll
+    static void hideLeakWarnings() {
+        OKHTTP_LOG.setFilter(entry -> !String.valueOf(entry.getMessage()).contains(URL));
+    }
 
     @AfterEach
     void end() {
@@ -25,11 +39,11 @@ class UnclosedResponseTest {
 
         for (int collections = 0; collections < 25; collections++) {
             for (int dropped = 0; dropped < 10; dropped++) {
-                Response ignored = users.call(TestedService.request().build());
+                Response ignored = users.call(REQUEST);
             }
             System.gc();
             for (int calls = 0; calls < 10; calls++) {
-                try (Response response = users.call(TestedService.request().build())) {
+                try (Response response = users.call(REQUEST)) {
                     assertThat(response.body().string()).isEqualTo("u-1");
                 }
             }

@@ -56,8 +56,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * An upload that has to be sent twice arrives as it was sent first, or its caller gets the first answer. Each kind of
- * body over HTTP/1.1 and HTTP/2.
+ * Tests that a retried upload either sends identical bytes or returns the first response. Each kind of body is tested
+ * over HTTP/1.1 and HTTP/2.
  */
 class UploadedBytesTest {
     private static final byte[] CONTENT = new byte[100_000];
@@ -78,7 +78,7 @@ class UploadedBytesTest {
         users.close();
     }
 
-    /** How a request comes to be sent again. */
+    /** The reason why a request is retried. */
     enum Again {
         RETRY(503),
         REDIRECT(307),
@@ -117,7 +117,7 @@ class UploadedBytesTest {
                 return written(-1, sink -> RequestBody.create(CONTENT).writeTo(sink));
             }
         },
-        /** Opened for each writing. */
+        /** The file is opened for each write. */
         OWN_FILE(true) {
             @Override
             RequestBody body() throws IOException {
@@ -147,7 +147,7 @@ class UploadedBytesTest {
                 return stream(CONTENT.length);
             }
         },
-        /** Its length is what is left of the stream. */
+        /** The body's length is the remaining length of the stream. */
         STREAM_OF_WHAT_IS_LEFT(false) {
             @Override
             RequestBody body() {
@@ -186,7 +186,7 @@ class UploadedBytesTest {
                         .build();
             }
         },
-        /** The next writing would give the next piece, which is as long. */
+        /** A second write would produce the next piece, which has the same length. */
         PIECE_OF_A_STREAM(false) {
             @Override
             RequestBody body() {
@@ -322,7 +322,7 @@ class UploadedBytesTest {
         assertThat(read.get()).isLessThan(110);
     }
 
-    /** Ends the first connection when a part of the request has arrived. */
+    /** Closes the first connection after part of the request has arrived. */
     private static void breakOff(ServerSocket server, CountDownLatch broken) {
         try (Socket socket = server.accept()) {
             socket.getInputStream().readNBytes(1_000);
@@ -398,7 +398,7 @@ class UploadedBytesTest {
         void writeTo(BufferedSink sink) throws IOException;
     }
 
-    /** A body as callers write them. */
+    /** A typical custom request body. */
     private static class Written extends RequestBody {
         private final Writer writer;
 
@@ -431,7 +431,7 @@ class UploadedBytesTest {
         return written(length, sink -> sink.writeAll(Okio.source(in)));
     }
 
-    /** As OkHttp's own recipe does it: the end of the compressed stream closes the body. */
+    /** Compresses the body as in OkHttp's gzip recipe, which closes the sink at the end. */
     private static RequestBody compressed(RequestBody body) {
         return written(-1, sink -> {
             try (BufferedSink compressing = Okio.buffer(new GzipSink(sink))) {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How long attempts, and all of them together, may take. */
+/** Tests the timeouts of attempts and of whole calls. */
 class DeadlineTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final Duration TICK = Duration.ofMillis(300);

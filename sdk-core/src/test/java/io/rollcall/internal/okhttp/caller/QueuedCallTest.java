@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Calls of a service whose bulkhead has one place, which a hanging call holds. */
+/** Tests calls to a service whose only bulkhead permit is held by a hanging call. */
 class QueuedCallTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final Bulkhead ONE = Bulkhead.defaults().withMaxConcurrentCalls(1);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Calls that are made while a request is served, whose caller waits only so long. */
+/** Tests outgoing calls that are limited by the deadline of an incoming request. */
 class ServedDeadlineTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

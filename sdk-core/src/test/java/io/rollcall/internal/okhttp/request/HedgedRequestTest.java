@@ -19,7 +19,7 @@ import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Interceptors that read the caller's thread, and a hedge that runs on another. */
+/** Tests hedges with interceptors that read thread-local state of the caller. */
 class HedgedRequestTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final Duration DELAY = Duration.ofMillis(100);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Names of services as URLs have them. */
+/** Tests how service names are recognized in URLs. */
 class NamesInUrlsTest {
     private static final Dns NO_DNS = host -> {
         throw new UnknownHostException(host + ": not in DNS");

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** An instance of {@code users} sends its callers elsewhere. */
+/** Tests redirects that an instance sends. */
 class RedirectTest {
     private final List<HttpInstance> running = new ArrayList<>();
     private final List<String> attempts = new CopyOnWriteArrayList<>();

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Routes go by what the server sees, whichever client is used. */
+/** Tests that routes match the request as the server sees it, with any client. */
 class RoutedCallTest {
     private final TestedService users = TestedService.on(
             CallRuntime.real(),

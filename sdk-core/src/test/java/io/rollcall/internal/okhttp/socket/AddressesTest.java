@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An instance whose host name has two addresses, of which the first refuses connections. */
+/** Tests an instance whose host has two addresses, the first of which refuses connections. */
 class AddressesTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

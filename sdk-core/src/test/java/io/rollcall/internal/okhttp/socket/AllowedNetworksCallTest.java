@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** An instance whose name leads to where no call may go: a server on 127.0.0.2, while 127.0.0.1 is allowed. */
+/** Tests an instance whose host resolves to 127.0.0.2 while only 127.0.0.1 is allowed. */
 class AllowedNetworksCallTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 
@@ -138,7 +138,11 @@ class AllowedNetworksCallTest {
         }
     }
 
-    /** @param port where it listens, too; 0 for any */
+    /**
+     * Offers an instance on the forbidden address.
+     *
+     * @param port the port to listen on, or 0 for any free port
+     */
     private void offerForbidden(int port) throws IOException {
         forbidden.start(InetAddress.getByName("127.0.0.2"), port);
         users.offer(instance("node.example", forbidden.getPort()));

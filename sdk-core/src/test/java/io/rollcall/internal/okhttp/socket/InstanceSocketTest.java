@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which sockets connections to instances have. */
+/** Tests the sockets of connections to instances. */
 class InstanceSocketTest {
     private final TestedService users = TestedService.onRealTime();
     private final List<Boolean> channels = new ArrayList<>();
@@ -105,7 +105,7 @@ class InstanceSocketTest {
         assertThat(arriving.unread).isZero();
     }
 
-    /** Of a connection whose own thread needs a while. */
+    /** The input of a connection whose reader thread is slow. */
     private static final class Arriving extends InputStream {
         private Runnable whileReading = () -> {};
         private int unread = 3;

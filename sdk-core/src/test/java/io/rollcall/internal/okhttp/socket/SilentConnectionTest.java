@@ -42,16 +42,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** HTTP/2 connections that a network element forgets without closing them: requests over them get no response. */
+/** Tests half-open HTTP/2 connections, on which requests get no response. */
 class SilentConnectionTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final Duration TICK = Duration.ofMillis(300);
 
-    /** Of HTTP/2, with the greatest windows. */
+    /** An HTTP/2 SETTINGS frame with the maximum window size. */
     private static final String SETTINGS = "000006040000000000" + "00047fffffff";
 
     private static final String WINDOW_UPDATE = "000004080000000000" + "7fff0000";
-    /** The response to a client's second request: OkHttp begins with the number three. */
+    /** The response to the client's second request. OkHttp's stream IDs start at 3. */
     private static final String OK_TO_THE_SECOND = "000001010500000005" + "88";
 
     private static final int DEFAULT_WINDOW = 65_535;
@@ -155,7 +155,7 @@ class SilentConnectionTest {
         assertThat(way.connections()).isEqualTo(1);
     }
 
-    /** It allows the whole body to be sent, so nothing but the full socket stops the client. */
+    /** The flow-control window allows the whole body, so only the full socket buffer blocks the client. */
     @Test
     @DisplayName("F58 an upload ends in time though the socket takes no more of it")
     void uploadThatNobodyReads() throws Exception {
@@ -244,7 +244,7 @@ class SilentConnectionTest {
         return ServiceInstance.named("users").id(id).host("127.0.0.1").port(port);
     }
 
-    /** The result of a call that ends only because time passes. */
+    /** Returns the result of a call that ends by a timeout. */
     private String late(String path) {
         time.advance(TICK);
         CompletableFuture<String> result = call(path);
@@ -255,7 +255,7 @@ class SilentConnectionTest {
         return result.join();
     }
 
-    /** The status, or the failure. */
+    /** Makes a call, and returns its status or its failure. */
     private CompletableFuture<String> call(String path) {
         return call(request(path));
     }
