@@ -84,7 +84,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Rollcall implements AutoCloseable {
     /** The time allowed for closing, in addition to the drain delay and the wait for outgoing calls. */
-    private static final Duration LONGEST_CLOSE = Duration.ofSeconds(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(Rollcall.class);
 
@@ -109,7 +109,7 @@ public final class Rollcall implements AutoCloseable {
         IncompatibleLibraryException.check(Library.toStart());
         this.threads = new SdkThreads();
         this.outgoingCallsTimeout = from.outgoingCallsTimeout;
-        this.closeBound = from.drainDelay.plus(outgoingCallsTimeout).plus(LONGEST_CLOSE);
+        this.closeBound = from.drainDelay.plus(outgoingCallsTimeout).plus(CLOSE_TIMEOUT);
         this.listeners = new Listeners(from.listeners);
         this.registries = new Registries(from, threads, listeners);
         SdkRuntime runtime =

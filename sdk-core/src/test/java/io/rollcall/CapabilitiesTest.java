@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** What users notice of a registry that can do less than others. */
 class CapabilitiesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String USERS = "static:user-service=10.0.0.1:8080,10.0.0.2:8080";
 
     @Test
@@ -48,7 +48,7 @@ class CapabilitiesTest {
                 HttpInstance instance = HttpInstance.start("user-service", "u-1");
                 Rollcall rollcall = Rollcall.connect(registry.uri())) {
             rollcall.register(instance.instance().build());
-            rollcall.service("user-service").awaitInstances(1, PATIENCE);
+            rollcall.service("user-service").awaitInstances(1, TIMEOUT);
             assertThat(rollcall.service("user-service").explain().toString()).doesNotContain("polled");
         }
     }
@@ -64,12 +64,12 @@ class CapabilitiesTest {
                 .drainDelay(Duration.ofMillis(20))
                 .probes(0)
                 .build()) {
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> send(rollcall, "GET", "/healthz/ready")
                             .equals("503 {\"ready\":false,\"reason\":\"db: refused\"}"));
 
             db[0] = Result.up();
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> send(rollcall, "GET", "/healthz/ready").equals("200 {\"ready\":true}"));
 
             assertThat(send(rollcall, "POST", "/drain")).isEqualTo("200 {\"drained\":true}");

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /** Two registries at once, over sockets: one fails, and nobody who has the other notices. */
 class SeveralRegistriesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final MockRegistry old =
             MockRegistry.builder().refreshCallers(false).start();
@@ -53,7 +53,7 @@ class SeveralRegistriesTest {
                 .registry(wayToOld.uri().toString())
                 .alsoRegisterIn(fresh.uri().toString())
                 .alsoDiscoverFrom(fresh.uri().toString())
-                .requestTimeout(PATIENCE)
+                .requestTimeout(TIMEOUT)
                 .drainDelay(Duration.ofMillis(100));
     }
 
@@ -68,19 +68,19 @@ class SeveralRegistriesTest {
                 })
                 .build()) {
             Registration registration = rollcall.register(instance.instance().build());
-            registration.awaitUp(PATIENCE);
-            await().atMost(PATIENCE)
+            registration.awaitUp(TIMEOUT);
+            await().atMost(TIMEOUT)
                     .until(() -> old.instances("user-service").size() == 1
                             && fresh.instances("user-service").size() == 1);
             assertThat(rollcall.service("user-service")
-                            .awaitInstances(1, PATIENCE)
+                            .awaitInstances(1, TIMEOUT)
                             .instances())
                     .hasSize(1);
             assertThat(rollcall.services()).containsExactly("user-service");
             assertThat(rollcall.registrations()).containsExactly(registration);
 
             registration.setStatus(InstanceStatus.DOWN);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> List.of(old, fresh).stream()
                             .allMatch(registry -> registry.instances("user-service")
                                     .get(0)
@@ -92,7 +92,7 @@ class SeveralRegistriesTest {
             assertThat(registration.state()).isEqualTo(State.CLOSED);
             assertThat(old.instances()).isEmpty();
             assertThat(fresh.instances()).isEmpty();
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(
                             () -> assertThat(states).containsExactly(State.REGISTERED, State.DRAINING, State.CLOSED));
         }
@@ -110,7 +110,7 @@ class SeveralRegistriesTest {
                         .build()) {
             registerIn(old, instance, "eu");
             registerIn(fresh, far, "us");
-            rollcall.service("user-service").awaitInstances(2, PATIENCE);
+            rollcall.service("user-service").awaitInstances(2, TIMEOUT);
             assertThat(answers(rollcall)).containsOnly("u-1");
 
             wayToOld.cut();
@@ -145,19 +145,19 @@ class SeveralRegistriesTest {
         wayToOld.stall();
         try (Rollcall rollcall = both().requestTimeout(Duration.ofSeconds(1)).build()) {
             Registration registration = rollcall.register(instance.instance().build());
-            registration.awaitUp(PATIENCE);
+            registration.awaitUp(TIMEOUT);
 
             assertThat(rollcall.service("user-service")
-                            .awaitInstances(1, PATIENCE)
+                            .awaitInstances(1, TIMEOUT)
                             .instances())
                     .hasSize(1);
             assertThat(registration.state()).isEqualTo(State.REGISTERED);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .ignoreExceptionsInstanceOf(RegistryException.class)
                     .until(() -> rollcall.services().equals(List.of("user-service")));
 
             wayToOld.heal();
-            await().atMost(PATIENCE).until(() -> old.instances("user-service").size() == 1);
+            await().atMost(TIMEOUT).until(() -> old.instances("user-service").size() == 1);
         }
     }
 
@@ -187,7 +187,7 @@ class SeveralRegistriesTest {
                 .alsoRegisterIn(fresh.uri().toString())
                 .build()) {
             assertThat(rollcall.capabilities()).contains(Capability.REGISTRATION);
-            rollcall.register(instance.instance().build()).awaitUp(PATIENCE);
+            rollcall.register(instance.instance().build()).awaitUp(TIMEOUT);
             assertThat(fresh.instances("user-service")).hasSize(1);
             assertThat(rollcall.services()).containsExactly("order-service");
         }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The contract kit's mappings as users have them: with WireMock's own extension. */
 class StubbedRegistryTest {
     /** WireMock takes seconds for its first responses on a busy machine. */
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @RegisterExtension
     static WireMockExtension registry = WireMockExtension.newInstance()
@@ -33,7 +33,7 @@ class StubbedRegistryTest {
                             .host("10.0.0.5")
                             .port(8080)
                             .build())
-                    .awaitUp(PATIENCE);
+                    .awaitUp(TIMEOUT);
         }
     }
 }

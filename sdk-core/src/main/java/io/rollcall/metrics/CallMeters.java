@@ -20,7 +20,7 @@ final class CallMeters {
 
     private static final Outcome[] OUTCOMES = Outcome.values();
     /** Limits tag cardinality, because instances can report arbitrary zone names. */
-    private static final int MOST_ZONES = 20;
+    private static final int MAX_ZONES = 20;
 
     private final MeterGroup meters;
     private final AtomicReferenceArray<@Nullable Counter> finished = new AtomicReferenceArray<>(OUTCOMES.length);
@@ -62,7 +62,7 @@ final class CallMeters {
         ZoneMeters known = zones.get(named);
         return known != null
                 ? known
-                : zones.computeIfAbsent(zones.size() < MOST_ZONES ? named : RollcallMetrics.OTHER, this::created);
+                : zones.computeIfAbsent(zones.size() < MAX_ZONES ? named : RollcallMetrics.OTHER, this::created);
     }
 
     private ZoneMeters created(String zone) {

@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RollcallMetrics implements RollcallListener, AutoCloseable {
     /** The maximum number of services that appear by name in tags. */
-    static final int MOST_SERVICES = 200;
+    static final int MAX_SERVICES = 200;
 
     static final String SERVICE = "service";
     static final String OTHER = "other";
@@ -212,7 +212,7 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
      * Returns the service name as a tag value, or {@code other} if {@code names} is full and does not contain the name.
      */
     static String named(@Nullable String service, Set<String> names) {
-        return service != null && (names.contains(service) || names.size() < MOST_SERVICES && names.add(service))
+        return service != null && (names.contains(service) || names.size() < MAX_SERVICES && names.add(service))
                 ? service
                 : OTHER;
     }

@@ -130,13 +130,13 @@ class MeterLifetimesTest {
         assertThat(meters.getMeters().stream()
                         .map(meter -> meter.getId().getTag("service"))
                         .distinct())
-                .hasSizeLessThanOrEqualTo(RollcallMetrics.MOST_SERVICES + 2)
+                .hasSizeLessThanOrEqualTo(RollcallMetrics.MAX_SERVICES + 2)
                 .contains("other");
         assertThat(meters.get("rollcall.loadbalancer.selections")
                         .tag("service", "other")
                         .counter()
                         .count())
-                .isEqualTo(1_000 - RollcallMetrics.MOST_SERVICES);
+                .isEqualTo(1_000 - RollcallMetrics.MAX_SERVICES);
     }
 
     @Test

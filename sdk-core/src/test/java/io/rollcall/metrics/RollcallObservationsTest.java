@@ -152,7 +152,7 @@ class RollcallObservationsTest {
         observe("service-0", "DELETE", 451);
 
         assertThat(calls()).extracting(context -> low(context).get("service")).contains("service-0", "other");
-        assertThat(values("service")).hasSize(RollcallMetrics.MOST_SERVICES + 1);
+        assertThat(values("service")).hasSize(RollcallMetrics.MAX_SERVICES + 1);
         assertThat(values("method")).containsExactlyInAnyOrder("_OTHER", "DELETE");
         assertThat(values("status")).contains("204", "4xx", "451").hasSizeLessThan(280);
     }

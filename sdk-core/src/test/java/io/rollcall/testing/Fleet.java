@@ -25,7 +25,7 @@ import okhttp3.Response;
  * times a second at most: for tests in which a registry fails and no call may.
  */
 public final class Fleet implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration BETWEEN_CALLS = Duration.ofMillis(20);
 
     private final String service;
@@ -84,14 +84,14 @@ public final class Fleet implements AutoCloseable {
             open.add(rollcall);
             registrations.add(rollcall.register(instance.instance().build()));
         }
-        registrations.forEach(registration -> registration.awaitUp(PATIENCE));
+        registrations.forEach(registration -> registration.awaitUp(TIMEOUT));
     }
 
     /** Calls from now on. */
     public void keepCalling() {
         Rollcall calling = caller.get().build();
         open.add(calling);
-        calling.service(service).awaitInstances(size, PATIENCE);
+        calling.service(service).awaitInstances(size, TIMEOUT);
         OkHttpClient http = calling.httpClient();
         Request request = new Request.Builder().url("http://" + service + "/").build();
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
@@ -120,7 +120,7 @@ public final class Fleet implements AutoCloseable {
     /** Waits until {@code more} calls have ended. */
     public void awaitCalls(int more) {
         int before = calls();
-        await().atMost(PATIENCE).until(() -> calls() > before + more);
+        await().atMost(TIMEOUT).until(() -> calls() > before + more);
     }
 
     /** The instances that the caller knows now. */

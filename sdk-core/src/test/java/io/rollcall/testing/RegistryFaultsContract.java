@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("process")
 public abstract class RegistryFaultsContract {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** For which callers may miss changes, and what a busy machine takes. */
     private static final Duration SILENCE = Duration.ofSeconds(30 + 5);
 
@@ -122,7 +122,7 @@ public abstract class RegistryFaultsContract {
     }
 
     private static void awaitNone(DiscoveredService service) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> service.instances().stream().noneMatch(one -> one.status() == InstanceStatus.UP));
     }
 
@@ -136,7 +136,7 @@ public abstract class RegistryFaultsContract {
         DiscoveredService closing = connected().service("closing");
         List<InstanceStatus> seen = new CopyOnWriteArrayList<>();
         Registration registration = provider.register(instance("closing", 8080));
-        closing.awaitInstances(1, PATIENCE);
+        closing.awaitInstances(1, TIMEOUT);
         closing.onChange(change -> change.after().instances().forEach(one -> seen.add(one.status())));
 
         registration.close();
@@ -144,7 +144,7 @@ public abstract class RegistryFaultsContract {
         network.cut();
 
         await().during(Duration.ofSeconds(2))
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> closing.instances().stream().noneMatch(one -> one.status() == InstanceStatus.UP));
         assertThat(registration.state()).isEqualTo(State.CLOSED);
         if (provider.capabilities().containsAll(Set.of(Capability.STATUS, Capability.PUSH))) {
@@ -159,11 +159,11 @@ public abstract class RegistryFaultsContract {
         TcpProxy network = network();
         Registration registration = opened(to(through(network)).build()).register(instance("removed", 8080));
         DiscoveredService removed = connected().service("removed");
-        removed.awaitInstances(1, PATIENCE);
+        removed.awaitInstances(1, TIMEOUT);
 
         network.refuse();
         CompletableFuture<Void> closed = CompletableFuture.runAsync(registration::close);
-        await().atMost(PATIENCE).until(() -> registration.lastError() != null);
+        await().atMost(TIMEOUT).until(() -> registration.lastError() != null);
         network.heal();
 
         closed.join();
@@ -178,15 +178,15 @@ public abstract class RegistryFaultsContract {
         Registration before = connected()
                 .register(
                         instance("changing", 8080).toBuilder().version("1.4.0").build());
-        changing.awaitInstances(1, PATIENCE);
+        changing.awaitInstances(1, TIMEOUT);
 
         before.update(change -> change.version("1.5.0"));
         before.update(change -> change.version("1.6.0"));
-        await().atMost(PATIENCE).until(() -> "1.6.0".equals(only(changing).version()));
+        await().atMost(TIMEOUT).until(() -> "1.6.0".equals(only(changing).version()));
 
         Registration after = connected().register(instance("changing", 8081));
-        await().atMost(PATIENCE).until(() -> ports(changing).equals(List.of(8081)));
-        await().atMost(PATIENCE).until(() -> before.state() == State.SUPERSEDED);
+        await().atMost(TIMEOUT).until(() -> ports(changing).equals(List.of(8081)));
+        await().atMost(TIMEOUT).until(() -> before.state() == State.SUPERSEDED);
         before.close();
 
         assertThat(after.state()).isEqualTo(State.REGISTERED);
@@ -199,14 +199,14 @@ public abstract class RegistryFaultsContract {
         ServiceInstance replica =
                 ServiceInstance.named("replicated").host("127.0.0.1").port(8080).build();
         Registration older = withFrequentHeartbeats().register(replica);
-        older.awaitUp(PATIENCE);
+        older.awaitUp(TIMEOUT);
         DiscoveredService replicated = connected().service("replicated");
-        replicated.awaitInstances(1, PATIENCE);
+        replicated.awaitInstances(1, TIMEOUT);
         Registration newer = connected().register(replica);
-        newer.awaitUp(PATIENCE);
+        newer.awaitUp(TIMEOUT);
 
-        await().atMost(PATIENCE).until(() -> !older.instance().id().equals(replica.id()));
-        older.awaitUp(PATIENCE);
+        await().atMost(TIMEOUT).until(() -> !older.instance().id().equals(replica.id()));
+        older.awaitUp(TIMEOUT);
         awaitOnly(replicated, newer);
         newer.close();
 
@@ -221,7 +221,7 @@ public abstract class RegistryFaultsContract {
         assumeTrue(connected().capabilities().contains(Capability.STATUS), "it lists only instances that are UP");
         Registration older = connected().register(instance("scaled", 8080));
         DiscoveredService scaled = connected().service("scaled");
-        scaled.awaitInstances(1, PATIENCE);
+        scaled.awaitInstances(1, TIMEOUT);
 
         connected()
                 .register(instance("scaled", 8080).toBuilder()
@@ -229,7 +229,7 @@ public abstract class RegistryFaultsContract {
                         .status(InstanceStatus.STARTING)
                         .build());
 
-        await().atMost(PATIENCE).until(() -> !scaled.snapshot().refused().isEmpty()); // Both are listed.
+        await().atMost(TIMEOUT).until(() -> !scaled.snapshot().refused().isEmpty()); // Both are listed.
         awaitOnly(scaled, older);
     }
 
@@ -239,7 +239,7 @@ public abstract class RegistryFaultsContract {
     }
 
     private static void awaitOnly(DiscoveredService service, Registration registration) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(service.instances())
                         .extracting(ServiceInstance::id, ServiceInstance::status)
                         .containsExactly(tuple(registration.instance().id(), InstanceStatus.UP)));
@@ -271,10 +271,10 @@ public abstract class RegistryFaultsContract {
             server().restartEmpty();
         }
 
-        connected().service(fleet.service()).awaitInstances(FLEET, PATIENCE);
-        await().atMost(PATIENCE).until(fleet::isRegistered);
+        connected().service(fleet.service()).awaitInstances(FLEET, TIMEOUT);
+        await().atMost(TIMEOUT).until(fleet::isRegistered);
         fleet.register(); // Callers hear of new ones again.
-        await().atMost(PATIENCE).until(() -> fleet.known() == 2 * FLEET);
+        await().atMost(TIMEOUT).until(() -> fleet.known() == 2 * FLEET);
         assertThat(fleet.failed()).as("of %d calls", fleet.calls()).isZero();
         assertThat(fleet.fewestKnown()).isEqualTo(FLEET);
     }
@@ -293,7 +293,7 @@ public abstract class RegistryFaultsContract {
                             .id("returning-" + i)
                             .build());
         }
-        returning.awaitInstances(FLEET, PATIENCE);
+        returning.awaitInstances(FLEET, TIMEOUT);
         List<Integer> known = new CopyOnWriteArrayList<>();
         returning.onChange(change -> known.add(change.after().instances().size()));
 
@@ -311,7 +311,7 @@ public abstract class RegistryFaultsContract {
 
     /** Waits until the registry lists so many, whatever callers keep beside them. */
     private static void awaitListed(DiscoveredService service, int count) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> service.instances().size() - service.retained().size() == count);
     }
 
@@ -325,14 +325,14 @@ public abstract class RegistryFaultsContract {
         Rollcall ahead = opened(to(through(network)).build());
         long future = System.currentTimeMillis() + Duration.ofHours(1).toMillis();
         ahead.register(instance("silent", 8080).toBuilder().generation(future).build());
-        silent.awaitInstances(1, PATIENCE);
+        silent.awaitInstances(1, TIMEOUT);
 
         network.stall();
         awaitNone(silent);
         Registration successor = connected().register(instance("silent", 8081));
 
-        successor.awaitUp(PATIENCE);
-        await().atMost(PATIENCE).until(() -> ports(silent).equals(List.of(8081)));
+        successor.awaitUp(TIMEOUT);
+        await().atMost(TIMEOUT).until(() -> ports(silent).equals(List.of(8081)));
         network.refuse(); // It stays dead.
     }
 
@@ -347,12 +347,12 @@ public abstract class RegistryFaultsContract {
         fleet.keepCalling();
 
         network.stall();
-        await().atMost(PATIENCE).until(() -> !fleet.isRegistered());
+        await().atMost(TIMEOUT).until(() -> !fleet.isRegistered());
         fleet.awaitCalls(100);
         network.heal();
 
-        await().atMost(PATIENCE).until(fleet::isRegistered);
-        connected().service(fleet.service()).awaitInstances(FLEET, PATIENCE);
+        await().atMost(TIMEOUT).until(fleet::isRegistered);
+        connected().service(fleet.service()).awaitInstances(FLEET, TIMEOUT);
         assertThat(fleet.failed()).as("of %d calls", fleet.calls()).isZero();
     }
 
@@ -363,7 +363,7 @@ public abstract class RegistryFaultsContract {
         DiscoveredService followed = opened(to(through(network)).build()).service("stranded");
         Rollcall provider = connected();
         provider.register(instance("stranded", 8080));
-        followed.awaitInstances(1, PATIENCE);
+        followed.awaitInstances(1, TIMEOUT);
 
         network.strand();
         provider.register(
@@ -400,9 +400,9 @@ public abstract class RegistryFaultsContract {
         provider.register(instance("mixed", 8080));
         provider.register(instance("other", 8081));
 
-        caller.service("mixed").awaitInstances(1, PATIENCE);
-        caller.service("other").awaitInstances(1, PATIENCE);
+        caller.service("mixed").awaitInstances(1, TIMEOUT);
+        caller.service("other").awaitInstances(1, TIMEOUT);
         assertThat(only(caller.service("mixed")).port()).isEqualTo(8080);
-        await().atMost(PATIENCE).until(() -> caller.services().containsAll(List.of("mixed", "other")));
+        await().atMost(TIMEOUT).until(() -> caller.services().containsAll(List.of("mixed", "other")));
     }
 }

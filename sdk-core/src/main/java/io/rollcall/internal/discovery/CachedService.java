@@ -32,12 +32,12 @@ import java.util.function.UnaryOperator;
  * thread. All other notifications, subscribers and stages run on a separate executor.
  */
 public final class CachedService {
-    private static final int SMALL = 100;
+    private static final int MAX_INSTANCES_FOR_IMMEDIATE_DROP = 100;
     /** A service that has had no instances for this long is evicted from the cache. */
-    private static final Duration FORGET_AFTER = Duration.ofMinutes(10);
+    private static final Duration EVICT_AFTER = Duration.ofMinutes(10);
 
     /** If no registry responds within this time, the snapshot on disk is used. */
-    private static final long DISK_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long DISK_FALLBACK_NANOS = Duration.ofSeconds(1).toNanos();
 
     private volatile LoadBalancer balancer;
     private final SdkRuntime runtime;
@@ -54,7 +54,7 @@ public final class CachedService {
     private final Object lock = new Object();
 
     private final List<RegistryView> views;
-    private RegistryViews together;
+    private RegistryViews mergedViews;
     private boolean pinned;
     private boolean closed;
     private boolean anyRefused;
@@ -81,7 +81,7 @@ public final class CachedService {
         this.emptySinceNanos = createdNanos;
         this.activity = new ServiceActivity(createdNanos);
         this.views = List.copyOf(views);
-        this.together = new RegistryViews(views, runtime.time());
+        this.mergedViews = new RegistryViews(views, runtime.time());
     }
 
     public LoadBalancer balancer() {
@@ -195,7 +195,7 @@ public final class CachedService {
             view.accept(usable, Source.PULL, now());
             if (reset) {
                 view.current.lost = new LostInstances(config);
-                together = new RegistryViews(views, runtime.time());
+                mergedViews = new RegistryViews(views, runtime.time());
                 used = false;
             }
             replaceSnapshot(Source.PULL, Duration.ZERO);
@@ -269,7 +269,7 @@ public final class CachedService {
             List<ServiceInstance> before = balancer.snapshot().instances();
             if (!closed && change.test(view)) {
                 replaceSnapshot(view.actual(source), Duration.ZERO);
-                together.changed(view, balancer.snapshot());
+                mergedViews.changed(view, balancer.snapshot());
             }
             // Some watches confirm every service once per second. A mere confirmation does not resume a suspended
             // service.
@@ -293,10 +293,10 @@ public final class CachedService {
      *
      * @see RegistryView#watchFailed
      */
-    void watchFailed(int registry, RegistryException cause, boolean ofAny) {
+    void watchFailed(int registry, RegistryException cause, boolean serviceUnknown) {
         synchronized (lock) {
             activity.resume();
-            views.get(registry).watchFailed(cause, ofAny);
+            views.get(registry).watchFailed(cause, serviceUnknown);
         }
     }
 
@@ -371,7 +371,7 @@ public final class CachedService {
             return;
         }
         synchronized (lock) {
-            if (known || !together.isSettled()) {
+            if (known || !mergedViews.isSettled()) {
                 return;
             }
             settle();
@@ -413,10 +413,10 @@ public final class CachedService {
      */
     private void replaceSnapshot(Source source, Duration age) {
         ServiceSnapshot before = balancer.snapshot();
-        ServiceSnapshot snapshot = together.snapshot(before, source, age);
+        ServiceSnapshot snapshot = mergedViews.snapshot(before, source, age);
         balancer.update(snapshot);
         anyRefused = false;
-        if (known || together.isAnswer(snapshot)) {
+        if (known || mergedViews.completesLookup(snapshot)) {
             known = true;
             first.succeeded(snapshot);
         }
@@ -434,7 +434,7 @@ public final class CachedService {
         synchronized (lock) {
             activity.resume();
             views.forEach(view -> anyRefused |= !closed && view.refused(instance));
-            if (anyRefused && balancer.snapshot().instances().size() <= SMALL) {
+            if (anyRefused && balancer.snapshot().instances().size() <= MAX_INSTANCES_FOR_IMMEDIATE_DROP) {
                 publishAsBefore();
             }
         }
@@ -454,10 +454,10 @@ public final class CachedService {
         boolean unused = activity.tick(nowNanos);
         if (!known
                 && nowNanos - createdNanos
-                        >= Math.min(DISK_NANOS, config.lookupTimeout().toNanos() / 2)) {
+                        >= Math.min(DISK_FALLBACK_NANOS, config.lookupTimeout().toNanos() / 2)) {
             views.forEach(this::restore);
             synchronized (lock) {
-                together.giveUpWaiting();
+                mergedViews.giveUpWaiting();
                 settle();
             }
         }
@@ -477,7 +477,7 @@ public final class CachedService {
     private void suspendIfSteady(long nowNanos) {
         synchronized (lock) {
             if (anyRefused
-                    || together.isOutdated()
+                    || mergedViews.isOutdated()
                     || balancer.snapshot().instances().isEmpty()) {
                 return;
             }
@@ -499,7 +499,7 @@ public final class CachedService {
     private void tick(RegistryView view, long nowNanos, boolean watched) {
         boolean due;
         synchronized (lock) {
-            if (!closed && (view.expire(nowNanos) | anyRefused || (known && together.isOutdated()))) {
+            if (!closed && (view.expire(nowNanos) | anyRefused || (known && mergedViews.isOutdated()))) {
                 publishAsBefore();
             }
             due = view.isDue(nowNanos, watched);
@@ -510,7 +510,7 @@ public final class CachedService {
     }
 
     boolean isForgettable(long nowNanos) {
-        return known && isUnused() && emptyNanos(nowNanos) >= FORGET_AFTER.toNanos();
+        return known && isUnused() && emptyNanos(nowNanos) >= EVICT_AFTER.toNanos();
     }
 
     /** Returns whether this service has no instances and no subscribers, and is not pinned. */

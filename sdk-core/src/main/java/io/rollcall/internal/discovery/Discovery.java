@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Discovery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
-    private static final Duration SWEEP = Duration.ofMillis(250);
+    private static final Duration SWEEP_INTERVAL = Duration.ofMillis(250);
     private static final int MAX_PULLS = 2;
     private static final int MAX_EMPTY = 2_000;
     /** Empty services are counted each time this many services have been added. */
@@ -91,7 +91,7 @@ public final class Discovery implements AutoCloseable {
         }
         this.sweeping = runtime.scheduler()
                 .scheduleWithFixedDelay(
-                        () -> guarded(this::sweep), SWEEP.toNanos(), SWEEP.toNanos(), TimeUnit.NANOSECONDS);
+                        () -> guarded(this::sweep), SWEEP_INTERVAL.toNanos(), SWEEP_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Reports the watch as connected only while all registries except the fallback are connected. */

@@ -61,8 +61,8 @@ public record DiscoveryConfig(Duration ttl, Duration unwatchedTtl, Duration look
      * Returns the delay before a fetch that replaces an invalid push. The delay is longer if the push named no service,
      * because all services must then be fetched.
      */
-    long insteadNanos(int failures, boolean ofAny, Randomness randomness) {
-        return ofAny
+    long insteadNanos(int failures, boolean serviceUnknown, Randomness randomness) {
+        return serviceUnknown
                 ? new Backoff(unwatchedTtl, ttl).fullJitterNanos(failures, randomness)
                 : retryNanos(failures, false, randomness);
     }

@@ -89,7 +89,7 @@ final class LostInstances {
 
     /** Compares two consecutive views, and records which instances were lost between them. */
     void update(@Nullable ServiceView before, ServiceView after, long nowNanos) {
-        boolean lost = before != null && (isNewIncarnation(before, after) || isFleetGoneAtOnce(before, after));
+        boolean lost = before != null && (isNewIncarnation(before, after) || isFleetGoneTogether(before, after));
         update(before, after, lost, nowNanos);
     }
 
@@ -100,7 +100,7 @@ final class LostInstances {
 
     private void update(@Nullable ServiceView before, ServiceView after, boolean lost, long nowNanos) {
         reportsDepartures |= !after.departures().isEmpty();
-        if (before == null || !isNobodyInDoubt(after) || !haveSameIds(before.instances(), after.instances())) {
+        if (before == null || !areAllConfirmed(after) || !haveSameIds(before.instances(), after.instances())) {
             compare(before, after, lost, nowNanos);
         }
     }
@@ -109,7 +109,7 @@ final class LostInstances {
      * Returns whether there are no unconfirmed instances. In this common case, an update matters only if the instance
      * ids have changed.
      */
-    private boolean isNobodyInDoubt(ServiceView after) {
+    private boolean areAllConfirmed(ServiceView after) {
         return after.suspects().isEmpty()
                 && suspects.isEmpty()
                 && retained.isEmpty()
@@ -148,7 +148,7 @@ final class LostInstances {
         addExpired(expiredThere, before, nowNanos);
         expired.values().removeIf(isBack);
         suspects = suspects(after, InstanceStatus.UP);
-        refused.values().removeIf(instance -> !isInDoubt(instance));
+        refused.values().removeIf(instance -> !isUnconfirmed(instance));
     }
 
     /** Removes from {@code some} the instances whose removal reason is now known. */
@@ -218,14 +218,14 @@ final class LostInstances {
         String id = instance.id();
         boolean served = !refused.containsKey(id)
                 && (isPreserving() || retained.containsKey(id) || suspects.containsKey(id))
-                && isInDoubt(instance);
+                && isUnconfirmed(instance);
         if (served) {
             refused.put(instance.id(), instance);
         }
         return served;
     }
 
-    private boolean isInDoubt(ServiceInstance instance) {
+    private boolean isUnconfirmed(ServiceInstance instance) {
         String id = instance.id();
         Retained lost = retained.getOrDefault(id, expired.get(id));
         return isSame(suspects.get(id), instance) || isSame(lost == null ? null : lost.instance, instance);
@@ -296,7 +296,7 @@ final class LostInstances {
         return !Objects.equals(before.incarnation(), after.incarnation());
     }
 
-    private static boolean isFleetGoneAtOnce(ServiceView before, ServiceView after) {
+    private static boolean isFleetGoneTogether(ServiceView before, ServiceView after) {
         return after.instances().isEmpty()
                 && up(before).filter(i -> !isRemoved(i, after)).count() >= 2;
     }

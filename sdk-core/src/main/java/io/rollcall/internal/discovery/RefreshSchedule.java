@@ -71,13 +71,13 @@ final class RefreshSchedule {
      * Records that the watch received an error or invalid data.
      *
      * @param fetch whether to schedule a fetch
-     * @param ofAny whether the affected service is unknown
+     * @param serviceUnknown whether the affected service is unknown
      */
-    void watchFailed(boolean fetch, boolean ofAny) {
+    void watchFailed(boolean fetch, boolean serviceUnknown) {
         watchFailures++;
         if (fetch && !fetchesInstead) {
             fetchesInstead = true;
-            insteadNanos = now() + config.insteadNanos(watchFailures, ofAny, runtime.randomness());
+            insteadNanos = now() + config.insteadNanos(watchFailures, serviceUnknown, runtime.randomness());
         }
     }
 

@@ -199,11 +199,11 @@ final class RegistryView {
     /**
      * Records that the watch received an error or invalid data but is still open.
      *
-     * @param ofAny whether the affected service is unknown
+     * @param serviceUnknown whether the affected service is unknown
      */
-    void watchFailed(RegistryException cause, boolean ofAny) {
-        schedule.watchFailed(cause.kind().isTransient(), ofAny);
-        if (!ofAny && !watchFailureLogged) {
+    void watchFailed(RegistryException cause, boolean serviceUnknown) {
+        schedule.watchFailed(cause.kind().isTransient(), serviceUnknown);
+        if (!serviceUnknown && !watchFailureLogged) {
             watchFailureLogged = true;
             LOG.warn(
                     "{} Using the cached instances of {} until the registry sends valid data. Changes of"

@@ -1,6 +1,7 @@
 package io.rollcall.internal.discovery;
 
-import io.rollcall.internal.discovery.DuplicateEntries.Entry;
+import io.rollcall.internal.discovery.duplicates.DuplicateEntries;
+import io.rollcall.internal.discovery.duplicates.DuplicateEntries.Entry;
 import io.rollcall.model.RefusedEntry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.model.ServiceSnapshot;
@@ -25,6 +26,8 @@ import java.util.stream.Collectors;
  * <p>This class is not thread-safe, and is guarded by the lock of its {@link CachedService}.
  */
 final class RegistryViews {
+    private static final int MAX_REPORTED_DUPLICATES = 32;
+
     private final List<RegistryView> all;
     private final List<RegistryView> withoutFallback;
     private final TimeSource time;
@@ -32,7 +35,7 @@ final class RegistryViews {
     /** The ids that are used by two different processes. */
     private final Map<String, Boolean> shared = new RecentlyUsed<>();
 
-    private boolean impatient;
+    private boolean stoppedWaiting;
     private boolean fallsBack;
 
     /** Creates a merger for {@code all}, which starts with the primary registry and ends with the fallback, if any. */
@@ -71,7 +74,7 @@ final class RegistryViews {
         entries.stream()
                 .map(entry -> entry.instance().id())
                 .filter(id -> !merged.containsKey(id) && !shared.containsKey(id))
-                .limit(AddressEntries.MAX_REMEMBERED)
+                .limit(MAX_REPORTED_DUPLICATES)
                 .forEach(id -> refused.add(new RefusedEntry(id, "address: another entry counts, or its process left")));
         dropped.removeAll(merged.keySet());
         List<ServiceInstance> now = new ArrayList<>();
@@ -136,7 +139,7 @@ final class RegistryViews {
             return false;
         }
         long now = time.nanoTime();
-        return withoutFallback.stream().anyMatch(view -> view.isOutOfReach(now) || (impatient && !view.hasResponded()));
+        return withoutFallback.stream().anyMatch(view -> view.isOutOfReach(now) || (stoppedWaiting && !view.hasResponded()));
     }
 
     /**
@@ -155,7 +158,7 @@ final class RegistryViews {
 
     /** Stops waiting for registries that have not responded yet. */
     void giveUpWaiting() {
-        impatient = true;
+        stoppedWaiting = true;
     }
 
     /** Returns whether the first request to every registry has succeeded or failed. */
@@ -167,7 +170,7 @@ final class RegistryViews {
      * Returns whether {@code snapshot} can complete the first lookup. An empty snapshot must wait for the other
      * registries, because the fastest registry may not know the service.
      */
-    boolean isAnswer(ServiceSnapshot snapshot) {
-        return impatient || !snapshot.instances().isEmpty() || isSettled();
+    boolean completesLookup(ServiceSnapshot snapshot) {
+        return stoppedWaiting || !snapshot.instances().isEmpty() || isSettled();
     }
 }

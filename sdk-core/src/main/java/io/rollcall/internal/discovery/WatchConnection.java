@@ -23,17 +23,17 @@ final class WatchConnection implements WatchListener {
     private static final Logger LOG = LoggerFactory.getLogger(WatchConnection.class);
 
     /** A watch that closes sooner than this does not reset the reconnect backoff. */
-    private static final Duration STEADY = Duration.ofSeconds(10);
+    private static final Duration MIN_STABLE_DURATION = Duration.ofSeconds(10);
     /** A watch counts as dead after this long without a keep-alive. Backends detect most failures within 30 s. */
-    private static final Duration SILENCE = Duration.ofSeconds(35);
+    private static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofSeconds(35);
     /** The timeout for the first event or keep-alive of a new watch. */
-    private static final Duration FIRST_SIGN = Duration.ofSeconds(10);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
     private final Set<String> services;
     private final TimeSource time;
     private final WatchFeed feed;
     private final long openedNanos;
-    private volatile long lastSignNanos;
+    private volatile long lastActivityNanos;
     private volatile boolean connected;
     private volatile boolean closed;
     private volatile boolean outdated;
@@ -47,7 +47,7 @@ final class WatchConnection implements WatchListener {
         this.time = time;
         this.feed = feed;
         this.openedNanos = time.nanoTime();
-        this.lastSignNanos = openedNanos;
+        this.lastActivityNanos = openedNanos;
     }
 
     Set<String> services() {
@@ -61,13 +61,13 @@ final class WatchConnection implements WatchListener {
 
     /** Returns whether this watch has lasted long enough to reset the backoff. */
     boolean isSteady() {
-        return time.nanoTime() - openedNanos >= STEADY.toNanos();
+        return time.nanoTime() - openedNanos >= MIN_STABLE_DURATION.toNanos();
     }
 
     /** Closes this watch if its keep-alive is overdue. */
-    void checkSilence(long nowNanos) {
-        Duration bound = connected ? SILENCE : FIRST_SIGN;
-        if (nowNanos - lastSignNanos >= bound.toNanos()) {
+    void checkKeepAlive(long nowNanos) {
+        Duration bound = connected ? KEEP_ALIVE_TIMEOUT : CONNECT_TIMEOUT;
+        if (nowNanos - lastActivityNanos >= bound.toNanos()) {
             ended(new RegistryException(
                     RegistryException.Kind.TIMEOUT,
                     "The watch received no " + (connected ? "keep-alive" : "confirmation") + " for " + bound.toSeconds()
@@ -94,7 +94,7 @@ final class WatchConnection implements WatchListener {
 
     @Override
     public void alive() {
-        lastSignNanos = time.nanoTime();
+        lastActivityNanos = time.nanoTime();
         if (!connected && !closed) {
             connected = true;
             feed.connected(this);

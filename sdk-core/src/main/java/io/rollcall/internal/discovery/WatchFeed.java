@@ -30,11 +30,11 @@ import org.slf4j.LoggerFactory;
 final class WatchFeed implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchFeed.class);
     /** Services that are requested within this time are batched into one new watch. */
-    private static final Duration GATHER = Duration.ofMillis(20);
+    private static final Duration BATCH_DELAY = Duration.ofMillis(20);
     /** While new services keep arriving, the batching delay doubles up to this limit. */
-    private static final Duration MAX_GATHER = Duration.ofSeconds(1);
+    private static final Duration MAX_BATCH_DELAY = Duration.ofSeconds(1);
     /** The batching delay is reset after this long without a new service. */
-    private static final Duration CALM = Duration.ofSeconds(5);
+    private static final Duration BATCH_DELAY_RESET = Duration.ofSeconds(5);
 
     private static final Backoff REOPENING = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(5));
 
@@ -46,7 +46,7 @@ final class WatchFeed implements AutoCloseable {
     private final Consumer<Boolean> connection;
     private final BoundedExecutor notifications;
     private final Object lock = new Object();
-    private long gatherNanos = GATHER.toNanos();
+    private long batchDelayNanos = BATCH_DELAY.toNanos();
     private long joinedNanos;
     private @Nullable WatchConnection current;
     private @Nullable WatchConnection opening;
@@ -77,7 +77,7 @@ final class WatchFeed implements AutoCloseable {
         this.services = services;
         this.listeners = listeners;
         this.notifications = new BoundedExecutor(runtime.io(), 1);
-        this.joinedNanos = runtime.time().nanoTime() - CALM.toNanos();
+        this.joinedNanos = runtime.time().nanoTime() - BATCH_DELAY_RESET.toNanos();
     }
 
     /** Returns the services whose changes are currently pushed. */
@@ -90,7 +90,7 @@ final class WatchFeed implements AutoCloseable {
     /** Schedules a new watch if the current watch does not cover all services. */
     void servicesChanged() {
         synchronized (lock) {
-            gather();
+            scheduleBatch();
         }
     }
 
@@ -98,21 +98,21 @@ final class WatchFeed implements AutoCloseable {
      * Schedules a new watch after the batching delay. Batching matters because each new watch transfers all services
      * again. The caller must hold the lock.
      */
-    private void gather() {
+    private void scheduleBatch() {
         if (scheduled || opening != null) {
             return;
         }
         long now = runtime.time().nanoTime();
-        boolean calm = now - joinedNanos >= CALM.toNanos();
-        gatherNanos = calm ? GATHER.toNanos() : Math.min(MAX_GATHER.toNanos(), 2 * gatherNanos);
+        boolean calm = now - joinedNanos >= BATCH_DELAY_RESET.toNanos();
+        batchDelayNanos = calm ? BATCH_DELAY.toNanos() : Math.min(MAX_BATCH_DELAY.toNanos(), 2 * batchDelayNanos);
         joinedNanos = now;
-        schedule(gatherNanos);
+        schedule(batchDelayNanos);
     }
 
     /** Closes unresponsive watches, and logs when the connection has recovered. */
     void check(long nowNanos) {
         for (WatchConnection connection : connections()) {
-            connection.checkSilence(nowNanos);
+            connection.checkKeepAlive(nowNanos);
         }
         boolean recovered;
         synchronized (lock) {
@@ -199,7 +199,7 @@ final class WatchFeed implements AutoCloseable {
             replace(replacement);
             opening = null;
             if (!replacement.covers(services.keySet())) {
-                gather();
+                scheduleBatch();
             }
         }
         if (old != null) {
@@ -268,7 +268,7 @@ final class WatchFeed implements AutoCloseable {
     /** Handles a closed watch and schedules a reconnect. The cause is null if the watch closed normally. */
     void ended(WatchConnection connection, @Nullable RegistryException cause) {
         boolean lost;
-        boolean isNews;
+        boolean isFirstFailure;
         synchronized (lock) {
             lost = connection == current;
             if (!lost && connection != opening) {
@@ -278,10 +278,10 @@ final class WatchFeed implements AutoCloseable {
             opening = lost ? opening : null;
             boolean steady = lost && connection.isSteady();
             failures = steady ? 1 : failures + 1;
-            isNews = failures == 1; // Log once, as servers like WireMock close every watch immediately.
+            isFirstFailure = failures == 1; // Log once, as servers like WireMock close every watch immediately.
             schedule(REOPENING.fullJitterNanos(failures, runtime.randomness()));
         }
-        if (isNews) {
+        if (isFirstFailure) {
             LOG.warn(
                     "The registry cannot be watched ({}). Services are polled instead, their known snapshots are"
                             + " served, and the watch is retried until it succeeds.",

@@ -95,7 +95,7 @@ final class JointRegistration implements ManagedRegistration {
 
     @Override
     public void awaitUp(Duration timeout) {
-        Waiting.forUp(up(), timeout, this);
+        RegistrationWaits.forUp(up(), timeout, this);
     }
 
     /** Returns a future that completes when any part is up, or fails when all parts have ended. */

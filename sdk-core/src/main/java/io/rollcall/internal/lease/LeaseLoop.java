@@ -243,7 +243,7 @@ public final class LeaseLoop implements ManagedRegistration {
 
     @Override
     public void awaitUp(Duration timeout) {
-        Waiting.forUp(up(), timeout, this);
+        RegistrationWaits.forUp(up(), timeout, this);
     }
 
     @Override
@@ -371,7 +371,7 @@ public final class LeaseLoop implements ManagedRegistration {
     @Override
     public void close() {
         closeAsync();
-        if (!Waiting.forEnd(whenOver(), context.config().closeBound())) {
+        if (!RegistrationWaits.forEnd(whenOver(), context.config().closeBound())) {
             abandon();
         }
     }

@@ -133,7 +133,7 @@ public final class Registrar implements AutoCloseable {
     }
 
     private static void awaitFirstResult(LeaseLoop loop) {
-        boolean inTime = Waiting.forEnd(loop.whenFirstResult(), FIRST_RESULT_TIMEOUT);
+        boolean inTime = RegistrationWaits.forEnd(loop.whenFirstResult(), FIRST_RESULT_TIMEOUT);
         if (!loop.whenFirstResult().isDone()) {
             loop.closeWithOneAttempt();
             throw new RegistryException(
@@ -168,7 +168,7 @@ public final class Registrar implements AutoCloseable {
      * acknowledge all changes within the close timeout.
      */
     public CompletableFuture<Boolean> drain() {
-        return new Draining(List.copyOf(loops.values()), context).start();
+        return new DrainTask(List.copyOf(loops.values()), context).start();
     }
 
     /** Returns the active registrations. */
@@ -179,7 +179,7 @@ public final class Registrar implements AutoCloseable {
     /** Closes all registrations in parallel, and blocks until all of them have ended. */
     @Override
     public void close() {
-        if (!Waiting.forEnd(closeAsync(), context.config().closeBound())) {
+        if (!RegistrationWaits.forEnd(closeAsync(), context.config().closeBound())) {
             loops.values().forEach(LeaseLoop::abandon);
         }
     }

@@ -93,7 +93,7 @@ public final class BalancedClients implements AutoCloseable {
                 TimeUnit.NANOSECONDS,
                 new SynchronousQueue<>(),
                 threads,
-                SdkThreads::afterTheEnd);
+                SdkThreads::rejectedAfterShutdown);
     }
 
     /** Returns the state that all balanced calls share, including calls through the application's own clients. */

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param threads sends the delayed responses to drain requests
  */
-record ProbeRoutes(ProcessRegistrations process, SchedulerPulse pulse, Executor threads) implements HttpHandler {
+record ProbeRoutes(ProcessRegistrations process, SchedulerLiveness pulse, Executor threads) implements HttpHandler {
     private static final Logger LOG = LoggerFactory.getLogger(ProbeRoutes.class);
     private static final int MAX_BODY = 1_024;
 

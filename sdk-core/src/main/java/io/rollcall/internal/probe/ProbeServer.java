@@ -30,7 +30,7 @@ public final class ProbeServer implements AutoCloseable {
 
     private final ScheduledExecutorService scheduler;
     private final ThreadPoolExecutor threads;
-    private final SchedulerPulse pulse;
+    private final SchedulerLiveness pulse;
     private final HttpServer server;
 
     /**
@@ -56,7 +56,7 @@ public final class ProbeServer implements AutoCloseable {
                     e);
         }
         this.scheduler = scheduler;
-        this.pulse = new SchedulerPulse(scheduler, time);
+        this.pulse = new SchedulerLiveness(scheduler, time);
         this.threads = new ThreadPoolExecutor(
                 THREADS, THREADS, IDLE.toSeconds(), TimeUnit.SECONDS, new ArrayBlockingQueue<>(BACKLOG), threadFactory);
         threads.allowCoreThreadTimeOut(true);

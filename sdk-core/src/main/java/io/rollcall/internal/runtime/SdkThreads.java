@@ -60,7 +60,7 @@ public final class SdkThreads implements AutoCloseable {
         health.setKeepAliveTime(1, TimeUnit.SECONDS); // Each run starts a new thread until the pool is full.
         disk = pool(1, "rollcall-disk");
         callbacks = pool(CALLBACK_THREADS, "rollcall-listeners");
-        callbacks.setRejectedExecutionHandler(SdkThreads::afterTheEnd);
+        callbacks.setRejectedExecutionHandler(SdkThreads::rejectedAfterShutdown);
         probes = pool(PROBE_THREADS, "rollcall-reach");
     }
 
@@ -150,7 +150,7 @@ public final class SdkThreads implements AutoCloseable {
      * Handles a task that was rejected after shutdown. Stage completions still run, because registrations and calls can
      * finish during shutdown.
      */
-    public static void afterTheEnd(Runnable task, ThreadPoolExecutor closed) {
+    public static void rejectedAfterShutdown(Runnable task, ThreadPoolExecutor closed) {
         if (!(task instanceof CompletableFuture.AsynchronousCompletionTask)) {
             throw new RejectedExecutionException("the SDK is closed");
         }

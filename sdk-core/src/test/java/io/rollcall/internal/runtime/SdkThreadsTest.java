@@ -12,7 +12,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class SdkThreadsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
     @DisplayName("F24 a call that waits for a retry when the SDK is closed does not wait for ever")
@@ -29,14 +29,14 @@ class SdkThreadsTest {
         });
         waiting.setDaemon(true);
         waiting.start();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> !((ScheduledThreadPoolExecutor) threads.scheduler())
                         .getQueue()
                         .isEmpty());
 
         threads.close();
 
-        await().atMost(PATIENCE).untilTrue(over);
+        await().atMost(TIMEOUT).untilTrue(over);
     }
 
     @Test
@@ -48,6 +48,6 @@ class SdkThreadsTest {
         threads.close();
         registration.complete("closed");
 
-        assertThat(stage).succeedsWithin(PATIENCE).isEqualTo("closed");
+        assertThat(stage).succeedsWithin(TIMEOUT).isEqualTo("closed");
     }
 }

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 final class Forwarding implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Forwarding.class);
 
-    private final OnceEach warnings = new OnceEach(LOG);
+    private final WarnOnce warnings = new WarnOnce(LOG);
     private final Rollcall registry;
     private final Predicate<String> names;
     private final Map<String, Map<String, ManagedRegistration>> kept = new HashMap<>();

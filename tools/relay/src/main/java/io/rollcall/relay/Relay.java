@@ -37,8 +37,8 @@ public final class Relay implements AutoCloseable {
                 return daemon;
             },
             new ThreadPoolExecutor.DiscardPolicy());
-    private final Forwarding above;
-    private final @Nullable Forwarding beside;
+    private final Forwarding toUpstream;
+    private final @Nullable Forwarding toPeer;
     private final MockRegistry server;
 
     Relay(RelayBuilder from) {
@@ -48,12 +48,12 @@ public final class Relay implements AutoCloseable {
             from.server.registry.dataDirectory(directory.resolve("site"));
         }
         Rollcall upstream = RelayBuilder.connected(from.upstream);
-        this.above = new Forwarding(upstream, from.isRegistered());
-        this.beside = from.otherRelay == null
+        this.toUpstream = new Forwarding(upstream, from.isRegistered());
+        this.toPeer = from.otherRelay == null
                 ? null
                 : new Forwarding(RelayBuilder.connected(from.otherRelay), service -> true);
         SiteServices services = new SiteServices(
-                upstream, above, beside, new StoredServices(directory), thread, SiteServices.MOST_FOLLOWED);
+                upstream, toUpstream, toPeer, new StoredServices(directory), thread, SiteServices.MAX_WATCHED);
         try {
             this.server = from.server.registry.source(services).start();
         } catch (RuntimeException e) {
@@ -94,9 +94,9 @@ public final class Relay implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        above.close();
-        if (beside != null) {
-            beside.close();
+        toUpstream.close();
+        if (toPeer != null) {
+            toPeer.close();
         }
     }
 }

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /** Converts instances between the types of the relay's embedded server and the types of the SDK. */
 final class SiteInstances {
-    private static final OnceEach WARNINGS = new OnceEach(LoggerFactory.getLogger(SiteInstances.class));
+    private static final WarnOnce WARNINGS = new WarnOnce(LoggerFactory.getLogger(SiteInstances.class));
 
     private SiteInstances() {}
 

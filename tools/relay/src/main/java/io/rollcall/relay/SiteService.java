@@ -37,7 +37,7 @@ final class SiteService {
             EnumSet.of(InstanceStatus.DRAINING, InstanceStatus.DOWN);
 
     /** Limits repeated removals, because two relays that cannot reach each other may both claim an instance. */
-    private static final int MOST_REMOVALS = 3;
+    private static final int MAX_REMOVALS = 3;
 
     private final String name;
     /**
@@ -59,7 +59,7 @@ final class SiteService {
         ManagedRegistration forwarded;
 
         /** The remaining number of upstream removals after the instance has left the site. */
-        final AtomicInteger removals = new AtomicInteger(MOST_REMOVALS);
+        final AtomicInteger removals = new AtomicInteger(MAX_REMOVALS);
 
         final AtomicBoolean isRemoving = new AtomicBoolean();
 
@@ -100,14 +100,14 @@ final class SiteService {
      * Synchronizes the site's registry, the upstream registry and the other relay.
      *
      * @param listed the upstream instances, or null if they are not known yet
-     * @param above forwards the site's instances upstream
-     * @param beside forwards the site's instances to the other relay, or null if there is no other relay
+     * @param toUpstream forwards the site's instances upstream
+     * @param toPeer forwards the site's instances to the other relay, or null if there is no other relay
      */
     void refresh(
             MockRegistry site,
             @Nullable Collection<ServiceInstance> listed,
-            Forwarding above,
-            @Nullable Forwarding beside) {
+            Forwarding toUpstream,
+            @Nullable Forwarding toPeer) {
         Map<String, ServiceInstance> upstream = new LinkedHashMap<>();
         if (listed != null) {
             listed.forEach(instance -> upstream.put(instance.id(), instance));
@@ -123,7 +123,7 @@ final class SiteService {
             ServiceInstance echo = upstream.get(id);
             if (echo != null && echo.generation() == known.generation) {
                 boolean isLastResort = echo.metadata(Metadata.LAST_RESORT) != null;
-                obey(site, leased, known, isLastResort ? InstanceStatus.UP : echo.status());
+                applyOperatorStatus(site, leased, known, isLastResort ? InstanceStatus.UP : echo.status());
             }
             inSite.put(id, instance);
             if (leased.heardHere()) {
@@ -135,15 +135,15 @@ final class SiteService {
             seen.keySet().removeIf(id -> !inSite.containsKey(id) && !upstream.containsKey(id));
         }
         site.hold(name, listed == null ? null : fromElsewhere(upstream.values()));
-        above.keep(name, here, inSite.keySet());
-        seen.forEach((id, known) -> known.forwarded = above.registration(name, id, known.forwarded));
-        if (beside != null) {
-            beside.keep(name, here, inSite.keySet());
+        toUpstream.keep(name, here, inSite.keySet());
+        seen.forEach((id, known) -> known.forwarded = toUpstream.registration(name, id, known.forwarded));
+        if (toPeer != null) {
+            toPeer.keep(name, here, inSite.keySet());
         }
-        if (above.concerns(name)) {
+        if (toUpstream.concerns(name)) {
             upstream.values().stream()
                     .filter(instance -> !inSite.containsKey(instance.id()) && !isFromElsewhere(instance))
-                    .forEach(instance -> remove(instance, above));
+                    .forEach(instance -> remove(instance, toUpstream));
         }
     }
 
@@ -165,14 +165,14 @@ final class SiteService {
         return inOrder;
     }
 
-    private void remove(ServiceInstance left, Forwarding above) {
+    private void remove(ServiceInstance left, Forwarding toUpstream) {
         Seen known = seen.get(left.id());
         if (known == null) {
             return;
         }
         ManagedRegistration forwarded = known.forwarded;
         if (forwarded != null && known.removals.get() > 0 && known.isRemoving.compareAndSet(false, true)) {
-            above.remove(forwarded, done -> {
+            toUpstream.remove(forwarded, done -> {
                 known.removals.addAndGet(done ? -1 : 0);
                 known.isRemoving.set(false);
             });
@@ -192,7 +192,7 @@ final class SiteService {
         return known;
     }
 
-    private void obey(MockRegistry site, LeasedInstance leased, Seen known, InstanceStatus listed) {
+    private void applyOperatorStatus(MockRegistry site, LeasedInstance leased, Seen known, InstanceStatus listed) {
         boolean isOperators = OPERATORS_STATUSES.contains(listed) && !known.reported.contains(listed);
         if (isOperators != leased.drained()) {
             site.drain(name, leased.instance().id(), isOperators);

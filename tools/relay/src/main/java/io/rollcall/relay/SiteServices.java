@@ -33,16 +33,16 @@ import org.slf4j.LoggerFactory;
  */
 final class SiteServices implements InstanceSource {
     private static final Logger LOG = LoggerFactory.getLogger(SiteServices.class);
-    static final int MOST_FOLLOWED = 10_000;
+    static final int MAX_WATCHED = 10_000;
     /** This timeout is shorter than the request timeout of clients. */
-    private static final Duration LONGEST_LOAD = Duration.ofSeconds(1);
+    private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(1);
 
     private final Rollcall upstream;
-    private final Forwarding above;
-    private final @Nullable Forwarding beside;
+    private final Forwarding toUpstream;
+    private final @Nullable Forwarding toPeer;
     private final StoredServices stored;
     private final ScheduledExecutorService thread;
-    private final int mostFollowed;
+    private final int maxWatched;
     private final CompletableFuture<MockRegistry> site = new CompletableFuture<>();
     private final Map<String, Followed> followed = new ConcurrentHashMap<>();
     private final Set<String> due = ConcurrentHashMap.newKeySet();
@@ -78,27 +78,27 @@ final class SiteServices implements InstanceSource {
     /**
      * Creates the services of a site.
      *
-     * @param above forwards the site's instances upstream
-     * @param beside forwards the site's instances to the other relay, or null if there is no other relay
+     * @param toUpstream forwards the site's instances upstream
+     * @param toPeer forwards the site's instances to the other relay, or null if there is no other relay
      * @param stored the state that an earlier run stored
      * @param thread the relay thread, which drops tasks after shutdown
-     * @param mostFollowed the maximum number of watched services. At this limit, services without instances are
+     * @param maxWatched the maximum number of watched services. At this limit, services without instances are
      *     evicted.
      */
     SiteServices(
             Rollcall upstream,
-            Forwarding above,
-            @Nullable Forwarding beside,
+            Forwarding toUpstream,
+            @Nullable Forwarding toPeer,
             StoredServices stored,
             ScheduledExecutorService thread,
-            int mostFollowed) {
+            int maxWatched) {
         this.upstream = upstream;
-        this.above = above;
-        this.beside = beside;
+        this.toUpstream = toUpstream;
+        this.toPeer = toPeer;
         this.stored = stored;
         this.ended = stored.read();
         this.thread = thread;
-        this.mostFollowed = mostFollowed;
+        this.maxWatched = maxWatched;
     }
 
     /** Starts to synchronize the site's registry, and immediately watches the services that the previous run stored. */
@@ -111,13 +111,13 @@ final class SiteServices implements InstanceSource {
     @Override
     public CompletionStage<?> load(String service) {
         Followed known = followed.get(service);
-        if (known == null && followed.size() >= mostFollowed) {
+        if (known == null && followed.size() >= maxWatched) {
             return CompletableFuture.completedFuture(null);
         }
         return (known == null ? follow(service) : known)
                 .listed
                 .copy()
-                .completeOnTimeout(null, LONGEST_LOAD.toNanos(), TimeUnit.NANOSECONDS);
+                .completeOnTimeout(null, LOAD_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private Followed follow(String name) {
@@ -169,7 +169,7 @@ final class SiteServices implements InstanceSource {
 
     /** Refreshes every service, because instances can move between the two relays without a change event. */
     private void refreshAll() {
-        boolean isFull = followed.size() >= mostFollowed;
+        boolean isFull = followed.size() >= maxWatched;
         followed.forEach((name, service) -> {
             if (service.hasFailed && !service.isKnown) {
                 lookUp(name, service);
@@ -209,7 +209,7 @@ final class SiteServices implements InstanceSource {
                     name, unknown -> new SiteService(name, ended.getOrDefault(name, Set.of())));
             Followed listed = followed.get(name);
             Collection<ServiceInstance> upstream = listed == null ? List.of() : listed.instances();
-            service.refresh(site.join(), upstream, above, beside);
+            service.refresh(site.join(), upstream, toUpstream, toPeer);
             if (listed != null) {
                 Set<Ended> now = service.ended();
                 if (!now.equals(ended.put(name, now))) {
@@ -222,7 +222,7 @@ final class SiteServices implements InstanceSource {
                 }
             } else if (service.isEmpty()) {
                 services.remove(name);
-            } else if (above.concerns(name)) {
+            } else if (toUpstream.concerns(name)) {
                 follow(name); // An upstream operator may drain the site's instances.
             }
         } catch (RuntimeException | Error e) {

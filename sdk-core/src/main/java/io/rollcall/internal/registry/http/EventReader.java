@@ -21,7 +21,7 @@ final class EventReader {
 
     static final String TOO_LARGE = "an event is larger than " + MAX_EVENT + " bytes";
 
-    private static final int SKIPPED_AT_ONCE = 8 * 1024;
+    private static final int SKIP_CHUNK = 8 * 1024;
     private static final String DEFAULT_TYPE = "message";
     private static final int LONGEST_FIELD = "event".length();
 
@@ -44,7 +44,7 @@ final class EventReader {
     /** Receives the parsed events on the reading thread. */
     interface Events {
         /** Called whenever bytes arrive, even if they are only a comment or part of an event. */
-        void signOfLife();
+        void dataReceived();
 
         /**
          * Called for each complete event.
@@ -114,7 +114,7 @@ final class EventReader {
             }
         }
         if (more) {
-            events.signOfLife();
+            events.dataReceived();
         }
         return more;
     }
@@ -140,13 +140,13 @@ final class EventReader {
         field(begin);
         boolean inLine = true;
         for (long skipped = 0; skipped < MAX_REST; ) {
-            long length = endOfLine(SKIPPED_AT_ONCE);
-            if (length < 0 && received.size() < SKIPPED_AT_ONCE) {
+            long length = endOfLine(SKIP_CHUNK);
+            if (length < 0 && received.size() < SKIP_CHUNK) {
                 return false;
             }
             boolean blank = !inLine && (length == 0 || length == 1 && received.getByte(0) == '\r');
             inLine = length < 0;
-            long part = inLine ? SKIPPED_AT_ONCE : length + 1;
+            long part = inLine ? SKIP_CHUNK : length + 1;
             received.skip(part);
             skipped += part;
             if (blank) {

@@ -23,7 +23,7 @@ import tools.jackson.databind.JsonNode;
  */
 final class ListChanges {
     /** A full list reports up to 32 removed instances, but incremental updates accumulate more. */
-    private static final int MOST_DEPARTURES = 512;
+    private static final int MAX_DEPARTURES = 512;
 
     private static final Comparator<ServiceInstance> BY_ID = Comparator.comparing(ServiceInstance::id);
 
@@ -38,7 +38,7 @@ final class ListChanges {
         this.instances = new ArrayList<>(before.instances());
         this.instances.sort(BY_ID); // A conforming registry has already sorted the list.
         this.suspects = new HashSet<>(before.suspects());
-        this.departures = new HashMap<>(before.departures().size() < MOST_DEPARTURES ? before.departures() : Map.of());
+        this.departures = new HashMap<>(before.departures().size() < MAX_DEPARTURES ? before.departures() : Map.of());
         this.refused = new ArrayList<>(before.refused());
     }
 

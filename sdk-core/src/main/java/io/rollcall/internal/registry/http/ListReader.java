@@ -32,7 +32,7 @@ final class ListReader {
             "ended", Departure.DEREGISTERED);
 
     /** Limits the number of remembered lists, because a registry may send lists that were not requested. */
-    private static final int MOST_KNOWN = SnapshotStreams.SERVICES_PER_STREAM;
+    private static final int MAX_REMEMBERED_LISTS = SnapshotStreams.SERVICES_PER_STREAM;
 
     private final RefusedEntries refusedEntries;
     /** The last list of each service, with all later changes applied. */
@@ -64,7 +64,7 @@ final class ListReader {
                 .validator(validator == null ? validator(incarnation, revision.longValue()) : validator)
                 .refused(read.refused())
                 .build();
-        if (known.size() < MOST_KNOWN || known.containsKey(service)) {
+        if (known.size() < MAX_REMEMBERED_LISTS || known.containsKey(service)) {
             known.put(service, view);
         }
         return view;

@@ -25,7 +25,7 @@ final class StreamListener implements Callback, EventReader.Events {
     private final SnapshotStreams watch;
     private final WireFormat format;
     private final ListReader lists;
-    private final SilenceLimit silence;
+    private final StreamReadTimeout silence;
     private final List<Received> received = new ArrayList<>();
     /** Whether an event has been applied since the reader last blocked. */
     private boolean isBusy;
@@ -43,7 +43,7 @@ final class StreamListener implements Callback, EventReader.Events {
         this.watch = watch;
         this.format = format;
         this.lists = format.lists();
-        this.silence = new SilenceLimit(maxSilence);
+        this.silence = new StreamReadTimeout(maxSilence);
     }
 
     void connected(Route route) {
@@ -94,7 +94,7 @@ final class StreamListener implements Callback, EventReader.Events {
     }
 
     @Override
-    public void signOfLife() {
+    public void dataReceived() {
         silence.heard();
         watch.alive();
     }

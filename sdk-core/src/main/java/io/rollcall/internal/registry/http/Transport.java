@@ -226,7 +226,7 @@ final class Transport implements AutoCloseable {
         Connection connection = chain.connection();
         if (listener != null && connection != null) {
             listener.connected(connection.route());
-            // SilenceLimit enforces the timeout. A socket timeout would cost three system calls per read.
+            // StreamReadTimeout enforces the timeout. A socket timeout would cost three system calls per read.
             connection.socket().setSoTimeout(0);
         }
         return chain.proceed(chain.request());

@@ -49,7 +49,7 @@ record ServiceList(long revision, List<String> services, Map<String, ServiceView
                 service,
                 entries,
                 entry -> {
-                    ServiceInstance instance = WrittenInstance.read(service, entry);
+                    ServiceInstance instance = InstanceParser.read(service, entry);
                     if (!ids.add(instance.id())) {
                         throw new IllegalArgumentException(
                                 "instanceId: " + instance.id() + " is listed twice (expected: once)");

@@ -38,7 +38,7 @@ final class StaticList {
         }
         // Fail at startup on invalid entries, because a URL cannot be corrected at runtime.
         written.properties()
-                .forEach(service -> service.getValue().forEach(entry -> WrittenInstance.read(service.getKey(), entry)));
+                .forEach(service -> service.getValue().forEach(entry -> InstanceParser.read(service.getKey(), entry)));
         ServiceList list = ServiceList.NOTHING.next(written, new RefusedEntries("static:", context.refusedEntries()));
         return () -> list;
     }

@@ -131,7 +131,7 @@ class EventReaderTest {
 
     private final class Recording implements EventReader.Events {
         @Override
-        public void signOfLife() {
+        public void dataReceived() {
             signs++;
         }
 

@@ -15,19 +15,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Concurrency.</b> This class is thread-safe, and its monitor guards the timer.
  */
-final class SilenceLimit implements AutoCloseable {
-    private static final int LOOKS = 4;
+final class StreamReadTimeout implements AutoCloseable {
+    private static final int CHECKS_PER_TIMEOUT = 4;
 
     private final Duration limit;
     private final Timer timer = new Timer();
     private volatile boolean heard;
     private volatile boolean exceeded;
     private @Nullable Call call;
-    private int silentLooks;
+    private int idleChecks;
 
-    SilenceLimit(Duration limit) {
+    StreamReadTimeout(Duration limit) {
         this.limit = limit;
-        timer.timeout(limit.toNanos() / LOOKS, TimeUnit.NANOSECONDS);
+        timer.timeout(limit.toNanos() / CHECKS_PER_TIMEOUT, TimeUnit.NANOSECONDS);
     }
 
     /** Monitors {@code limited} until this object is closed. */
@@ -58,11 +58,11 @@ final class SilenceLimit implements AutoCloseable {
         timer.exit();
     }
 
-    private synchronized void look() {
-        silentLooks = heard ? 0 : silentLooks + 1;
+    private synchronized void check() {
+        idleChecks = heard ? 0 : idleChecks + 1;
         heard = false;
         timer.exit();
-        if (call != null && silentLooks < LOOKS) {
+        if (call != null && idleChecks < CHECKS_PER_TIMEOUT) {
             timer.enter();
         } else if (call != null) {
             exceeded = true;
@@ -74,7 +74,7 @@ final class SilenceLimit implements AutoCloseable {
     private final class Timer extends AsyncTimeout {
         @Override
         protected void timedOut() {
-            look();
+            check();
         }
     }
 }

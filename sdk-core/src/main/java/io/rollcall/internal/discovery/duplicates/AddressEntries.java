@@ -1,6 +1,6 @@
-package io.rollcall.internal.discovery;
+package io.rollcall.internal.discovery.duplicates;
 
-import io.rollcall.internal.discovery.DuplicateEntries.Entry;
+import io.rollcall.internal.discovery.duplicates.DuplicateEntries.Entry;
 import io.rollcall.model.InstanceStatus;
 import java.time.Duration;
 import java.util.Comparator;
@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
  */
 final class AddressEntries {
     /** Limits the work per address, because a registry can return any number of entries. */
-    static final int MAX_REMEMBERED = 32;
+    private static final int MAX_REMEMBERED = 32;
 
     /**
      * How long the entries of a stopped process are ignored. The time is limited because another process may reuse the

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Helper methods that block the calling thread on a registration, with a timeout and support for interrupts. */
-final class Waiting {
-    private Waiting() {}
+final class RegistrationWaits {
+    private RegistrationWaits() {}
 
     static void forUp(CompletableFuture<Void> up, Duration timeout, Registration registration) {
         try {

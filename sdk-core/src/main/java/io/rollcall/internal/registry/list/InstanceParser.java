@@ -12,12 +12,12 @@ import tools.jackson.databind.JsonNode;
  * Parses a manually written instance. The input is either an address such as {@code
  * 10.0.0.1:8080?zone=eu-1a&weight=50}, or an object with the fields of an HTTP registration.
  */
-final class WrittenInstance {
+final class InstanceParser {
     private static final Set<String> KEYS =
             new TreeSet<>(Set.of("instanceId", "ip", "port", "secure", "status", "metadata"));
     private static final String SECURE = "secure";
 
-    private WrittenInstance() {}
+    private InstanceParser() {}
 
     /**
      * Parses one entry.

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p><b>Concurrency.</b> The scheduler thread writes one volatile field, which any thread may read.
  */
-final class SchedulerPulse implements AutoCloseable {
+final class SchedulerLiveness implements AutoCloseable {
     private static final long EVERY_NANOS = Duration.ofSeconds(1).toNanos();
 
     /** This limit equals the typical lease TTL, after which callers no longer see the instance. */
@@ -22,7 +22,7 @@ final class SchedulerPulse implements AutoCloseable {
     private final ScheduledFuture<?> beat;
     private volatile long last;
 
-    SchedulerPulse(ScheduledExecutorService scheduler, TimeSource time) {
+    SchedulerLiveness(ScheduledExecutorService scheduler, TimeSource time) {
         this.time = time;
         this.last = time.nanoTime();
         this.beat = scheduler.scheduleWithFixedDelay(

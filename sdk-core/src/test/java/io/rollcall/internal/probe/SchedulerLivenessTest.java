@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.testing.VirtualScheduler;
 import org.junit.jupiter.api.Test;
 
-class SchedulerPulseTest {
+class SchedulerLivenessTest {
     private final VirtualScheduler time = new VirtualScheduler();
 
     @Test
     void isAliveWhileTheSchedulerRunsAndAfterAPauseOfTheProcess() {
-        SchedulerPulse pulse = new SchedulerPulse(time, time);
+        SchedulerLiveness pulse = new SchedulerLiveness(time, time);
         time.advance(ofMinutes(10));
         assertThat(pulse.isAlive()).isTrue();
 
@@ -24,7 +24,7 @@ class SchedulerPulseTest {
     @Test
     void isNotAliveWhenTheSchedulerIsBlockedForAsLongAsALease() {
         VirtualScheduler blocked = new VirtualScheduler();
-        SchedulerPulse pulse = new SchedulerPulse(blocked, time);
+        SchedulerLiveness pulse = new SchedulerLiveness(blocked, time);
         time.advance(ofSeconds(30));
         assertThat(pulse.isAlive()).isTrue();
 

@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Concurrency.</b> This class polls on the scheduler and never blocks a thread.
  */
-final class Draining {
-    private static final Logger LOG = LoggerFactory.getLogger(Draining.class);
+final class DrainTask {
+    private static final Logger LOG = LoggerFactory.getLogger(DrainTask.class);
     private static final long CHECK_INTERVAL_NANOS = Duration.ofMillis(20).toNanos();
 
     private final List<LeaseLoop> loops;
@@ -20,14 +20,14 @@ final class Draining {
     private final CompletableFuture<Boolean> done = new CompletableFuture<>();
     private final long startedAt;
 
-    Draining(List<LeaseLoop> loops, LeaseContext context) {
+    DrainTask(List<LeaseLoop> loops, LeaseContext context) {
         this.loops = loops;
         this.context = context;
         this.startedAt = context.time().nanoTime();
     }
 
     CompletableFuture<Boolean> start() {
-        loops.forEach(Draining::drain);
+        loops.forEach(DrainTask::drain);
         check();
         return done;
     }

@@ -8,13 +8,13 @@ import org.slf4j.Logger;
  * Logs each distinct warning once, for failures that recur with every heartbeat. At most {@value #MAX_WARNINGS} warnings are
  * logged. This class is thread-safe.
  */
-final class OnceEach {
+final class WarnOnce {
     private static final int MAX_WARNINGS = 100;
 
     private final Logger log;
     private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
-    OnceEach(Logger log) {
+    WarnOnce(Logger log) {
         this.log = log;
     }
 

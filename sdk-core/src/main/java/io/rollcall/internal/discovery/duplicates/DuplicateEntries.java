@@ -1,4 +1,4 @@
-package io.rollcall.internal.discovery;
+package io.rollcall.internal.discovery.duplicates;
 
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.Metadata;
@@ -31,7 +31,7 @@ import okhttp3.HttpUrl;
  *
  * <p>This class is not thread-safe.
  */
-final class DuplicateEntries {
+public final class DuplicateEntries {
     /** The maximum number of metadata entries that {@link ServiceInstance} allows. */
     private static final int MAX_METADATA = 64;
 
@@ -44,7 +44,7 @@ final class DuplicateEntries {
      * @param registry the index of the registry
      * @param isOverdue whether the registry has stopped receiving heartbeats from the instance
      */
-    record Entry(ServiceInstance instance, int registry, boolean isOverdue) {
+    public record Entry(ServiceInstance instance, int registry, boolean isOverdue) {
         Entry draining() {
             return new Entry(
                     instance.toBuilder().status(InstanceStatus.DRAINING).build(), registry, isOverdue);
@@ -76,7 +76,7 @@ final class DuplicateEntries {
      * Returns whether {@code served} has no duplicate addresses and no history applies. {@code before} is the previous
      * list of the same registry.
      */
-    boolean areNone(List<ServiceInstance> served, List<ServiceInstance> before) {
+    public boolean areNone(List<ServiceInstance> served, List<ServiceInstance> before) {
         Set<String> addresses = new HashSet<>();
         boolean areAsBefore = served.size() == before.size()
                 && IntStream.range(0, served.size())
@@ -100,7 +100,7 @@ final class DuplicateEntries {
      *
      * @param hasLeft tests whether an entry that is no longer listed was removed on purpose
      */
-    List<Entry> onePerAddress(List<Entry> all, Predicate<Entry> hasLeft, long nowNanos) {
+    public List<Entry> onePerAddress(List<Entry> all, Predicate<Entry> hasLeft, long nowNanos) {
         Map<String, List<Entry>> byAddress = new LinkedHashMap<>();
         for (Entry entry : all) {
             byAddress
