@@ -13,6 +13,9 @@ module io.rollcall.loadbalancer {
     exports io.rollcall.loadbalancer.strategy;
     exports io.rollcall.loadbalancer.internal.algorithm to
             io.rollcall.wasm;
+    exports io.rollcall.loadbalancer.internal.text to
+            io.rollcall.registry,
+            io.rollcall.rules;
 
     uses io.rollcall.loadbalancer.strategy.Strategy;
     uses io.rollcall.loadbalancer.strategy.StrategyProvider;

@@ -1,7 +1,7 @@
 package io.rollcall.cli;
 
+import io.rollcall.loadbalancer.internal.text.DurationParser;
 import java.time.Duration;
-import java.time.format.DateTimeParseException;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -9,12 +9,9 @@ import picocli.CommandLine.TypeConversionException;
 final class DurationText implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
-        try {
-            return text.matches("[0-9]{1,9}ms")
-                    ? Duration.ofMillis(Long.parseLong(text.replace("ms", "")))
-                    : Duration.parse(text.matches("[0-9].*") ? "PT" + text : text);
-        } catch (DateTimeParseException e) {
-            throw new TypeConversionException("\"" + text + "\" (expected: 500ms, 30s, 5m or PT30S)");
-        }
+        // The second attempt accepts ISO 8601 without its prefix, such as 30S.
+        return DurationParser.parse(text)
+                .or(() -> DurationParser.parse("PT" + text).filter(any -> Character.isDigit(text.charAt(0))))
+                .orElseThrow(() -> new TypeConversionException("\"" + text + "\" (expected: 500ms, 30s, 5m or PT30S)"));
     }
 }

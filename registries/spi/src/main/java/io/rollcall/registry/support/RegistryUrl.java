@@ -1,5 +1,6 @@
 package io.rollcall.registry.support;
 
+import io.rollcall.loadbalancer.internal.text.DurationParser;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -204,12 +205,7 @@ public final class RegistryUrl {
         if (value == null) {
             return absent;
         }
-        Duration duration = Duration.ZERO;
-        if (value.matches("[0-9]{1,4}ms")) {
-            duration = Duration.ofMillis(Long.parseLong(value.replace("ms", "")));
-        } else if (value.matches("[0-9]{1,4}[sm]")) {
-            duration = Duration.parse("PT" + value);
-        }
+        Duration duration = DurationParser.parse(value).orElse(Duration.ZERO);
         if (duration.compareTo(least) < 0 || duration.compareTo(most) > 0) {
             throw new IllegalArgumentException("registry: query " + name + " (expected: from " + text(least) + " to "
                     + text(most) + ", as in " + name + "=" + text(absent) + ")");
