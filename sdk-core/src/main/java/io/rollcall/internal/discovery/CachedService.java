@@ -531,7 +531,7 @@ public final class CachedService {
 
     /** Evicts this entry, which then ignores all updates. Callers must look the service up again. */
     void forget() {
-        end("Too many other services were requested meanwhile. Next: look it up again.");
+        end("Too many other services were requested, so this service was evicted. Next: look it up again.");
         known = false;
     }
 

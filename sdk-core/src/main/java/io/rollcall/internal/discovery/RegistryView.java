@@ -97,7 +97,7 @@ final class RegistryView {
             return null;
         }
         LOG.warn(
-                "{}: the registry does not respond; serving {} instances from a snapshot stored {} ago.",
+                "{}: the registry is not responding; using {} instances from a snapshot stored {} ago.",
                 name,
                 last.view().instances().size(),
                 last.age());

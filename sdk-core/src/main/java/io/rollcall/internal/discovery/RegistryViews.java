@@ -75,7 +75,7 @@ final class RegistryViews {
                 .map(entry -> entry.instance().id())
                 .filter(id -> !merged.containsKey(id) && !shared.containsKey(id))
                 .limit(MAX_REPORTED_DUPLICATES)
-                .forEach(id -> refused.add(new RefusedEntry(id, "address: another entry counts, or its process left")));
+                .forEach(id -> refused.add(new RefusedEntry(id, "address: duplicate entry, or its process has deregistered")));
         dropped.removeAll(merged.keySet());
         List<ServiceInstance> now = new ArrayList<>();
         Set<String> retained = new HashSet<>();

@@ -125,7 +125,7 @@ final class WatchConnection implements WatchListener {
         if (service.isEmpty() && !unknownFailureLogged) {
             unknownFailureLogged = true;
             LOG.warn(
-                    "{} The service is unknown, so all services are fetched; changes are still pushed.",
+                    "{} The affected service is unknown, so Rollcall fetches all services. The watch stays open.",
                     cause.getMessage());
         }
         feed.serviceFailed(service, cause);

@@ -163,7 +163,7 @@ final class WatchFeed implements AutoCloseable {
                 scheduled = false;
                 schedule(REOPENING.max().toNanos());
             }
-            LOG.warn("No thread is available to open a watch; it is retried: {}", e.toString());
+            LOG.warn("No thread is available to open a watch; retrying. Cause: {}", e.toString());
         }
     }
 
@@ -283,9 +283,9 @@ final class WatchFeed implements AutoCloseable {
         }
         if (isFirstFailure) {
             LOG.warn(
-                    "The registry cannot be watched ({}). Services are polled instead, their known snapshots are"
-                            + " served, and the watch is retried until it succeeds.",
-                    cause == null ? "it ended the watch" : cause.getMessage());
+                    "Failed to watch the registry ({}). Rollcall uses the cached instances and polls for changes"
+                            + " until the watch reconnects.",
+                    cause == null ? "the registry closed the stream" : cause.getMessage());
         }
         if (lost) {
             services.values().forEach(service -> service.watchEnded(registry));

@@ -75,8 +75,8 @@ final class PeriodicCheck {
         try {
             executor.execute(run);
         } catch (Throwable e) {
-            run.end(Result.down("no thread to run on"));
-            LOG.warn("Health check {} has no thread and will be retried: {}", name, e.toString());
+            run.end(Result.down("no thread available"));
+            LOG.warn("No thread is available for health check {}; retrying. Cause: {}", name, e.toString());
         }
     }
 
@@ -147,7 +147,7 @@ final class PeriodicCheck {
             try {
                 limit = scheduler.schedule(this::timedOut, config.timeout().toNanos(), TimeUnit.NANOSECONDS);
             } catch (RuntimeException e) {
-                end(Result.down("no timer for its timeout: " + e.getMessage()));
+                end(Result.down("failed to schedule the timeout: " + e.getMessage()));
                 return;
             }
             end(runCheck());
@@ -182,9 +182,9 @@ final class PeriodicCheck {
 
         void countInProgress() {
             if (overdue) {
-                status.add(Result.down("hangs, no result within " + config.timeout()));
+                status.add(Result.down("still running, no result within " + config.timeout()));
             } else if (thread == null) {
-                status.add(Result.down("waits for a thread"));
+                status.add(Result.down("waiting for a thread"));
             }
         }
 

@@ -92,7 +92,7 @@ record LeaseRequest(Kind kind, ServiceInstance instance, boolean checked) {
         if (checked && !backend.holds(instance)) {
             throw new RegistryException(
                     RegistryException.Kind.NOT_FOUND,
-                    this + ": renewed, but not listed. Next: it is registered again.");
+                    this + ": the lease was renewed, but the instance is not listed. Registering it again.");
         }
         return granted.orElse(null);
     }

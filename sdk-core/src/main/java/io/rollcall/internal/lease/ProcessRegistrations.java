@@ -81,8 +81,8 @@ public final class ProcessRegistrations implements AutoCloseable {
             throw new RegistryException(
                     RegistryException.Kind.INVALID,
                     instance.service() + " cannot be registered at " + registrars.registry()
-                            + ", which only lists instances: the platform, or the author of its entries, adds them."
-                            + " Next: leave register(…) out, or connect to a registry that takes registrations.");
+                            + ", which is read-only and only lists instances."
+                            + " Next: remove the call to register(…), or use a registry that accepts registrations.");
         }
         Map<String, HealthCheck> ownChecks = options.healthChecks();
         ownChecks.forEach(common.toBuilder()::healthCheck); // Throws if a name is already in use.

@@ -140,7 +140,7 @@ public final class Registrar implements AutoCloseable {
                     RegistryException.Kind.TIMEOUT,
                     loop + ": "
                             + (inTime
-                                    ? "interrupted before a response came"
+                                    ? "interrupted while waiting for a response"
                                     : "no response within " + FIRST_RESULT_TIMEOUT)
                             + ", and fail-fast is configured. Next: check that the registry runs.");
         }

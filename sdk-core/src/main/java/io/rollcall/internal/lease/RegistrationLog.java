@@ -66,7 +66,7 @@ final class RegistrationLog {
         }
         currentFailure = failure.kind();
         LOG.warn(
-                "{} ({}): {} It is retried; further failures of this kind are not logged.",
+                "{} ({}): {} Retrying; further failures of this kind are not logged.",
                 name,
                 before,
                 failure.getMessage());

@@ -25,7 +25,7 @@ final class RegistrationWaits {
             throw notUp(registration, "not UP when the thread was interrupted");
         } catch (ExecutionException e) {
             if (registration.state() == Registration.State.SUPERSEDED) {
-                throw failure(Kind.CONFLICT, registration, "is over: a newer process owns its id", "stop this process");
+                throw failure(Kind.CONFLICT, registration, "ended because a newer process took over its id", "stop this process");
             }
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw new IllegalStateException(cause.getMessage(), cause);
@@ -56,7 +56,7 @@ final class RegistrationWaits {
 
     private static RegistryException failure(Kind kind, Registration registration, String problem, String advice) {
         @Nullable RegistryException last = registration.lastError();
-        String why = last == null ? "no attempt has failed" : "the last attempt: " + last.getMessage();
+        String why = last == null ? "no attempt has failed" : "the last attempt failed: " + last.getMessage();
         return new RegistryException(
                 kind, registration + ": " + problem + "; " + why + ". Next: " + advice + ".", last);
     }

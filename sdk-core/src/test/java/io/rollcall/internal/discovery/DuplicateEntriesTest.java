@@ -81,7 +81,7 @@ class DuplicateEntriesTest {
 
         assertThat(ids(users)).containsExactly("m", "other");
         assertThat(users.balancer().explain(RequestContext.empty()).toString())
-                .contains("z, a address: another entry counts");
+                .contains("z, a address: duplicate entry");
         assertThat(ids(listed(first, second, third, own, other))).containsExactly("other", "own");
     }
 

@@ -177,7 +177,7 @@ class HealthMonitorTest {
         runs.get(1).run();
 
         assertThat(runs).hasSize(2);
-        assertThat(monitor.health().reason()).isEqualTo("db: hangs, no result within PT1S");
+        assertThat(monitor.health().reason()).isEqualTo("db: still running, no result within PT1S");
     }
 
     @Test
@@ -192,7 +192,7 @@ class HealthMonitorTest {
         assertThat(monitor.health().isUp()).isTrue();
         time.advance(ofMillis(1));
 
-        assertThat(monitor.health().reason()).isEqualTo("db: waits for a thread");
+        assertThat(monitor.health().reason()).isEqualTo("db: waiting for a thread");
         runs.get(1).run();
         time.advance(ofSeconds(5));
         runs.get(2).run();
@@ -257,7 +257,7 @@ class HealthMonitorTest {
             task.run();
         });
         time.runDue();
-        assertThat(monitor.health().reason()).isEqualTo("db: no thread to run on");
+        assertThat(monitor.health().reason()).isEqualTo("db: no thread available");
 
         time.advance(ofSeconds(10));
 

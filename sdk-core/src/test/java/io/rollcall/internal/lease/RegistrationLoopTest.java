@@ -127,7 +127,7 @@ class RegistrationLoopTest extends OnVirtualTime {
         assertThatThrownBy(() -> loop.awaitUp(Duration.ofMillis(1)))
                 .isInstanceOf(RegistryException.class)
                 .hasMessageContaining("orders/o-1 REGISTERING: not UP after PT0.001S")
-                .hasMessageContaining("the last attempt: scripted UNAUTHORIZED")
+                .hasMessageContaining("the last attempt failed: scripted UNAUTHORIZED")
                 .hasMessageContaining("Next: ");
     }
 

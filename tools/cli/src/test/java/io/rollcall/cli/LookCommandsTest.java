@@ -134,10 +134,10 @@ class LookCommandsTest {
             assertThat(terminal.run("instances", "user-service", "--registry", url))
                     .isZero();
             assertThat(terminal.lines().get(1)).startsWith("now ");
-            assertThat(terminal.lines().get(2)).matches("former +- +ignored .*address: another entry counts.*");
+            assertThat(terminal.lines().get(2)).matches("former +- +ignored .*address: duplicate entry.*");
             assertThat(terminal.run("explain", "user-service", "--registry", url))
                     .isZero();
-            assertThat(terminal.out()).contains("former address: another entry counts");
+            assertThat(terminal.out()).contains("former address: duplicate entry");
         }
     }
 

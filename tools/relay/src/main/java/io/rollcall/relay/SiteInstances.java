@@ -50,7 +50,7 @@ final class SiteInstances {
                     instance.registeredAt(),
                     instance.metadata());
         } catch (RefusedException e) {
-            WARNINGS.warn(instance + " of the registry upstream is left out: " + e.getMessage());
+            WARNINGS.warn(instance + " from the upstream registry is ignored: " + e.getMessage());
             return null;
         }
     }

@@ -111,7 +111,7 @@ final class SnapshotStreams implements Watch {
             for (StreamListener.Received event : events) {
                 view = event.areChanges() ? lists.change(event.json()) : lists.read(event.json(), null);
                 if (view == null) {
-                    failed(new UnreadableException("changes do not follow what was received before"));
+                    failed(new UnreadableException("an incremental update does not match the last known revision"));
                     return;
                 }
             }

@@ -128,7 +128,7 @@ public final class WireFormat {
     public ServiceView view(String service, byte[] json, @Nullable String validator) throws UnreadableException {
         ServiceView view = lists().read(json, validator);
         if (!view.service().equals(service)) {
-            throw new UnreadableException("the list is of another service");
+            throw new UnreadableException("the instance list belongs to another service");
         }
         return view;
     }

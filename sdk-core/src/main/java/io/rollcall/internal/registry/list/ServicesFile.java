@@ -117,7 +117,7 @@ final class ServicesFile implements Supplier<ServiceList> {
             return file.toString().endsWith(".json") ? Json.object(content) : Yaml.read(content);
         } catch (NoClassDefFoundError e) {
             throw new UnreadableException("YAML needs org.snakeyaml:snakeyaml-engine on the class path, which"
-                    + " rollcall-rules and the Spring starter bring; a .json file needs nothing");
+                    + " rollcall-rules and the Spring starter include. A .json file needs no extra library");
         }
     }
 }
