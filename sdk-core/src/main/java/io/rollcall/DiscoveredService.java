@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A remote service, with its known instances and a load balancer for them. {@link Rollcall#service(String)} returns the
- * same object for the same name. Use this class with other protocols or with your own client. For HTTP, {@link
- * Rollcall#httpClient()} is simpler.
+ * same object for the same name. Use this class with other protocols or with your own client. For HTTP,
+ * {@link Rollcall#httpClient()} is simpler.
  *
  * <pre>{@code
  * DiscoveredService users = rollcall.service("user-service");
@@ -46,9 +46,9 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The first lookup of a service may block for up to {@link RollcallBuilder#lookupTimeout(Duration)}. The wait ends
- * earlier if the deadline of the call or of the incoming request passes. Code on an event loop should use {@link
- * #ready()} to avoid blocking. After the first lookup, Rollcall uses the cached instances and refreshes them in the
- * background.
+ * earlier if the deadline of the call or of the incoming request passes. Code on an event loop should use
+ * {@link #ready()} to avoid blocking. After the first lookup, Rollcall uses the cached instances and refreshes them in
+ * the background.
  *
  * <p>If Consul cannot watch all services, Rollcall pauses the watch of a service that has been idle for 30 s. The next
  * use of that service, including {@code ready()}, waits up to 1 s for a refresh.

@@ -58,8 +58,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The entry point for service registration, service discovery and client-side load balancing. Create one {@code
- * Rollcall} per registry in each process, and close it when the process shuts down.
+ * The entry point for service registration, service discovery and client-side load balancing. Create one
+ * {@code Rollcall} per registry in each process, and close it when the process shuts down.
  *
  * <pre>{@code
  * try (Rollcall rollcall = Rollcall.connect("http://localhost:8848")) {
@@ -248,8 +248,9 @@ public final class Rollcall implements AutoCloseable {
     }
 
     /**
-     * Returns the features that the registry supports. If the registry does not support registration, {@link
-     * #register(ServiceInstance)} fails. {@link Capability} describes how Rollcall works around other missing features.
+     * Returns the features that the registry supports. If the registry does not support registration,
+     * {@link #register(ServiceInstance)} fails. {@link Capability} describes how Rollcall works around other missing
+     * features.
      */
     public Set<Capability> capabilities() {
         return registries.capabilities();
@@ -375,8 +376,8 @@ public final class Rollcall implements AutoCloseable {
      *   <li>The registry has a service with that name, and DNS cannot resolve the host.
      * </ul>
      *
-     * <p>The client calls all other hosts directly. URLs with an explicit port are also called directly, unless {@link
-     * RollcallBuilder#portInUrl} is set to ignore the port.
+     * <p>The client calls all other hosts directly. URLs with an explicit port are also called directly, unless
+     * {@link RollcallBuilder#portInUrl} is set to ignore the port.
      *
      * <p><b>Routing.</b> Routes can match the headers, method, path and query of the request. A request tag of type
      * {@link io.rollcall.model.RequestContext} overrides these attributes. If the request has a {@link ServiceInstance}

@@ -51,8 +51,8 @@ import org.jspecify.annotations.Nullable;
  *         .build();
  * }</pre>
  *
- * <p>Durations must be positive unless a method allows zero, and must not exceed 365 days. Methods throw an {@link
- * IllegalArgumentException} for other durations.
+ * <p>Durations must be positive unless a method allows zero, and must not exceed 365 days. Methods throw an
+ * {@link IllegalArgumentException} for other durations.
  *
  * <p>This class is not thread-safe.
  *
@@ -317,9 +317,9 @@ public final class RollcallBuilder {
      * <p>If an instance has a host name, {@link Rollcall#httpClient()} resolves the name for each new connection and
      * uses only allowed addresses. Other clients resolve host names themselves, without this check.
      *
-     * <p>Rollcall never calls unspecified, multicast or broadcast addresses. Link-local addresses ({@code
-     * 169.254.0.0/16} and {@code fe80::/10}) are blocked by default, because cloud metadata services use them. To allow
-     * link-local addresses, add a network that lies within one of these two ranges.
+     * <p>Rollcall never calls unspecified, multicast or broadcast addresses. Link-local addresses
+     * ({@code 169.254.0.0/16} and {@code fe80::/10}) are blocked by default, because cloud metadata services use them.
+     * To allow link-local addresses, add a network that lies within one of these two ranges.
      *
      * @param cidrs networks in CIDR notation, such as {@code 10.0.0.0/8} or {@code fd00::/8}
      * @throws IllegalArgumentException if a network is not in CIDR notation
@@ -590,8 +590,8 @@ public final class RollcallBuilder {
     public RollcallBuilder deadlineHeaders(String... names) {
         for (String name : names) {
             if (!name.matches("[\\w!#$%&'*+.^`|~-]+")) {
-                throw new IllegalArgumentException("deadlineHeaders: \"" + name
-                        + "\" (expected: a header name, such as " + Deadline.HEADER + ")");
+                throw new IllegalArgumentException(
+                        "deadlineHeaders: \"" + name + "\" (expected: a header name, such as " + Deadline.HEADER + ")");
             }
         }
         calls = calls.withDeadlineHeaders(List.of(names));
@@ -601,8 +601,8 @@ public final class RollcallBuilder {
     /**
      * Enables a resilience4j circuit breaker for each instance that {@link Rollcall#httpClient()} calls. While the
      * breaker of an instance is open, Rollcall ejects the instance and sends it no calls. If all breakers are open,
-     * calls fail without being sent. All resilience4j options apply, and the breakers use the configured {@link
-     * #clock}.
+     * calls fail without being sent. All resilience4j options apply, and the breakers use the configured
+     * {@link #clock}.
      *
      * <p>Circuit breakers are disabled by default, because outlier detection already ejects failing instances. Enable
      * them if you need a threshold for slow calls, or trial calls before an instance gets traffic again.
@@ -613,8 +613,8 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Enables a circuit breaker for each instance of {@code service}. This configuration takes precedence over {@link
-     * #circuitBreaker(CircuitBreakerConfig)}.
+     * Enables a circuit breaker for each instance of {@code service}. This configuration takes precedence over
+     * {@link #circuitBreaker(CircuitBreakerConfig)}.
      *
      * @throws IllegalArgumentException if the service name is invalid
      */
@@ -650,8 +650,8 @@ public final class RollcallBuilder {
      * Sets the resilience4j registry to which Rollcall adds its retry for service registry reads. The retry then
      * appears in the metrics and events of resilience4j. By default, the retry is not added to any registry.
      *
-     * <p>The retry is named {@code rollcall-registry}, and replaces an existing retry with that name. Use {@link
-     * #registryRetry} to configure it. The default configuration of the resilience4j registry does not apply.
+     * <p>The retry is named {@code rollcall-registry}, and replaces an existing retry with that name. Use
+     * {@link #registryRetry} to configure it. The default configuration of the resilience4j registry does not apply.
      */
     public RollcallBuilder retryRegistry(RetryRegistry registry) {
         retryRegistry = registry;

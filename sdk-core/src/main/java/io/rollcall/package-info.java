@@ -1,6 +1,6 @@
 /**
- * The entry point for service registration, discovery and client-side load balancing. Start with {@link
- * io.rollcall.Rollcall}, and see {@link io.rollcall.RollcallBuilder} for all settings.
+ * The entry point for service registration, discovery and client-side load balancing. Start with
+ * {@link io.rollcall.Rollcall}, and see {@link io.rollcall.RollcallBuilder} for all settings.
  */
 @NullMarked
 package io.rollcall;

@@ -41,7 +41,10 @@ class IncompatibleLibraryTest {
         assertThat(message)
                 .startsWith(IncompatibleLibraryException.class.getName() + ": " + problem)
                 .contains(" in " + TOO_OLD.resolve(jar).toAbsolutePath())
-                .contains("(expected: ", expected, "Next: add the following at the top of dependencyManagement in your pom")
+                .contains(
+                        "(expected: ",
+                        expected,
+                        "Next: add the following at the top of dependencyManagement in your pom")
                 .contains("<artifactId>" + artifact + "</artifactId>")
                 .containsPattern("implementation\\(.*:" + artifact + ":");
     }

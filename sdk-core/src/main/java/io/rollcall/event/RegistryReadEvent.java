@@ -3,8 +3,8 @@ package io.rollcall.event;
 /**
  * Signals that Rollcall has started to use a registry for discovery.
  *
- * @param registry the comma-separated endpoints of the registry without credentials, such as {@code
- *     eureka://10.0.0.5:8761}
+ * @param registry the comma-separated endpoints of the registry without credentials, such as
+ *     {@code eureka://10.0.0.5:8761}
  * @since 0.1
  */
 public record RegistryReadEvent(String registry) {}

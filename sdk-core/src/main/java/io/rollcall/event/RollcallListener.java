@@ -76,8 +76,8 @@ public interface RollcallListener extends LoadBalancerListener {
 
     /**
      * Called when the set of unconfirmed instances of a service changes. An instance is unconfirmed if Rollcall uses it
-     * although the registry receives no heartbeats from it. If the instance list also changed, {@link
-     * #onServiceChanged} is called first.
+     * although the registry receives no heartbeats from it. If the instance list also changed,
+     * {@link #onServiceChanged} is called first.
      *
      * @param event the service with its previous and new unconfirmed instances
      */

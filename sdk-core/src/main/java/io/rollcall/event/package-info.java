@@ -1,6 +1,6 @@
 /**
- * Events for registration, discovery and calls. Each type of event is an immutable record. Implement {@link
- * io.rollcall.event.RollcallListener} to receive them.
+ * Events for registration, discovery and calls. Each type of event is an immutable record. Implement
+ * {@link io.rollcall.event.RollcallListener} to receive them.
  */
 @NullMarked
 package io.rollcall.event;

@@ -4,9 +4,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A check that reports whether this process, or one of its registrations, can handle requests. Add a check with {@link
- * io.rollcall.RollcallBuilder#healthCheck} or {@link io.rollcall.registration.RegistrationOptions.Builder#healthCheck}.
- * A check can take any of these forms:
+ * A check that reports whether this process, or one of its registrations, can handle requests. Add a check with
+ * {@link io.rollcall.RollcallBuilder#healthCheck} or
+ * {@link io.rollcall.registration.RegistrationOptions.Builder#healthCheck}. A check can take any of these forms:
  *
  * <pre>{@code
  * .healthCheck("db", dataSource::getConnection)       // up unless it throws; Rollcall closes the connection

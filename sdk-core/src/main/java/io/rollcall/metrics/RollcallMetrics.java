@@ -75,16 +75,16 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
     }
 
     /**
-     * Creates a listener that registers its meters in {@code meters}. Use each listener for only one {@link
-     * io.rollcall.Rollcall}.
+     * Creates a listener that registers its meters in {@code meters}. Use each listener for only one
+     * {@link io.rollcall.Rollcall}.
      */
     public static RollcallMetrics in(MeterRegistry meters) {
         return in(meters, Tags.empty());
     }
 
     /**
-     * Creates a listener that adds {@code tags} to all of its meters. Use the tags to distinguish several {@link
-     * io.rollcall.Rollcall} objects in one process.
+     * Creates a listener that adds {@code tags} to all of its meters. Use the tags to distinguish several
+     * {@link io.rollcall.Rollcall} objects in one process.
      */
     public static RollcallMetrics in(MeterRegistry meters, Iterable<Tag> tags) {
         return new RollcallMetrics(meters, tags);

@@ -60,10 +60,9 @@ final class ServiceMeters {
         this.calls = new CallMeters(meters);
         this.changes = meters.counter(
                 "rollcall.discovery.changes", "Snapshots whose instances differ from the previous snapshot");
-        this.refusals = meters.counter(
-                "rollcall.discovery.refusals", "Registry entries that were ignored as invalid");
-        this.misses = meters.counter(
-                "rollcall.loadbalancer.misses", "Calls that failed because no instance was available");
+        this.refusals = meters.counter("rollcall.discovery.refusals", "Registry entries that were ignored as invalid");
+        this.misses =
+                meters.counter("rollcall.loadbalancer.misses", "Calls that failed because no instance was available");
         this.unusableLanes = laneMisses("unavailable");
         this.otherLanes = laneMisses("none");
         this.ejections = meters.counter(

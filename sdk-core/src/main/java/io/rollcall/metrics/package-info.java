@@ -1,6 +1,6 @@
 /**
- * Optional Micrometer integration. Use {@link io.rollcall.metrics.RollcallMetrics} for metrics and {@link
- * io.rollcall.metrics.RollcallObservations} for traces.
+ * Optional Micrometer integration. Use {@link io.rollcall.metrics.RollcallMetrics} for metrics and
+ * {@link io.rollcall.metrics.RollcallObservations} for traces.
  */
 @NullMarked
 package io.rollcall.metrics;

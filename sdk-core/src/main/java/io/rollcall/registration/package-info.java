@@ -1,6 +1,6 @@
 /**
- * Types for managing the registered instances of this process. Start with {@link
- * io.rollcall.registration.Registration}.
+ * Types for managing the registered instances of this process. Start with
+ * {@link io.rollcall.registration.Registration}.
  */
 @NullMarked
 package io.rollcall.registration;

@@ -36,8 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What registries do to their users, on a real server: the rows of docs/project/faults.md that concern a backend, seen through
- * the public API. Extend it with a {@link RegistryServer}, for backends that can register.
+ * What registries do to their users, on a real server: the rows of docs/project/faults.md that concern a backend, seen
+ * through the public API. Extend it with a {@link RegistryServer}, for backends that can register.
  *
  * <p>All tests share the server, and each has a service of its own.
  */

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Unspecified, multicast and broadcast addresses are never allowed.
- *   <li>Link-local addresses, which cloud metadata services use, are allowed only by a range within {@code
- *       169.254.0.0/16} or {@code fe80::/10}.
+ *   <li>Link-local addresses, which cloud metadata services use, are allowed only by a range within
+ *       {@code 169.254.0.0/16} or {@code fe80::/10}.
  *   <li>All other addresses, including loopback, are allowed if they are in a configured range or no range is
  *       configured.
  * </ul>

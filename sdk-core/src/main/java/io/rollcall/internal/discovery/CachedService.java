@@ -322,7 +322,9 @@ public final class CachedService {
         try {
             view.fetches.execute(() -> fetch(view));
         } catch (RejectedExecutionException | Error e) {
-            failed(view, new RegistryException(Kind.UNAVAILABLE, "No thread is available to query the registry: " + e, e));
+            failed(
+                    view,
+                    new RegistryException(Kind.UNAVAILABLE, "No thread is available to query the registry: " + e, e));
         }
     }
 

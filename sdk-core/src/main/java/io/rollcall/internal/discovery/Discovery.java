@@ -91,7 +91,10 @@ public final class Discovery implements AutoCloseable {
         }
         this.sweeping = runtime.scheduler()
                 .scheduleWithFixedDelay(
-                        () -> guarded(this::sweep), SWEEP_INTERVAL.toNanos(), SWEEP_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+                        () -> guarded(this::sweep),
+                        SWEEP_INTERVAL.toNanos(),
+                        SWEEP_INTERVAL.toNanos(),
+                        TimeUnit.NANOSECONDS);
     }
 
     /** Reports the watch as connected only while all registries except the fallback are connected. */

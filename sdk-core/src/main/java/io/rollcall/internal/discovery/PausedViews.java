@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * may be a minute old, and another process may have taken over an instance's address. The next use of the service
  * therefore waits for a refresh.
  *
- * <p><em>Concurrency:</em> this class is thread-safe. State changes happen under this object's monitor, and {@link
- * #isEmpty()} takes no lock. The future may complete under the service's lock, so application callbacks must be
+ * <p><em>Concurrency:</em> this class is thread-safe. State changes happen under this object's monitor, and
+ * {@link #isEmpty()} takes no lock. The future may complete under the service's lock, so application callbacks must be
  * attached asynchronously.
  */
 final class PausedViews {

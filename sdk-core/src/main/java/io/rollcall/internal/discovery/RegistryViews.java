@@ -75,7 +75,8 @@ final class RegistryViews {
                 .map(entry -> entry.instance().id())
                 .filter(id -> !merged.containsKey(id) && !shared.containsKey(id))
                 .limit(MAX_REPORTED_DUPLICATES)
-                .forEach(id -> refused.add(new RefusedEntry(id, "address: duplicate entry, or its process has deregistered")));
+                .forEach(id ->
+                        refused.add(new RefusedEntry(id, "address: duplicate entry, or its process has deregistered")));
         dropped.removeAll(merged.keySet());
         List<ServiceInstance> now = new ArrayList<>();
         Set<String> retained = new HashSet<>();
@@ -139,7 +140,8 @@ final class RegistryViews {
             return false;
         }
         long now = time.nanoTime();
-        return withoutFallback.stream().anyMatch(view -> view.isOutOfReach(now) || (stoppedWaiting && !view.hasResponded()));
+        return withoutFallback.stream()
+                .anyMatch(view -> view.isOutOfReach(now) || (stoppedWaiting && !view.hasResponded()));
     }
 
     /**

@@ -113,7 +113,8 @@ final class PeriodicCheck {
         if (returned instanceof Result result) {
             return result;
         }
-        if (returned instanceof CompletionStage<?> stage) { // Some stages, such as minimal stages, do not support get().
+        if (returned
+                instanceof CompletionStage<?> stage) { // Some stages, such as minimal stages, do not support get().
             return awaited(stage.toCompletableFuture());
         }
         if (returned instanceof Future<?> later) {

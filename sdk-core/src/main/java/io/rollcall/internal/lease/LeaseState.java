@@ -12,8 +12,8 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of one registration. It decides which request is due and how each result changes the state. {@link
- * LeaseLoop} does the sending and scheduling.
+ * The state machine of one registration. It decides which request is due and how each result changes the state.
+ * {@link LeaseLoop} does the sending and scheduling.
  *
  * <pre>
  *   OPEN ──close──► DRAINING ──drain delay──► REMOVING ──acknowledged, or given up──► OVER

@@ -25,7 +25,11 @@ final class RegistrationWaits {
             throw notUp(registration, "not UP when the thread was interrupted");
         } catch (ExecutionException e) {
             if (registration.state() == Registration.State.SUPERSEDED) {
-                throw failure(Kind.CONFLICT, registration, "ended because a newer process took over its id", "stop this process");
+                throw failure(
+                        Kind.CONFLICT,
+                        registration,
+                        "ended because a newer process took over its id",
+                        "stop this process");
             }
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw new IllegalStateException(cause.getMessage(), cause);
@@ -51,7 +55,8 @@ final class RegistrationWaits {
     }
 
     private static RegistryException notUp(Registration registration, String problem) {
-        return failure(Kind.TIMEOUT, registration, problem, "check that the registry is running. Rollcall keeps retrying");
+        return failure(
+                Kind.TIMEOUT, registration, problem, "check that the registry is running. Rollcall keeps retrying");
     }
 
     private static RegistryException failure(Kind kind, Registration registration, String problem, String advice) {

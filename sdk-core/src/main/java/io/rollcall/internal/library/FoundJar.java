@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 /** A jar on the class path, with the version from its file name or manifest. */
 record FoundJar(String version, String location) {
     /**
-     * Matches the prefix and suffix around the path in URLs such as {@code
-     * jar:nested:/app.jar/!BOOT-INF/lib/okio-jvm-3.9.0.jar!/}.
+     * Matches the prefix and suffix around the path in URLs such as
+     * {@code jar:nested:/app.jar/!BOOT-INF/lib/okio-jvm-3.9.0.jar!/}.
      */
     private static final Pattern AROUND_PATH = Pattern.compile("^(?:jar:)?(?:nested:|file:)?|!?/$");
 

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The thread pools of one {@link io.rollcall.Rollcall}, whose sizes do not depend on the number of services. There is
  * one scheduler thread, plus pools for registry requests, health checks, instance probes, callbacks and disk access.
- * Idle pool threads exit. All threads are daemons, so they never keep the JVM alive, and their names start with {@code
- * rollcall-}.
+ * Idle pool threads exit. All threads are daemons, so they never keep the JVM alive, and their names start with
+ * {@code rollcall-}.
  */
 public final class SdkThreads implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SdkThreads.class);

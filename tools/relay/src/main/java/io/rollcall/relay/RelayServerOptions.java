@@ -35,8 +35,8 @@ public final class RelayServerOptions {
 
     /**
      * Allows additional names in the {@code Host} header, such as {@code relay.till.example}. The name {@code "*"}
-     * allows all hosts. The relay rejects requests for any other name. IP addresses, {@code localhost} and the {@link
-     * #host} are always allowed.
+     * allows all hosts. The relay rejects requests for any other name. IP addresses, {@code localhost} and the
+     * {@link #host} are always allowed.
      */
     public RelayServerOptions allowedHosts(String... names) {
         registry.allowedHosts(names);

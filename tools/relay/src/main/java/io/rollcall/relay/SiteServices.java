@@ -82,8 +82,7 @@ final class SiteServices implements InstanceSource {
      * @param toPeer forwards the site's instances to the other relay, or null if there is no other relay
      * @param stored the state that an earlier run stored
      * @param thread the relay thread, which drops tasks after shutdown
-     * @param maxWatched the maximum number of watched services. At this limit, services without instances are
-     *     evicted.
+     * @param maxWatched the maximum number of watched services. At this limit, services without instances are evicted.
      */
     SiteServices(
             Rollcall upstream,

@@ -5,8 +5,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 
 /**
- * Logs each distinct warning once, for failures that recur with every heartbeat. At most {@value #MAX_WARNINGS} warnings are
- * logged. This class is thread-safe.
+ * Logs each distinct warning once, for failures that recur with every heartbeat. At most {@value #MAX_WARNINGS}
+ * warnings are logged. This class is thread-safe.
  */
 final class WarnOnce {
     private static final int MAX_WARNINGS = 100;

@@ -1,6 +1,6 @@
 /**
- * A local registry that keeps an edge site working while the upstream registry is unreachable. Start with {@link
- * io.rollcall.relay.Relay}.
+ * A local registry that keeps an edge site working while the upstream registry is unreachable. Start with
+ * {@link io.rollcall.relay.Relay}.
  */
 @NullMarked
 package io.rollcall.relay;

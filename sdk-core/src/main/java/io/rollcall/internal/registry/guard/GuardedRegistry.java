@@ -240,7 +240,8 @@ public final class GuardedRegistry implements RegistryBackend {
         RegistryException last = lastFailure;
         return new RegistryException(
                 Kind.UNAVAILABLE,
-                (last == null ? "" : last.getMessage() + " ") + "The circuit breakers of all registry endpoints are open: " + this
+                (last == null ? "" : last.getMessage() + " ")
+                        + "The circuit breakers of all registry endpoints are open: " + this
                         + ". Requests resume in a few seconds.",
                 last);
     }

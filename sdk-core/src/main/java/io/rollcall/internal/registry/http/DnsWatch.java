@@ -74,7 +74,10 @@ final class DnsWatch {
                 executor.execute(this::lookUp);
             } catch (RejectedExecutionException | OutOfMemoryError e) {
                 running.set(false);
-                LOG.debug("Skipping the DNS lookup of {}: the registry client is closed, or no thread is available.", host, e);
+                LOG.debug(
+                        "Skipping the DNS lookup of {}: the registry client is closed, or no thread is available.",
+                        host,
+                        e);
             }
         }
     }

@@ -93,8 +93,8 @@ final class ListReader {
     }
 
     /**
-     * Returns the instances by id, keeping the newest generation of each id. Unchanged instances are reused from {@code
-     * before}.
+     * Returns the instances by id, keeping the newest generation of each id. Unchanged instances are reused from
+     * {@code before}.
      */
     private static Map<String, ServiceInstance> instances(List<ServiceInstance> read, @Nullable ServiceView before) {
         Map<String, ServiceInstance> old = before == null

@@ -9,8 +9,8 @@ import okhttp3.HttpUrl;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Parses a manually written instance. The input is either an address such as {@code
- * 10.0.0.1:8080?zone=eu-1a&weight=50}, or an object with the fields of an HTTP registration.
+ * Parses a manually written instance. The input is either an address such as
+ * {@code 10.0.0.1:8080?zone=eu-1a&weight=50}, or an object with the fields of an HTTP registration.
  */
 final class InstanceParser {
     private static final Set<String> KEYS =

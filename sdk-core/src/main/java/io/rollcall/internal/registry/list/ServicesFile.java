@@ -85,9 +85,13 @@ final class ServicesFile implements Supplier<ServiceList> {
             String problem = file + " cannot be read as services: " + Untrusted.line(String.valueOf(e.getMessage()));
             if (!known) {
                 throw new RegistryException(
-                        RegistryException.Kind.UNAVAILABLE, problem + ". Next: correct the file. Rollcall reloads it automatically.", e);
+                        RegistryException.Kind.UNAVAILABLE,
+                        problem + ". Next: correct the file. Rollcall reloads it automatically.",
+                        e);
             }
-            LOG.warn("{}. The previous services stay in use. Next: correct the file. Rollcall reloads it automatically.", problem);
+            LOG.warn(
+                    "{}. The previous services stay in use. Next: correct the file. Rollcall reloads it automatically.",
+                    problem);
         }
         return list;
     }

@@ -10,8 +10,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Parses a service list from a URL such as {@code
- * static:user-service=10.0.0.1:8080,10.0.0.2:8080;order-service=10.0.0.3:9090}.
+ * Parses a service list from a URL such as
+ * {@code static:user-service=10.0.0.1:8080,10.0.0.2:8080;order-service=10.0.0.3:9090}.
  */
 final class StaticList {
     private StaticList() {}

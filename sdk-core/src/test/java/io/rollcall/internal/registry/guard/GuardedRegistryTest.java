@@ -161,7 +161,8 @@ class GuardedRegistryTest {
         int before = a.calls() + b.calls();
 
         assertThatThrownBy(guarded::services)
-                .hasMessageMatching("b fails as ordered.* The circuit breakers of all registry endpoints are open: \\[a, b].*");
+                .hasMessageMatching(
+                        "b fails as ordered.* The circuit breakers of all registry endpoints are open: \\[a, b].*");
         assertThat(a.calls() + b.calls()).isEqualTo(before);
         assertThatThrownBy(() -> guarded.deregister(ORDERS)).isInstanceOf(RegistryException.class);
         assertThat(a.calls() + b.calls()).isEqualTo(before + 1);
