@@ -38,8 +38,8 @@ public interface CallAttempt extends AutoCloseable {
 
     /**
      * Reports that the HTTP response headers have arrived. The status determines the attempt's outcome and whether the
-     * request is retried. Rollcall reads the headers {@code Retry-After}, {@code Content-Type}, {@value
-     * io.rollcall.http.RequestsInFlight#HEADER} and {@value io.rollcall.http.RefusedRequest#HEADER}.
+     * request is retried. Rollcall reads the headers {@code Retry-After}, {@code Content-Type},
+     * {@value io.rollcall.http.RequestsInFlight#HEADER} and {@value io.rollcall.http.RefusedRequest#HEADER}.
      *
      * @param headers returns the value of a response header, or null if it is absent; not used after this method
      *     returns

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * CallRequest.once("INCR visits")
  * }</pre>
  *
- * <p>An adapter for a client can implement this interface as a view of the client's request. Rollcall uses {@code
- * toString()} to identify the request in messages, as in {@code GET http://user-service/users/42}. That string must not
- * contain secrets.
+ * <p>An adapter for a client can implement this interface as a view of the client's request. Rollcall uses
+ * {@code toString()} to identify the request in messages, as in {@code GET http://user-service/users/42}. That string
+ * must not contain secrets.
  *
  * @since 0.1
  */
@@ -107,8 +107,8 @@ public interface CallRequest {
             implements CallRequest {
 
         /**
-         * Returns a copy of this request with an additional routing attribute, such as a header. Adding the {@value
-         * Idempotency#KEY} header makes the request idempotent.
+         * Returns a copy of this request with an additional routing attribute, such as a header. Adding the
+         * {@value Idempotency#KEY} header makes the request idempotent.
          */
         public Described and(String attribute, String value) {
             boolean repeatable = isIdempotent || attribute.equalsIgnoreCase(Idempotency.KEY);

@@ -81,7 +81,9 @@ final class AdaptiveLimit {
         advance(now);
         evictOld(now);
         boolean admitted = open.size() < priority.places(currentLimit());
-        if (phase == Phase.REDUCED ? admitted && countFrom == NEVER : phase == Phase.FULL && !admitted && refused == 0) {
+        if (phase == Phase.REDUCED
+                ? admitted && countFrom == NEVER
+                : phase == Phase.FULL && !admitted && refused == 0) {
             count(now + 2 * expectedLatency()); // Skip requests admitted under the previous limit.
         }
         if (!admitted) {
@@ -115,7 +117,9 @@ final class AdaptiveLimit {
     }
 
     private int currentLimit() {
-        return phase == Phase.OPEN ? max : (int) Math.min(max, Math.round(phase == Phase.REDUCED ? reducedLimit() : limit));
+        return phase == Phase.OPEN
+                ? max
+                : (int) Math.min(max, Math.round(phase == Phase.REDUCED ? reducedLimit() : limit));
     }
 
     /**

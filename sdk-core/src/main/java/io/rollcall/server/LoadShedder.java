@@ -60,8 +60,8 @@ public final class LoadShedder {
     }
 
     /**
-     * Creates a load shedder that never treats {@code initialLimit} or reducedLimit concurrent requests as an overload. During
-     * an overload, the limit may drop below {@code initialLimit}.
+     * Creates a load shedder that never treats {@code initialLimit} or reducedLimit concurrent requests as an overload.
+     * During an overload, the limit may drop below {@code initialLimit}.
      *
      * @throws IllegalArgumentException if {@code initialLimit} is not positive
      */

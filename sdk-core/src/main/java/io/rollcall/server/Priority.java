@@ -4,9 +4,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The priority of a request during an overload. Callers set the {@value #HEADER} header to {@code critical}, {@code
- * high}, {@code normal} or {@code low}. A {@link LoadShedder} applies a higher concurrency limit to higher priorities,
- * so it rejects low-priority requests first.
+ * The priority of a request during an overload. Callers set the {@value #HEADER} header to {@code critical},
+ * {@code high}, {@code normal} or {@code low}. A {@link LoadShedder} applies a higher concurrency limit to higher
+ * priorities, so it rejects low-priority requests first.
  *
  * @since 0.1
  */

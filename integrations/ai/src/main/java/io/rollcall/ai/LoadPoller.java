@@ -139,7 +139,8 @@ final class LoadPoller implements Runnable, Callback {
     /** Builds the poll request. It closes its connection, because some servers keep a thread per connection. */
     private Request poll(Request inference) {
         String scheme = server.instance().secure() ? "https://" : "http://";
-        return inference.newBuilder()
+        return inference
+                .newBuilder()
                 .get()
                 .url(scheme + inference.url().host() + page)
                 .header("Connection", "close")

@@ -1,8 +1,8 @@
 package io.rollcall.ai;
 
 import io.rollcall.Rollcall;
-import io.rollcall.internal.okhttp.request.HostHeaderInterceptor;
 import io.rollcall.internal.jdkclient.BalancedHttpClient;
+import io.rollcall.internal.okhttp.request.HostHeaderInterceptor;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.strategy.Strategies;
 import java.net.http.HttpClient;

@@ -172,7 +172,9 @@ class ClientsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LANGCHAIN4J") // The timeout of the JDK's client does not cover the body.
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = "LANGCHAIN4J") // The timeout of the JDK's client does not cover the body.
     @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void abortsStreamWhenCallerStopsReading(Client client) throws InterruptedException {
         warm(client);

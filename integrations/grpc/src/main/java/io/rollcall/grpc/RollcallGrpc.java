@@ -56,8 +56,8 @@ public final class RollcallGrpc {
      * Returns a builder for a channel to {@code service}. With TLS, an instance's certificate must match the service
      * name, or the name in the instance's {@code tls.name} metadata.
      *
-     * @throws IllegalArgumentException from {@code build()}, if the name is not 1 to 128 characters of {@code
-     *     A-Za-z0-9._:@-}
+     * @throws IllegalArgumentException from {@code build()}, if the name is not 1 to 128 characters of
+     *     {@code A-Za-z0-9._:@-}
      */
     public static ManagedChannelBuilder<?> channel(Rollcall rollcall, String service) {
         return balance(ManagedChannelBuilder.forTarget(SCHEME + ":///" + service), rollcall);

@@ -28,7 +28,8 @@ class CallContextTest {
                 "greeter",
                 policy -> policy.route(Route.when(attribute("x-canary").is("true"))
                                 .to(version("2.x"))
-                                .strict()) // Otherwise a call could use a fallback if connecting is slow on a busy machine.
+                                .strict()) // Otherwise a call could use a fallback if connecting is slow on a busy
+                        // machine.
                         .route(Route.when(attribute(RequestContext.PATH).is("/greeter.Greeter/Greet"))
                                 .to(version("1.x")))))) {
             fleet.server("old", instance -> instance.version("1.0.0"));

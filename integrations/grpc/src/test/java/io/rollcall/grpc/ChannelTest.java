@@ -156,7 +156,8 @@ class ChannelTest {
                         StatusRuntimeException.class,
                         failure -> assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE))
                 .hasMessageContaining("greeter")
-                .hasNoCause(); // The stack trace of a cause would appear in the message of a call that waited until its deadline.
+                .hasNoCause(); // The stack trace of a cause would appear in the message of a call that waited until its
+        // deadline.
         CompletableFuture<String> waiting = CompletableFuture.supplyAsync(() -> ClientCalls.blockingUnaryCall(
                 channel, GreeterServer.GREET, CallOptions.DEFAULT.withWaitForReady(), "hello"));
 

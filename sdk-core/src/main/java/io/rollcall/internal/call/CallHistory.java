@@ -13,8 +13,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attempts of one call, including those before a redirect. The history creates the call's {@link
- * ServiceCallException}.
+ * The attempts of one call, including those before a redirect. The history creates the call's
+ * {@link ServiceCallException}.
  *
  * <p><em>Concurrency:</em> thread-safe. Hedges start on other threads, and a timer may create the exception while an
  * attempt is still running.

@@ -112,8 +112,8 @@ public final class CallState {
     }
 
     /**
-     * Creates the exception for a call whose last attempt got no response. After a timeout, the result is a {@link
-     * SocketTimeoutException} whose cause is the {@link ServiceCallException}.
+     * Creates the exception for a call whose last attempt got no response. After a timeout, the result is a
+     * {@link SocketTimeoutException} whose cause is the {@link ServiceCallException}.
      *
      * @param why explains why the request is not retried
      */

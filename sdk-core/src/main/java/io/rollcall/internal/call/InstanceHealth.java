@@ -20,8 +20,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The circuit breaker and the connection probe of one instance. This object is stored in the {@linkplain
- * Selection#memory load balancer's state} for the instance and is discarded together with that state.
+ * The circuit breaker and the connection probe of one instance. This object is stored in the
+ * {@linkplain Selection#memory load balancer's state} for the instance and is discarded together with that state.
  *
  * <p><em>Concurrency:</em> thread-safe. The circuit breaker synchronizes itself. The running probe is guarded by this
  * object's monitor.
@@ -91,7 +91,8 @@ public final class InstanceHealth {
     }
 
     private static IOException status(Selection selection, Outcome outcome) {
-        return new IOException("Instance " + selection.instance().id() + " responded with the outcome " + outcome + ".");
+        return new IOException(
+                "Instance " + selection.instance().id() + " responded with the outcome " + outcome + ".");
     }
 
     public void responded() {
@@ -114,7 +115,8 @@ public final class InstanceHealth {
             try {
                 probe = CompletableFuture.supplyAsync(how::getAsBoolean, background)
                         .exceptionally(failed -> true);
-            } catch (RejectedExecutionException | OutOfMemoryError e) { // The JVM throws OutOfMemoryError if it cannot create a thread.
+            } catch (RejectedExecutionException
+                    | OutOfMemoryError e) { // The JVM throws OutOfMemoryError if it cannot create a thread.
                 probe = CompletableFuture.completedFuture(true);
             }
         }

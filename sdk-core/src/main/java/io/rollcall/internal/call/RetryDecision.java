@@ -62,9 +62,8 @@ public record RetryDecision(
         if (obstacle != null) {
             return fail(obstacle);
         }
-        boolean refused = call.policy().retry().isOn()
-                && attempt.isUnconnected()
-                && ConnectErrors.isRefusal(attempt.failure());
+        boolean refused =
+                call.policy().retry().isOn() && attempt.isUnconnected() && ConnectErrors.isRefusal(attempt.failure());
         if (!refused && !hasAttemptsLeft(call)) {
             return tooManyAttempts(call);
         }

@@ -140,7 +140,8 @@ public final class BalancedClients implements AutoCloseable {
     }
 
     private OkHttpClient.Builder balancing(OkHttpClient base) {
-        if (base.socketFactory() != SocketFactory.getDefault() && !(base.socketFactory() instanceof InstanceSocketFactory)) {
+        if (base.socketFactory() != SocketFactory.getDefault()
+                && !(base.socketFactory() instanceof InstanceSocketFactory)) {
             throw new IllegalArgumentException("base.socketFactory: " + base.socketFactory()
                     + " (expected: the default one, because Rollcall creates the sockets)");
         }

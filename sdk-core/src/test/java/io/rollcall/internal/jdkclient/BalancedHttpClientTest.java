@@ -168,7 +168,8 @@ class BalancedHttpClientTest {
             @Override
             public void execute(Runnable task) {
                 if (tasks.incrementAndGet() == 2) {
-                    task.run(); // The first task is the call. The second task obtains the body's value, and it runs immediately.
+                    task.run(); // The first task is the call. The second task obtains the body's value, and it runs
+                    // immediately.
                 } else {
                     super.execute(task);
                 }

@@ -71,7 +71,8 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
         first = CompletableFuture.allOf(
                         servers.stream().map(server -> server.asked).toArray(CompletableFuture[]::new))
                 .completeOnTimeout(null, STARTUP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        servers.forEach(server -> threads.scheduleWithFixedDelay(server, 0, REFRESH_INTERVAL_MILLIS, TimeUnit.MILLISECONDS));
+        servers.forEach(
+                server -> threads.scheduleWithFixedDelay(server, 0, REFRESH_INTERVAL_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     @Override
@@ -150,7 +151,8 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
                         .forEach(tool -> listed.put(tool.getToolDefinition().name(), tool));
                 characters += page.tools().toString().length();
                 if (Math.max(pages, listed.size()) > MAX_TOOLS || characters > MAX_CHARACTERS) {
-                    throw new IllegalStateException("The tool list is too large (expected: at most " + MAX_TOOLS + " tools and 1 MB).");
+                    throw new IllegalStateException(
+                            "The tool list is too large (expected: at most " + MAX_TOOLS + " tools and 1 MB).");
                 }
                 next = page.nextCursor();
             }

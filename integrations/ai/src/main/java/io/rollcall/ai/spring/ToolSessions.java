@@ -3,8 +3,8 @@ package io.rollcall.ai.spring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rollcall.Rollcall;
-import io.rollcall.internal.okhttp.request.Pinned;
 import io.rollcall.internal.okhttp.request.HostHeaderInterceptor;
+import io.rollcall.internal.okhttp.request.Pinned;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import java.io.IOException;
@@ -57,7 +57,9 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
         static @Nullable Session begun(Request begin, Response response) {
             String id = response.header(ID);
             ServiceInstance instance = response.request().tag(ServiceInstance.class);
-            return id == null || instance == null ? null : new Session(instance, id, begin, ConcurrentHashMap.newKeySet());
+            return id == null || instance == null
+                    ? null
+                    : new Session(instance, id, begin, ConcurrentHashMap.newKeySet());
         }
 
         Request at(Request.Builder request) {
@@ -111,7 +113,8 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
             if (response.code() != NOT_FOUND) {
                 return response.newBuilder().removeHeader(ID).build(); // The client keeps its original ID.
             }
-            response.close(); // If the session's instance is gone, the 404 came from another instance, so move the session and retry.
+            response.close(); // If the session's instance is gone, the 404 came from another instance, so move the
+            // session and retry.
             return ends || !leaves(session.instance()) ? unknown(name, session, request) : intercept(chain);
         } catch (IOException e) {
             if (e instanceof InterruptedIOException || chain.call().isCanceled()) {

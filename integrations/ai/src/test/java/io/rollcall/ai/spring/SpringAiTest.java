@@ -3,9 +3,9 @@ package io.rollcall.ai.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.Rollcall;
-import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.ai.ModelServers;
 import io.rollcall.ai.Models;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.spring.RollcallAutoConfiguration;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;

@@ -76,7 +76,8 @@ final class ToolServer implements AutoCloseable {
         if (silent) {
             hold();
         } else if (!exchange.getRequestHeaders().getFirst("Host").startsWith("127.0.0.1:")) {
-            exchange.sendResponseHeaders(403, -1); // Servers built with the TypeScript and Python SDKs do this on loopback addresses.
+            exchange.sendResponseHeaders(
+                    403, -1); // Servers built with the TypeScript and Python SDKs do this on loopback addresses.
         } else if (session != null && !sessions.contains(session)) {
             exchange.sendResponseHeaders(404, -1);
         } else {

@@ -42,7 +42,9 @@ import org.springframework.grpc.server.GlobalServerInterceptor;
             "spring.grpc.client.channel.greeter.target=rollcall:///greeter",
             "spring.grpc.client.channel.greeter.default.deadline=5m",
             "spring.grpc.client.channel.greeter.service-config.method[0].name[0].service=greeter.Greeter",
-            "spring.grpc.client.channel.greeter.service-config.method[0].wait-for-ready=true", // Retry until the application has registered.
+            "spring.grpc.client.channel.greeter.service-config.method[0].wait-for-ready=true", // Retry until the
+            // application has
+            // registered.
             "spring.grpc.client.channel.greeter.service-config.method[0].retry.max-attempts=3",
             "spring.grpc.client.channel.greeter.service-config.method[0].retry.initial-backoff=10ms",
             "spring.grpc.client.channel.greeter.service-config.method[0].retry.max-backoff=10ms",

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Concurrency:</em> attempts run sequentially. A retry starts on the thread that completed the previous attempt.
  * After a delay, it starts on a background thread that may block.
  */
-public final class PendingCall<R extends @Nullable Object> extends CompletableFuture<R> implements OutgoingCalls.Abortable {
+public final class PendingCall<R extends @Nullable Object> extends CompletableFuture<R>
+        implements OutgoingCalls.Abortable {
     private final DelegatedCall call;
     private final AttemptSender<? extends CompletionStage<R>> sender;
     private final Bulkheads.Ticket ticket;

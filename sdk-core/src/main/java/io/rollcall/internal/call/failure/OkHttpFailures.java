@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Classifies and creates OkHttp's exceptions.
  *
- * <p>This is the only class that depends on OkHttp's exception messages. OkHttp has no exception type for a call timeout
- * or a cancellation, and it does not export the type for a reset stream. {@code ClientMessagesTest} fails if an upgrade
- * changes one of the messages.
+ * <p>This is the only class that depends on OkHttp's exception messages. OkHttp has no exception type for a call
+ * timeout or a cancellation, and it does not export the type for a reset stream. {@code ClientMessagesTest} fails if an
+ * upgrade changes one of the messages.
  */
 public final class OkHttpFailures {
     private static final String CALL_TIMEOUT = "timeout";

@@ -41,7 +41,8 @@ public record CallObservers(List<CallObserver> all) implements CallObserver {
         @Override
         public ObservedAttempt attempted(
                 ServiceInstance instance, Kind kind, @Nullable BiConsumer<String, String> headers) {
-            return new CompositeAttempt(each(all, call -> call.attempted(instance, kind, headers)), new AtomicBoolean());
+            return new CompositeAttempt(
+                    each(all, call -> call.attempted(instance, kind, headers)), new AtomicBoolean());
         }
 
         @Override

@@ -25,8 +25,8 @@ public final class OpenResponses {
     private final ReferenceQueue<Object> dropped = new ReferenceQueue<>();
 
     /**
-     * Starts tracking the response to {@code attempt}. The selection stays in flight until the entry is {@linkplain
-     * #end removed}.
+     * Starts tracking the response to {@code attempt}. The selection stays in flight until the entry is
+     * {@linkplain #end removed}.
      */
     public Entry begin(Object attempt, Selection selection, int status, @Nullable String contentType) {
         Entry entry = new Entry(attempt, dropped, selection, hasEnd(status, contentType));

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * The retry loop of one OkHttp call to a service. It makes attempts until {@link RetryDecision} stops it, and closes
  * each response that is followed by a retry.
  *
- * <p>The first attempt normally runs inside the caller's OkHttp call, which avoids overhead. Retries are {@linkplain
- * SeparateCall separate OkHttp calls}, because OkHttp would otherwise reuse the connection to the previous instance.
- * The first attempt is also separate if hedging or an attempt timeout may have to cancel it individually. The same
- * applies if an interceptor sends a second request within one call.
+ * <p>The first attempt normally runs inside the caller's OkHttp call, which avoids overhead. Retries are
+ * {@linkplain SeparateCall separate OkHttp calls}, because OkHttp would otherwise reuse the connection to the previous
+ * instance. The first attempt is also separate if hedging or an attempt timeout may have to cancel it individually. The
+ * same applies if an interceptor sends a second request within one call.
  *
  * <p><em>Concurrency:</em> runs on the call's thread. Hedges start on other threads.
  */

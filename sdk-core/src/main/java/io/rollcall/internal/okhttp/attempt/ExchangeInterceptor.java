@@ -34,8 +34,9 @@ public record ExchangeInterceptor(ServiceHosts hosts) implements Interceptor {
             refuseStale(connection, request);
         }
         // Tomcat rejects a Host header with an underscore.
-        Response response =
-                request.url().host().indexOf('_') < 0 ? chain.proceed(request) : HostHeaderInterceptor.proceed(chain, request);
+        Response response = request.url().host().indexOf('_') < 0
+                ? chain.proceed(request)
+                : HostHeaderInterceptor.proceed(chain, request);
         if (chain.call().isCanceled()) {
             // If a call is cancelled while its request is being written, OkHttp does not release the connection.
             response.close();

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param time the remaining time
  * @param state the client-independent state of the call
  */
-public record HttpCall(Request request, Interceptor.Chain chain, EventListener listener, CallTime time, CallState state) {
+public record HttpCall(
+        Request request, Interceptor.Chain chain, EventListener listener, CallTime time, CallState state) {
 
     /**
      * Creates the state of a call that is about to make its first attempt.

@@ -63,7 +63,8 @@ public final class CallerListener extends EventListener {
         return call.tag(Caller.class, observer::caller);
     }
 
-    private record CapturingFactory(@Nullable CallObserver observer, TimeSource time, Factory others) implements Factory {
+    private record CapturingFactory(@Nullable CallObserver observer, TimeSource time, Factory others)
+            implements Factory {
         @Override
         public EventListener create(Call call) {
             EventListener ofAttempt = OF_ATTEMPT.get();

@@ -162,8 +162,7 @@ public final class DispatcherExecutor extends AbstractExecutorService {
                     task.run();
                 }
             });
-        } catch (RejectedExecutionException
-                | OutOfMemoryError e) { // The JVM cannot create a thread.
+        } catch (RejectedExecutionException | OutOfMemoryError e) { // The JVM cannot create a thread.
             withoutThread.run();
             failures.execute(ticket::close); // Closing on this thread would recurse through the queue.
         }

@@ -1,7 +1,7 @@
 /**
  * Tracks the application's own OkHttp call, including its timeouts, its cancellation and its time in the queue. Start
- * with {@link io.rollcall.internal.okhttp.caller.CallerTag} for the state of a call, and {@link
- * io.rollcall.internal.okhttp.caller.DispatcherExecutor} for asynchronous calls.
+ * with {@link io.rollcall.internal.okhttp.caller.CallerTag} for the state of a call, and
+ * {@link io.rollcall.internal.okhttp.caller.DispatcherExecutor} for asynchronous calls.
  */
 @NullMarked
 package io.rollcall.internal.okhttp.caller;

@@ -33,12 +33,13 @@ import org.jspecify.annotations.Nullable;
  * <p>If the first write was incomplete, the replay must start with the same bytes and have the declared length. Without
  * a declared length, such a body is never replayed, because the remainder of a stream may look like its start.
  *
- * <p><em>Concurrency:</em> one thread writes at a time, because only bodies that are {@linkplain #isKnownReplayable known to be
- * replayable} are hedged.
+ * <p><em>Concurrency:</em> one thread writes at a time, because only bodies that are {@linkplain #isKnownReplayable
+ * known to be replayable} are hedged.
  */
 public final class CheckedBody extends RequestBody {
 
-    private static final String NOT_REPLAYABLE = "The request body cannot be replayed, because it produced different bytes the second time.";
+    private static final String NOT_REPLAYABLE =
+            "The request body cannot be replayed, because it produced different bytes the second time.";
 
     private final RequestBody body;
     private final Call call;
@@ -74,7 +75,8 @@ public final class CheckedBody extends RequestBody {
     public static boolean isKnownReplayable(@Nullable RequestBody body) {
         return body == null
                 || body instanceof FormBody
-                || (body instanceof MultipartBody all && all.parts().stream().allMatch(part -> isKnownReplayable(part.body())))
+                || (body instanceof MultipartBody all
+                        && all.parts().stream().allMatch(part -> isKnownReplayable(part.body())))
                 || BuiltInBodies.TYPES.contains(body.getClass());
     }
 
@@ -172,7 +174,8 @@ public final class CheckedBody extends RequestBody {
         public void close() {}
 
         private Written written(long length) {
-            return new Written(length, Math.min(count, maxSummed), sum.getChecksum().getValue());
+            return new Written(
+                    length, Math.min(count, maxSummed), sum.getChecksum().getValue());
         }
     }
 }

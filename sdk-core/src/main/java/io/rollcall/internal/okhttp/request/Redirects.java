@@ -22,7 +22,8 @@ public final class Redirects {
     private Redirects() {}
 
     /** Returns the request that follows a redirect, or null if {@code response} is final. */
-    public static @Nullable Request next(Request request, Response response, Interceptor.Chain chain, ServiceHosts hosts) {
+    public static @Nullable Request next(
+            Request request, Response response, Interceptor.Chain chain, ServiceHosts hosts) {
         if (!response.isRedirect()) {
             return null;
         }

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Determines which hosts are service names. A host is a service name if the service is declared, watched, or was
- * {@linkplain #learn found} in the registry. Any other host without a dot is also a service name, except {@code
- * localhost} and IPv6 addresses. Names are compared case-insensitively.
+ * {@linkplain #learn found} in the registry. Any other host without a dot is also a service name, except
+ * {@code localhost} and IPv6 addresses. Names are compared case-insensitively.
  *
  * <p><em>Concurrency:</em> thread-safe. Concurrent calls share one registry request for the service names. That request
  * is guarded by this object's monitor.
@@ -90,8 +90,8 @@ public final class ServiceHosts {
 
     /**
      * Looks up an unknown host among the service names in the registry, ignoring case. Returns null if there is no
-     * match. The names are fetched at most once every five seconds. The wait for the registry is aborted when {@code
-     * end} completes.
+     * match. The names are fetched at most once every five seconds. The wait for the registry is aborted when
+     * {@code end} completes.
      */
     @Nullable
     public String learn(String host, CompletableFuture<?> end) {

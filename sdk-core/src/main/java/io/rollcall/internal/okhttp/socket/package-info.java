@@ -1,6 +1,6 @@
 /**
- * Connects OkHttp to instances. This package covers DNS, sockets, TLS, proxies and connection pools. Start with {@link
- * io.rollcall.internal.okhttp.socket.InstanceRoute}, which directs a request to an instance.
+ * Connects OkHttp to instances. This package covers DNS, sockets, TLS, proxies and connection pools. Start with
+ * {@link io.rollcall.internal.okhttp.socket.InstanceRoute}, which directs a request to an instance.
  */
 @NullMarked
 package io.rollcall.internal.okhttp.socket;

@@ -106,8 +106,7 @@ class EvidenceNotSentTest extends DelegatedCalls {
         ServiceInstance instance =
                 ServiceInstance.named("users").id("u-1").host(host).port(8080).build();
 
-        assertThat(ConnectErrors.target(
-                        new IOException("http://elsewhere:1", new ConnectException(message)), instance))
+        assertThat(ConnectErrors.target(new IOException("http://elsewhere:1", new ConnectException(message)), instance))
                 .isEqualTo(expected);
     }
 

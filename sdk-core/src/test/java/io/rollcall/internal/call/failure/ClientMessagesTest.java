@@ -24,7 +24,9 @@ import okhttp3.Request;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Provokes the real exceptions that Rollcall recognizes by their message. A failure means that a message has changed. */
+/**
+ * Provokes the real exceptions that Rollcall recognizes by their message. A failure means that a message has changed.
+ */
 class ClientMessagesTest {
     private static final int INTERNAL_ERROR = 2;
     private static final int REFUSED_STREAM = 7;
@@ -86,7 +88,8 @@ class ClientMessagesTest {
         Certificate certificate = Certificate.of("127.0.0.1");
         server.useHttps(certificate.context().getSocketFactory());
         start(new SocketEffect.CloseStream(REFUSED_STREAM));
-        HttpClient client = HttpClient.newBuilder().sslContext(certificate.context()).build();
+        HttpClient client =
+                HttpClient.newBuilder().sslContext(certificate.context()).build();
         HttpRequest request = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + server.getPort()))
                 .POST(BodyPublishers.noBody())
                 .build();
@@ -104,7 +107,9 @@ class ClientMessagesTest {
                 .protocols(http2)
                 .retryOnConnectionFailure(false)
                 .build()
-                .newCall(new Request.Builder().url("http://127.0.0.1:" + server.getPort()).build());
+                .newCall(new Request.Builder()
+                        .url("http://127.0.0.1:" + server.getPort())
+                        .build());
     }
 
     private void start(SocketEffect effect) throws IOException {

@@ -59,8 +59,7 @@ class ServedDeadlineTest {
 
     @ParameterizedTest
     @CsvSource({"300, CANCELLED", "600, TIMEOUT"})
-    void failsAtDeadlineAndBlamesInstanceOnlyIfItHadEnoughTime(
-            long served, Outcome outcome) {
+    void failsAtDeadlineAndBlamesInstanceOnlyIfItHadEnoughTime(long served, Outcome outcome) {
         HttpInstance slow = users.startHanging();
         users.start();
 

@@ -25,7 +25,9 @@ class CheckedBodyTest {
                         RequestBody.create(new File("upload"), null),
                         RequestBody.create(Path.get("upload"), FileSystem.SYSTEM, null),
                         new FormBody.Builder().add("name", "value").build(),
-                        new MultipartBody.Builder().addFormDataPart("name", "value").build()))
+                        new MultipartBody.Builder()
+                                .addFormDataPart("name", "value")
+                                .build()))
                 .allMatch(CheckedBody::isKnownReplayable);
     }
 

@@ -2,8 +2,8 @@ package io.rollcall.spring.internal.call;
 
 import io.rollcall.call.AttemptFailure;
 import io.rollcall.call.CallAttempt;
-import io.rollcall.internal.call.failure.ConnectionFailures;
 import io.rollcall.internal.call.failure.ConnectErrors;
+import io.rollcall.internal.call.failure.ConnectionFailures;
 import io.rollcall.model.ServiceInstance;
 import java.net.URI;
 import java.time.Duration;
