@@ -1,0 +1,129 @@
+package com.example;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Named.named;
+
+import io.rollcall.Rollcall;
+import io.rollcall.mock.MockRegistry;
+import io.rollcall.mock.instance.RegisteredStatus;
+import io.rollcall.mock.upstream.Upstream;
+import io.smallrye.stork.Stork;
+import io.smallrye.stork.api.Service;
+import io.smallrye.stork.api.ServiceDefinition;
+import io.smallrye.stork.api.ServiceInstance;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Runs the examples of the page against four instances, of which one is killed and one is draining. */
+class OtherFrameworksTest {
+    private static final Path PAGE = Path.of("../../docs/integrations/other-frameworks.md");
+    private static final Pattern SHOWN = Pattern.compile("(?s)~~~(?:java|kotlin)\n(.*?)\n~~~");
+    private static final Pattern TESTED = Pattern.compile("(?s)// begin example\n(.*?)\n *// end example");
+
+    static Stream<Named<Function<Rollcall, Callable<String>>>> clients() {
+        return Stream.of(
+                named("Retrofit", Clients::retrofit),
+                named("Feign", Clients::feign),
+                named("Ktor", KtorClientKt::ktor),
+                named("OpenAPI Generator", Clients::openApi),
+                named("Apache HttpClient", Clients::apache),
+                named("Jersey", Clients::jersey));
+    }
+
+    @ParameterizedTest
+    @MethodSource("clients")
+    void noCallFails(Function<Rollcall, Callable<String>> client) throws Exception {
+        assertThat(failuresOf600Calls(client)).isEmpty();
+    }
+
+    @Test
+    void storkProviderEjectsTheKilledInstance() throws Exception {
+        Stork.initialize();
+        try {
+            // Without ejection, about 200 calls would fail.
+            assertThat(failuresOf600Calls(OtherFrameworksTest::stork)).hasSizeBetween(1, 10);
+        } finally {
+            Stork.shutdown();
+        }
+    }
+
+    @Test
+    void pageShowsExactlyTheTestedExamples() throws IOException {
+        List<String> tested = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(Path.of("src/main"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                tested.addAll(examples(TESTED, file));
+            }
+        }
+        assertThat(examples(SHOWN, PAGE)).isNotEmpty().containsExactlyInAnyOrderElementsOf(tested);
+    }
+
+    private static List<String> examples(Pattern pattern, Path file) throws IOException {
+        return pattern.matcher(Files.readString(file))
+                .results()
+                .map(match -> match.group(1).stripIndent())
+                .toList();
+    }
+
+    private static List<Exception> failuresOf600Calls(Function<Rollcall, Callable<String>> client) throws Exception {
+        try (MockRegistry registry = MockRegistry.start();
+                Upstream users = registry.upstream("user-service")
+                        .instances(4)
+                        .respond(200, "{\"name\":\"Ada\"}")
+                        .start();
+                Rollcall rollcall = Rollcall.connect(registry.uri())) {
+            Callable<String> getUser = client.apply(rollcall);
+            for (int i = 0; i < 40; i++) {
+                getUser.call(); // Fills the connection pool.
+            }
+            users.instance(0).kill();
+            users.instance(1).status(RegisteredStatus.DRAINING);
+            long requestsBeforeDraining = users.instance(1).requests();
+
+            List<Exception> failures = new ArrayList<>();
+            for (int i = 0; i < 600; i++) {
+                try {
+                    assertThat(getUser.call()).contains("Ada");
+                } catch (Exception e) {
+                    failures.add(e);
+                }
+            }
+            assertThat(users.instance(1).requests()).isEqualTo(requestsBeforeDraining);
+            return failures;
+        }
+    }
+
+    /** Returns a call that selects an instance through Stork, and reports the outcome to Stork. */
+    private static Callable<String> stork(Rollcall rollcall) {
+        RollcallDiscovery.rollcall = rollcall;
+        Service users = Stork.getInstance()
+                .defineIfAbsent("user-service", ServiceDefinition.of(new RollcallConfiguration()))
+                .getService("user-service");
+        return () -> {
+            ServiceInstance instance = users.selectInstanceAndRecordStart(true).await().indefinitely();
+            URI url = URI.create("http://" + instance.getHost() + ":" + instance.getPort() + "/users/42");
+            try (InputStream body = url.toURL().openStream()) {
+                String user = new String(body.readAllBytes(), StandardCharsets.UTF_8);
+                instance.recordEnd(null);
+                return user;
+            } catch (IOException e) {
+                instance.recordEnd(e);
+                throw e;
+            }
+        };
+    }
+}
