@@ -9,7 +9,7 @@ import io.rollcall.server.Priority;
 
 /**
  * Micrometer meters for a {@link LoadShedder}. The meters report the concurrency limit, the requests in progress and
- * the rejected requests. The Spring starter binds them automatically. See docs/guides/observability.md for the meter
+ * the rejected requests. The Spring starter binds them automatically. See docs/reference/metrics.md for the meter
  * names.
  *
  * <pre>{@code

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * Rollcall rollcall = Rollcall.builder().registry(url).listener(RollcallMetrics.in(meters)).build();
  * }</pre>
  *
- * <p>See docs/guides/observability.md for the meter names. To limit cardinality, only the first 200 services appear by
+ * <p>See docs/reference/metrics.md for the meter names. To limit cardinality, only the first 200 services appear by
  * name in the {@code service} tag. Further services are tagged as {@code other} and have no gauges. When a service,
  * registration or instance is removed, its meters are removed too.
  *

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each call creates one observation named {@value #NAME}, which spans all attempts. Retries and hedged attempts are
  * recorded as events of that observation. {@link io.rollcall.Rollcall#httpClient()} also creates a child observation
  * named {@value #REQUESTS} for each attempt, and adds trace headers to the request. Other clients must add their own
- * trace headers. See docs/guides/observability.md for the keys.
+ * trace headers. See docs/reference/metrics.md for the keys.
  *
  * <p>This class is thread-safe.
  *

@@ -151,7 +151,7 @@ class MeterLifetimesTest {
 
     @Test
     void everyMeterIsInTheDocumentation() throws IOException {
-        String page = Files.readString(Path.of("..", "docs/guides/observability.md"));
+        String page = Files.readString(Path.of("..", "docs/reference/metrics.md"));
         useAll("user-service");
         register("own-service");
         new LoadShedderMetrics(new LoadShedder()).bindTo(meters);

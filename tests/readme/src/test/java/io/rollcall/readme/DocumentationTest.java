@@ -1,13 +1,17 @@
 package io.rollcall.readme;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -27,6 +31,9 @@ class DocumentationTest {
     private static final Pattern LINK = Pattern.compile("]\\((?!http)([^)#]*)#?([^)]*)\\)");
     private static final Pattern PATH =
             Pattern.compile("(?<![\\w/.*$-])(?:ROLLCALL/)?(?!target/)([\\w-]+)(?:/[\\w.-]+)+");
+    private static final Pattern PAGE = Pattern.compile("(?<![\\w/])(docs/[\\w/.-]+\\.md)(?:#([\\w-]+))?");
+    private static final Pattern SOURCE = Pattern.compile("[\\w-]+(\\.(java|xml|gradle|ya?ml|json|md|html|js|ts|h|sh))?");
+    private static final Pattern NOT_SOURCES = Pattern.compile("target|build|node_modules|\\.(?!ci$|github$)\\w.*");
     private static final Pattern HEADING = Pattern.compile("^#+ (.+)$", Pattern.MULTILINE);
     private static final JavaExamples EXAMPLES = new JavaExamples("""
             import io.grpc.ManagedChannel;
@@ -125,7 +132,8 @@ class DocumentationTest {
     @Test
     void wireMockPageShowsItsTestedExamples() throws IOException {
         Path project = Path.of("..", "wiremock");
-        String page = Files.readString(README.resolveSibling("docs/getting-started/wiremock.md"));
+        String page = Files.readString(README.resolveSibling("docs/getting-started/wiremock.md"))
+                + Files.readString(README.resolveSibling("docs/guides/contract-tests.md"));
         List<Path> sources = new ArrayList<>(List.of(project.resolve("src/main/java/com/example/orders/Orders.java")));
         try (Stream<Path> tests = Files.list(project.resolve("src/test/java/com/example/orders"))) {
             tests.forEach(sources::add);
@@ -161,6 +169,66 @@ class DocumentationTest {
                 assertThat(root.resolve(named).getParent()).as(path.group()).exists();
             }
         }
+    }
+
+    /** Messages, Javadoc, poms and scripts name pages by their path from the repository's root. */
+    @Test
+    void pagesNamedInSourcesExist() throws IOException {
+        List<Path> sources = sources();
+
+        assertThat(sources).isNotEmpty();
+        for (Path source : sources) {
+            String text = Files.readString(source, ISO_8859_1);
+            for (MatchResult named : PAGE.matcher(text).results().toList()) {
+                Path page = README.resolveSibling(named.group(1));
+                assertThat(page).as("named in %s", source).exists();
+                if (named.group(2) != null) {
+                    assertThat(anchors(page)).as("named in %s", source).contains(named.group(2));
+                }
+            }
+        }
+    }
+
+    /** Test names belong in docs/project. A guide may only name the test classes that its own examples define. */
+    @Test
+    void guidesAreShortAndNameNoTestClass() throws IOException {
+        List<String> tests = sources().stream()
+                .filter(file -> !file.toString().replace('\\', '/').contains("/com/example/"))
+                .map(file -> file.getFileName().toString())
+                .filter(name -> name.endsWith("Test.java"))
+                .map(name -> name.replace(".java", ""))
+                .toList();
+        List<Path> guides = pages().filter(page ->
+                        page.getParent().endsWith("guides") || page.getParent().endsWith("getting-started"))
+                .toList();
+
+        assertThat(guides).isNotEmpty();
+        for (Path guide : guides) {
+            String text = Files.readString(guide);
+            assertThat(text.lines().count()).as("lines of %s", guide).isLessThanOrEqualTo(260);
+            assertThat(text.split("\\W+")).as("words of %s", guide).doesNotContainAnyElementsOf(tests);
+        }
+    }
+
+    /** Returns the repository's sources, build files and scripts, without build output. */
+    private static List<Path> sources() throws IOException {
+        List<Path> sources = new ArrayList<>();
+        Files.walkFileTree(README.getParent(), new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
+                boolean skipped = NOT_SOURCES.matcher(folder.getFileName().toString()).matches();
+                return skipped ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                if (attributes.isRegularFile() && SOURCE.matcher(file.getFileName().toString()).matches()) {
+                    sources.add(file);
+                }
+                return FileVisitResult.CONTINUE;
+            }
+        });
+        return sources;
     }
 
     /** The headings, as GitHub names them in links. */

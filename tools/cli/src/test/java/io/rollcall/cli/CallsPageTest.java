@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The tables of docs/guides/calls.md that compare clients, and the faults of docs/project/tested-integrations.md, name
- * tests that exist, in every row.
+ * Checks that every row in docs/project/tested-calls.md, and every gRPC fault in docs/project/tested-integrations.md,
+ * names tests that exist.
  */
 class CallsPageTest {
     private static final Path ROOT = Path.of("../..");
@@ -22,7 +22,7 @@ class CallsPageTest {
 
     @ParameterizedTest
     @CsvSource({
-        "guides/calls.md, ## Beside a plain, 30",
+        "project/tested-calls.md, ## Compared with plain OkHttp, 30",
         "project/tested-integrations.md, ### Tested channel faults, 10"
     })
     void everyRowNamesTestsThatExist(String page, String from, int least) throws IOException {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The steps of docs/guides/migrating.md with the real servers, while every application calls the others all the time. */
+/** The steps of docs/guides/changing-registries.md with the real servers, while every application calls the others all the time. */
 @Tag("slow")
 class EurekaToConsulTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
