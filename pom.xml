@@ -28,7 +28,7 @@
     <url>${rollcall.home}</url>
   </scm>
 
-  <!-- Those of ./rollcall demo, and others that cost it nothing; profiles have the rest. -->
+  <!-- The modules that ./rollcall demo needs, and those that do not slow it down. Profiles add the other modules. -->
   <modules>
     <module>tools/bom</module>
     <module>loadbalancer</module>
@@ -46,23 +46,23 @@
 
   <properties>
     <revision>0.1.0-SNAPSHOT</revision>
-    <!-- The repository's address, here and in tools/bom/pom.xml. As long as it is this one, -Prelease only deploys without signatures. -->
+    <!-- The repository's URL, which tools/bom/pom.xml repeats. With this placeholder, -Prelease only deploys unsigned files. -->
     <rollcall.home>https://rollcall.example</rollcall.home>
     <!--
-      The release that -Papi-check compares with. At the first release: its version here, false in japicmp.skip, and
-      -Papi-check added to the calls of mvn in .ci/run. From then on the version is raised with each release. A module
-      that is newer than that release has japicmp.skip of its own until the next.
+      The release that -Papi-check compares the API with. At the first release, put its version here, set japicmp.skip to
+      false, and add -Papi-check to the Maven commands in .ci/run. Raise the version with each release. A new module sets
+      japicmp.skip in its own pom until it has been released.
     -->
     <rollcall.api.baseline>none</rollcall.api.baseline>
     <japicmp.skip>true</japicmp.skip>
-    <!-- A record may get another component, which replaces its constructor: docs/reference/versioning.md. japicmp does not tell records from other classes. -->
+    <!-- A record may gain a component, which changes its constructor (docs/reference/versioning.md). japicmp cannot distinguish records from classes. -->
     <japicmp.constructors.may.change>true</japicmp.constructors.may.change>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
 
-    <!-- What users get. -->
+    <!-- Dependencies of the published modules. -->
     <!-- Runs WebAssembly in pure Java: strategies as plug-ins. 1.2 MB with ASM; no native code. -->
     <chicory.version>1.7.5</chicory.version>
     <dnsjava.version>3.7.1</dnsjava.version>
@@ -81,7 +81,7 @@
     <undertow.version>2.4.4.Final</undertow.version>
     <spring-boot.version>4.1.0</spring-boot.version>
 
-    <!-- What only the build and the tests use. -->
+    <!-- Dependencies of the build and the tests. -->
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
@@ -94,20 +94,17 @@
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <wiremock.version>3.13.2</wiremock.version>
 
-    <!-- mvn verify leaves out tests with these tags; -Pall has those of processes, -Pslow all. -->
-    <surefire.excludedGroups>process,slow</surefire.excludedGroups>
-    <!-- What -Prest leaves out in addition: tests without a tag, which mvn verify runs. -->
+    <!-- mvn verify skips tests with these tags. -Pall adds "process" and "extended", and -Pslow adds all of them. -->
+    <surefire.excludedGroups>process,extended,slow</surefire.excludedGroups>
+    <!-- The tests that -Prest skips because mvn verify has run them: those without a tag. -->
     <tests.done>none()</tests.done>
-    <tests.launch>POSIX_SPAWN</tests.launch>
+    <!-- If false, the test kit refuses to start a process, which reveals a test that lacks the tag "process". -->
+    <tests.processes>false</tests.processes>
     <gpg.skip>false</gpg.skip>
     <jacoco.argLine/>
     <surefire.argLine/>
     <tests.classes>concurrent</tests.classes>
     <spotless.goal>check</spotless.goal>
-    <!-- In addition to Error Prone's own errors. Its other warnings are off: they take as long as all errors, and fail no build. -->
-    <compiler.errors>-Xep:DefaultCharset:ERROR -Xep:DoubleCheckedLocking:ERROR -Xep:FallThrough:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:MissingOverride:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedVariable:ERROR</compiler.errors>
-    <!-- While working: -Dcompiler.checks=-g compiles without them, in less than half the time. -->
-    <compiler.checks>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-.* -XepDisableAllWarnings ${compiler.errors} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</compiler.checks>
   </properties>
 
   <dependencyManagement>
@@ -310,16 +307,10 @@
           <version>3.15.0</version>
           <configuration>
             <showWarnings>true</showWarnings>
-            <!-- The other way to call javac ignores -XDprocloader. -->
-            <forceJavacCompilerUse>true</forceJavacCompilerUse>
             <compilerArgs>
-              <arg>-XDcompilePolicy=simple</arg>
-              <!-- Loads Error Prone once for all modules, see .mvn/KeptLoader.java. -->
-              <arg>-XDprocloader=KeptLoader</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <!-- As the JDK itself is compiled: the first use of each concatenation is linked otherwise, which delays the start of an application. -->
+              <!-- By default, the JVM links each string concatenation on first use, which delays startup. The JDK is compiled with this option, too. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>-Xlint:all,-processing,-serial,-requires-automatic,-requires-transitive-automatic,-exports,-module,-options</arg>
+              <arg>-Xlint:all,-processing,-serial,-requires-automatic,-requires-transitive-automatic,-exports,-module,-options,-try,-path,-classfile</arg>
               <arg>-Xdoclint:all/protected,-missing</arg>
             </compilerArgs>
           </configuration>
@@ -329,12 +320,15 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.6</version>
           <configuration>
-            <!-- The class path, not the module path: tests reach package-private classes. -->
+            <!-- Tests run on the class path, so that they can use package-private classes. -->
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
+            <!-- The console shows only failures. Test logs go to target/surefire-reports/CLASS-output.txt. -->
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <printSummary>false</printSummary>
             <excludedGroups>${surefire.excludedGroups}</excludedGroups>
             <properties>
-              <!-- Classes run beside each other, since most wait, and one JVM for all is warm sooner. @Isolated: a class runs alone. -->
+              <!-- Test classes run concurrently in one JVM, because most of them wait for I/O. A class with @Isolated runs alone. -->
               <configurationParameters>
                 junit.jupiter.execution.parallel.enabled = true
                 junit.jupiter.execution.parallel.mode.classes.default = ${tests.classes}
@@ -342,17 +336,15 @@
                 junit.jupiter.execution.parallel.config.fixed.parallelism = 4
               </configurationParameters>
             </properties>
-            <!-- Most classes of a test run for seconds, which is too short for the JVM's second compiler: without it, tests take a
-              quarter less processor time, and Maven itself, in .mvn/jvm.config, half. Nobody reads their counters for jstat, which
-              take as much time as a hundredth of the tests. Metaspace begins with room for all classes: each time it grew, the whole
-              heap was collected. With -o the tests fetch no servers either. -->
+            <!-- Tests are too short to profit from the C2 compiler: without it, they use 25% less CPU time. A large initial metaspace
+              avoids full collections. With mvn -o, the tests do not download servers. -->
             <argLine>@{jacoco.argLine} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:-UsePerfData ${surefire.argLine} -Xmx1g -Djava.net.preferIPv4Stack=false -Dmaven.offline=${settings.offline}</argLine>
             <systemPropertyVariables>
-              <!-- The JDK's HTTP server, which plays instances, otherwise waits 40 ms for each answer's acknowledgement. -->
+              <!-- Without TCP_NODELAY, each response of the JDK's HTTP server is delayed by 40 ms. -->
               <sun.net.httpserver.nodelay>true</sun.net.httpserver.nodelay>
-              <jdk.lang.Process.launchMechanism>${tests.launch}</jdk.lang.Process.launchMechanism>
+              <rollcall.tests.processes>${tests.processes}</rollcall.tests.processes>
               <user.home>${user.home}</user.home>
-              <!-- The rules of the architecture know libraries' classes by their names alone: only our own are read from the path. -->
+              <!-- ArchUnit reads only Rollcall's classes. The rules need nothing but the names of other classes. -->
               <archunit.classResolver>com.tngtech.archunit.core.importer.resolvers.SelectedClassResolverFromClasspath</archunit.classResolver>
               <archunit.classResolver.args>io.rollcall</archunit.classResolver.args>
             </systemPropertyVariables>
@@ -363,7 +355,7 @@
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.1</version>
           <dependencies>
-            <!-- A fifth of what the first build fetches is its library for archives that nobody makes here. -->
+            <!-- The build creates no Zstandard archives, and that library would be 20% of the first download. -->
             <dependency>
               <groupId>org.codehaus.plexus</groupId>
               <artifactId>plexus-archiver</artifactId>
@@ -404,7 +396,7 @@
           <artifactId>maven-gpg-plugin</artifactId>
           <version>3.2.8</version>
           <configuration>
-            <!-- No passphrase in settings or on the command line: from the agent, or from MAVEN_GPG_PASSPHRASE. -->
+            <!-- The passphrase must come from the GPG agent or from MAVEN_GPG_PASSPHRASE. -->
             <bestPractices>true</bestPractices>
           </configuration>
         </plugin>
@@ -432,7 +424,7 @@
 
   <profiles>
     <profile>
-      <!-- ./rollcall builds with -Donly=…, without what only contributors need, and without the poms of Spring and of others. -->
+      <!-- Active by default. ./rollcall disables it with -Donly=…, to avoid downloading Spring and the build plugins. -->
       <id>whole</id>
       <activation>
         <property>
@@ -440,13 +432,12 @@
         </property>
       </activation>
       <modules>
-        <!-- First, since the longest way through the build begins with it. -->
+        <!-- The starter comes first because it is on the critical path of the build. -->
         <module>sdk-spring-starter</module>
         <module>sdk-spring-starter/boot3</module>
         <module>sdk-spring-starter/test</module>
         <module>integrations/grpc</module>
         <module>integrations/ai</module>
-        <module>tools/benchmarks</module>
         <module>examples</module>
       </modules>
       <build>
@@ -506,18 +497,6 @@
               </execution>
             </executions>
           </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-source-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>sources</id>
-                <goals>
-                  <goal>jar-no-fork</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
         </plugins>
       </build>
     </profile>
@@ -554,7 +533,7 @@
       </modules>
     </profile>
     <profile>
-      <!-- A build without tests compiles without checks, too, and fetches nothing for either. -->
+      <!-- Active unless -Dmaven.test.skip is set. A build without tests then downloads no test libraries. -->
       <id>tested</id>
       <activation>
         <property>
@@ -577,15 +556,20 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+    </profile>
+    <profile>
+      <!-- mvn -Pall,checks clean compile: checks the format of all sources, and runs Error Prone and NullAway on main code. -->
+      <id>checks</id>
+      <properties>
+        <!-- Error Prone's warnings are disabled because they fail no build. These ones are promoted to errors. -->
+        <errorprone.errors>-Xep:DefaultCharset:ERROR -Xep:DoubleCheckedLocking:ERROR -Xep:FallThrough:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:MissingOverride:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedVariable:ERROR</errorprone.errors>
+      </properties>
       <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <compilerArgs combine.children="append">
-                <arg>${compiler.checks}</arg>
-              </compilerArgs>
               <annotationProcessorPaths>
                 <path>
                   <groupId>com.google.errorprone</groupId>
@@ -599,23 +583,15 @@
                 </path>
               </annotationProcessorPaths>
             </configuration>
-          </plugin>
-          <!-- Before all modules: javac then loads Error Prone once, not for each of them, which takes half of the processor time. -->
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <inherited>false</inherited>
             <executions>
               <execution>
-                <id>kept-loader</id>
-                <phase>validate</phase>
-                <goals>
-                  <goal>run</goal>
-                </goals>
+                <id>default-compile</id>
                 <configuration>
-                  <target>
-                    <javac srcdir=".mvn" destdir=".mvn" release="17" includeantruntime="false"/>
-                  </target>
+                  <compilerArgs combine.children="append">
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-.* -XepDisableAllWarnings ${errorprone.errors} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                  </compilerArgs>
                 </configuration>
               </execution>
             </executions>
@@ -637,7 +613,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Skipped goals would still have Maven fetch them, and what they need. -->
+      <!-- Unbinds the test goals, because Maven downloads a plugin even if its goal is skipped. -->
       <id>untested</id>
       <activation>
         <property>
@@ -690,7 +666,7 @@
       </build>
     </profile>
     <profile>
-      <!-- mvn -Pcoverage verify: the lines that the tests run, in each module's target/site/jacoco. Tests take up to twice the processor time. -->
+      <!-- mvn -Pcoverage verify: writes a coverage report to each module's target/site/jacoco. Tests use up to twice the CPU time. -->
       <id>coverage</id>
       <build>
         <plugins>
@@ -720,18 +696,7 @@
       </build>
     </profile>
     <profile>
-      <!-- No value of the JDK's, so that a test which starts a process fails with these words, unless its tag leaves it out.
-           Newer JDKs read the value as soon as anybody asks for an environment variable. -->
-      <id>guarded</id>
-      <activation>
-        <jdk>17</jdk>
-      </activation>
-      <properties>
-        <tests.launch>a test that starts a process needs @Tag("process"), since it</tests.launch>
-      </properties>
-    </profile>
-    <profile>
-      <!-- A test that is named runs even if it starts a process. -->
+      <!-- A test that is selected with -Dtest runs even if it starts a process. -->
       <id>named</id>
       <activation>
         <property>
@@ -740,50 +705,52 @@
       </activation>
       <properties>
         <surefire.excludedGroups>slow</surefire.excludedGroups>
-        <tests.launch>POSIX_SPAWN</tests.launch>
+        <tests.processes>true</tests.processes>
       </properties>
     </profile>
     <profile>
-      <!-- mvn -Pall verify: also the tests that start processes, such as real registries, and the modules in tests. -->
+      <!-- mvn -Pall verify: adds the tests that start processes, the large test matrices, the benchmarks and the modules in tests/. -->
       <id>all</id>
       <modules>
         <module>registries/eureka/test-server</module>
+        <module>tools/benchmarks</module>
         <module>tests</module>
       </modules>
       <properties>
         <surefire.excludedGroups>slow</surefire.excludedGroups>
-        <tests.launch>POSIX_SPAWN</tests.launch>
+        <tests.processes>true</tests.processes>
       </properties>
     </profile>
     <profile>
-      <!-- mvn -Pall,rest verify: only what mvn verify leaves out. -->
+      <!-- mvn -Pall,rest verify: runs only the tests that mvn verify skips. -->
       <id>rest</id>
       <properties>
         <surefire.excludedGroups>slow,${tests.done}</surefire.excludedGroups>
       </properties>
     </profile>
     <profile>
-      <!-- mvn -Pall,slow verify: also the suites that take minutes. -->
+      <!-- mvn -Pall,slow verify: adds the suites that take minutes. -->
       <id>slow</id>
       <properties>
         <surefire.excludedGroups/>
-        <tests.launch>POSIX_SPAWN</tests.launch>
+        <tests.processes>true</tests.processes>
       </properties>
     </profile>
     <profile>
-      <!-- ./rollcall measure starts applications of tests/spring-apps. -->
+      <!-- Builds the benchmarks for ./rollcall, and the applications in tests/spring-apps that they start. -->
       <id>peers</id>
       <modules>
         <module>registries/eureka/test-server</module>
+        <module>tools/benchmarks</module>
         <module>tests</module>
       </modules>
     </profile>
     <profile>
-      <!-- mvn -Papi-check verify: whether code that was written for the last release still compiles and links. -->
+      <!-- mvn -Papi-check verify: checks that code written for the last release still compiles and links. -->
       <id>api-check</id>
       <build>
         <plugins>
-          <!-- Fails where that release is not found: japicmp by itself would warn, and pass. -->
+          <!-- Fails if the baseline release is not found. japicmp alone would only warn. -->
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-dependency-plugin</artifactId>
@@ -848,16 +815,28 @@
       </build>
     </profile>
     <profile>
-      <!-- mvn -Prelease deploy: collects in a folder what is published. -Dgpg.skip rehearses it without a key. Sources are always built. -->
+      <!-- mvn -Prelease deploy: collects the files to publish in a folder. -Dgpg.skip rehearses the release without a key. -->
       <id>release</id>
       <properties>
-        <!-- Below the first module that is built: mvn clean deploy empties the folder before it fills it. -->
+        <!-- The folder belongs to the first module of the build, so mvn clean deploy empties it before filling it. -->
         <altDeploymentRepository>release::file:${maven.multiModuleProjectDirectory}/tools/bom/target/release</altDeploymentRepository>
-        <!-- By one thread: two that create the same folder would fail. -->
+        <!-- Deploys on one thread, because two threads that create the same folder would fail. -->
         <deployAtEnd>true</deployAtEnd>
       </properties>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>sources</id>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>

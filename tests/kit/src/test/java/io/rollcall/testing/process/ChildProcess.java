@@ -81,7 +81,7 @@ public final class ChildProcess implements AutoCloseable {
         ProcessBuilder process = new ProcessBuilder(command).redirectErrorStream(true);
         process.environment().put("JAVA_HOME", System.getProperty("java.home"));
         try {
-            return new ChildProcess(process.start());
+            return new ChildProcess(Processes.start(process));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

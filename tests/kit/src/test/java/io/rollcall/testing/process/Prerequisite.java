@@ -91,7 +91,7 @@ public final class Prerequisite {
         ProcessBuilder process = new ProcessBuilder(command).redirectErrorStream(true);
         process.environment().putAll(environment);
         try {
-            String output = new String(process.start().getInputStream().readAllBytes(), UTF_8);
+            String output = new String(Processes.start(process).getInputStream().readAllBytes(), UTF_8);
             return output.substring(output.stripTrailing().lastIndexOf('\n') + 1)
                     .strip();
         } catch (IOException e) {

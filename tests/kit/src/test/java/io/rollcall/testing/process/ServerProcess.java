@@ -87,11 +87,10 @@ public final class ServerProcess implements AutoCloseable {
         command.addAll(options);
         try {
             Files.createDirectories(folder); // A class that runs again after a failure has closed its server.
-            process = new ProcessBuilder(command)
+            process = Processes.start(new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                            folder.resolve("log").toFile()))
-                    .start();
+                            folder.resolve("log").toFile())));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,0 +1,17 @@
+package io.rollcall.testing.process;
+
+import java.io.IOException;
+
+/** Starts the processes of tests, unless the build allows none, as {@code mvn verify} does. */
+final class Processes {
+
+    private Processes() {}
+
+    static Process start(ProcessBuilder process) throws IOException {
+        if ("false".equals(System.getProperty("rollcall.tests.processes"))) {
+            throw new IllegalStateException("This test starts " + process.command().get(0)
+                    + ", but mvn verify allows no processes. Next: annotate the test with @Tag(\"process\").");
+        }
+        return process.start();
+    }
+}
