@@ -61,7 +61,7 @@ class RefusedUpgradeTest {
 
         ConnectionPool pool = users.pool();
         await().atMost(SOON).until(() -> users.inFlight() == 0);
-        // OkHttp closes the connection instead of pooling it if the discarded body takes more than 100 ms to arrive.
+        // The pool may count the closed connection of the WebSocket as idle until its next cleanup.
         await().atMost(Duration.ofSeconds(20)).until(() -> pool.idleConnectionCount() == pool.connectionCount());
     }
 

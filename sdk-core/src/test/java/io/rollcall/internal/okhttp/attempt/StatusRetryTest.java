@@ -90,8 +90,7 @@ class StatusRetryTest {
         users.text(TestedService.request().build());
 
         ConnectionPool pool = users.pool();
-        // OkHttp closes the connection instead of pooling it if the discarded body takes more than 100 ms to arrive.
-        assertThat(pool.idleConnectionCount()).isEqualTo(pool.connectionCount()).isPositive();
+        assertThat(pool.idleConnectionCount()).isEqualTo(pool.connectionCount()).isEqualTo(2);
     }
 
     @Test
