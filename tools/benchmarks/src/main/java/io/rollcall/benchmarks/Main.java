@@ -7,16 +7,16 @@ import io.rollcall.benchmarks.soak.SoakCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The entry of the jar. */
+/** The entry point of the benchmarks jar. */
 @Command(
         name = "rollcall",
-        description = "Measures, simulates and soaks Rollcall.",
+        description = "Runs Rollcall's benchmarks, simulations and soak test.",
         subcommands = {BenchCommand.class, SimulateCommand.class, SoakCommand.class, MeasureCommand.class},
         mixinStandardHelpOptions = true)
 public final class Main {
     private Main() {}
 
-    /** Runs the command that {@code args} name and exits with its code: 0 if all gates held. */
+    /** Runs the command in {@code args} and exits with its exit code, which is 0 if all targets are met. */
     public static void main(String[] args) {
         System.exit(commandLine().execute(args));
     }

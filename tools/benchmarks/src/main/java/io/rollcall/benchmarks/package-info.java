@@ -1,4 +1,4 @@
-/** The two commands that show Rollcall's figures: {@code bench} measures, {@code simulate} plays scenarios. */
+/** The commands that benchmark, simulate and soak-test Rollcall. Start with {@code Main}, which lists the commands. */
 @NullMarked
 package io.rollcall.benchmarks;
 

@@ -14,21 +14,24 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Measures picks and look-ups against baselines and, on request, against other libraries. */
+/**
+ * The {@code bench} command, which compares Rollcall's picks and lookups with baselines and, optionally, with other
+ * libraries.
+ */
 @Command(
         name = "bench",
-        description = "Measures the cost of picks and look-ups against baselines and other libraries.",
+        description = "Measures the cost of picks and lookups against baselines and other libraries.",
         mixinStandardHelpOptions = true)
 public final class BenchCommand extends MeasuringCommand {
     private static final Duration QUICK = Duration.ofSeconds(50);
 
-    @Option(names = "--quick", description = "Fewer cases, one JVM for each: under 60 s.")
+    @Option(names = "--quick", description = "Run fewer cases, with one JVM per case. Takes less than 60 s.")
     private boolean quick;
 
     @Option(names = "--peers", description = "Measure other load balancers against Rollcall's equivalent strategies.")
     private boolean peers;
 
-    @Parameters(paramLabel = "NAME", description = "Only cases whose name contains one of these, and their baselines.")
+    @Parameters(paramLabel = "NAME", description = "Run only the cases whose names contain one of these strings, and their baselines.")
     private List<String> names = List.of();
 
     private final Map<Case, Jmh.Cost> measured = new LinkedHashMap<>();
@@ -39,9 +42,9 @@ public final class BenchCommand extends MeasuringCommand {
         Catalogue all = peers ? Catalogue.peers(quick) : Catalogue.picks(quick);
         Catalogue catalogue = all.named(names);
         if (catalogue.cases().isEmpty()) {
-            throw refused("NAME: " + names + " (expected: a part of one of " + all + ")");
+            throw refused("NAME: " + names + " (expected: a substring of one of " + all + ")");
         }
-        System.setProperty("jmh.ignoreLock", "true"); // another run on this machine is the user's own affair
+        System.setProperty("jmh.ignoreLock", "true"); // Allow other JMH runs on this machine.
         Machine machine = Machine.watched();
         TimeSource time = TimeSource.system();
         long start = time.nanoTime();
@@ -53,7 +56,7 @@ public final class BenchCommand extends MeasuringCommand {
             } else if (!measure(next)) {
                 missing.add(next.name() + " (failed)");
             }
-            out().flush(); // An interrupted run has shown what it has.
+            out().flush(); // If the run is interrupted, the results so far have already been printed.
         }
         if (!missing.isEmpty()) {
             out().println("not measured: " + String.join(", ", missing));
@@ -63,7 +66,7 @@ public final class BenchCommand extends MeasuringCommand {
         return missing.stream().anyMatch(name -> name.endsWith("(failed)")) ? 1 : 0;
     }
 
-    /** Whether it succeeded: a case that fails, such as a peer that does not start here, loses only its own rows. */
+    /** Measures a case and returns whether it succeeded. A failed case does not stop the remaining cases. */
     private boolean measure(Case next) {
         try {
             Jmh.Cost cost = (quick ? Jmh.QUICK : Jmh.FULL).measure(next);

@@ -5,18 +5,18 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One benchmark case.
+ * A benchmark case.
  *
- * @param name the name in the table and on the command line: {@code choose/round-robin}
- * @param type the class of the benchmark
- * @param method its method
- * @param params the values of its parameters, {@code n} excepted
- * @param n how many instances there are
- * @param baselines names of the cases, with the same n, that it is compared with; may be empty
+ * @param name the name in the results and on the command line, such as {@code choose/round-robin}
+ * @param type the JMH benchmark class
+ * @param method the benchmark method
+ * @param params the benchmark's parameters, except {@code n}
+ * @param n the number of instances
+ * @param baselines the names of the cases to compare with, which have the same {@code n}; may be empty
  */
 record Case(String name, Class<?> type, String method, Map<String, String> params, int n, List<String> baselines) {
 
-    /** Over 100 instances. */
+    /** Creates a case with 100 instances. */
     static Case of(String name, Class<?> type, String method, String... baselines) {
         return new Case(name, type, method, Map.of(), 100, List.of(baselines));
     }

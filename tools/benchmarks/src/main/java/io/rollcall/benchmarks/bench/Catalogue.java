@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The cases of one run, each right after its baselines, so that whatever else the machine does falls on both.
+ * The cases of one run. Each case runs directly after its baselines, so that background load affects both equally.
  *
- * @param cases in the order in which they are measured
+ * @param cases the cases, in execution order
  */
 record Catalogue(Collection<Case> cases) {
     private static final List<Integer> SIZES = List.of(10, 100, 1_000);
@@ -17,12 +17,12 @@ record Catalogue(Collection<Case> cases) {
         cases = besideBaselines(cases);
     }
 
-    /** Picks and look-ups. */
+    /** Returns the cases that measure Rollcall's picks and lookups. */
     static Catalogue picks(boolean quick) {
         return new Catalogue(quick ? PickCases.quick() : atAllSizes(PickCases.ALL));
     }
 
-    /** Other libraries, and Rollcall's strategies that they are compared with. */
+    /** Returns the cases for other libraries, and for the equivalent Rollcall strategies. */
     static Catalogue peers(boolean quick) {
         List<Case> peers = PeerCases.of(quick);
         return new Catalogue(quick ? peers : atAllSizes(peers));
@@ -46,7 +46,10 @@ record Catalogue(Collection<Case> cases) {
         ordered.add(subject);
     }
 
-    /** Only what has one of {@code parts} in its name, with its baselines; all if there are no parts. */
+    /**
+     * Returns the cases whose names contain one of {@code parts}, and their baselines. Returns all cases if {@code
+     * parts} is empty.
+     */
     Catalogue named(List<String> parts) {
         if (parts.isEmpty()) {
             return this;
@@ -59,7 +62,7 @@ record Catalogue(Collection<Case> cases) {
                 .toList());
     }
 
-    /** The names of all. */
+    /** Returns the names of all cases. */
     @Override
     public String toString() {
         return cases.stream().map(Case::name).distinct().sorted().toList().toString();

@@ -14,23 +14,28 @@ import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 /**
- * Runs cases with JMH, each in JVMs of its own.
+ * Runs each case with JMH in separate JVMs.
  *
- * @param forks how many JVMs, one after the other
- * @param warmUps iterations of 100 ms that do not count; more on a busy machine, so that all code gets compiled
- * @param iterations iterations that count: many short ones, so that some are undisturbed
- * @param millis length of each
+ * @param forks the number of JVMs, which run sequentially
+ * @param warmUps the number of 100 ms warm-up iterations. A busy machine runs more, so that the JIT compiler can
+ *     finish.
+ * @param iterations the number of measured iterations. Many short iterations make it likely that some run undisturbed.
+ * @param millis the duration of each measured iteration
  */
 record Jmh(int forks, int warmUps, int iterations, int millis) {
     static final Jmh FULL = new Jmh(5, 10, 20, 50);
     static final Jmh QUICK = new Jmh(1, 5, 12, 20);
 
-    private static final int MOST_BUSY = 5;
+    private static final int MAX_LOAD_PER_CPU = 5;
 
-    /** The least time of one operation, and the heap that it allocates. */
+    /** The minimum time of one operation, and the bytes that the operation allocates. */
     record Cost(double nanos, double bytes) {}
 
-    /** @throws RunnerException if the benchmark failed */
+    /**
+     * Measures one case.
+     *
+     * @throws RunnerException if the benchmark fails
+     */
     Cost measure(Case what) throws RunnerException {
         RunResult result = new Runner(options(what).build()).runSingle();
         double elapsed = result.getPrimaryResult().getStatistics().getMin();
@@ -50,7 +55,7 @@ record Jmh(int forks, int warmUps, int iterations, int millis) {
                 .measurementTime(TimeValue.milliseconds(millis))
                 .addProfiler(GCProfiler.class)
                 .addProfiler(WorkerTime.class)
-                // Code waits for the compiler rather than going on uncompiled: on a busy machine that can take seconds.
+                // Disable background compilation, because on a busy machine the code could run interpreted for seconds.
                 .jvmArgsAppend(
                         "-Xms512m",
                         "-Xmx512m",
@@ -63,10 +68,10 @@ record Jmh(int forks, int warmUps, int iterations, int millis) {
         return options;
     }
 
-    /** How many threads want each processor, at least 1. */
+    /** Returns the load average per CPU, which is at least 1. */
     private static double busy() {
         double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
-        return Math.min(MOST_BUSY, Math.max(1, load / Runtime.getRuntime().availableProcessors()));
+        return Math.min(MAX_LOAD_PER_CPU, Math.max(1, load / Runtime.getRuntime().availableProcessors()));
     }
 
     private static double secondary(RunResult result, String name) {

@@ -5,12 +5,12 @@ import io.rollcall.benchmarks.peers.PeerPicks;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Other libraries' picks, each against Rollcall's equivalent strategy. */
+/** The cases that compare other libraries with the equivalent Rollcall strategies. */
 final class PeerCases {
 
     private PeerCases() {}
 
-    /** The peers, and what they are compared with; for the quick form one or two of each library in use. */
+    /** Returns the cases for other libraries and their baselines. A quick run has only one or two cases per library. */
     static List<Case> of(boolean quick) {
         List<Case> cases = Peer.kinds().stream()
                 .filter(peer -> peer.isQuick() || !quick)

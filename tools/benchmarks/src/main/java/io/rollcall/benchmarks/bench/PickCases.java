@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Picks of each strategy against its own baseline, and against an array with a counter, which is the least that any
- * balancer does.
+ * The cases for Rollcall's strategies. Each strategy is compared with a minimal implementation of its algorithm, and
+ * with an array and a counter.
  */
 final class PickCases {
     private static final String ARRAY = "baseline/array-counter";
@@ -57,8 +57,8 @@ final class PickCases {
                     .with("strategy", "wasm:" + Checkout.folder().resolve("loadbalancer/wasm/samples/p2c.wasm")));
 
     /**
-     * What the quick form leaves out, for want of time. A whole call that is timed may take longer to compile than the
-     * quick form has, so check {@code select/least-request} with the long form, too.
+     * The cases that a quick run skips to save time. A quick run may also end before the JIT compiler has optimized a
+     * timed call, so check {@code select/least-request} in a full run.
      */
     private static final Set<String> SLOW = Set.of(
             "choose/random",
@@ -77,7 +77,7 @@ final class PickCases {
         return Case.of(method + "/" + strategy, Picks.class, method, baselines).with("strategy", strategy);
     }
 
-    /** By the request's key. */
+    /** Creates a case that picks by the request's hash key. */
     private static Case keyed(String strategy) {
         return Case.of("choose/" + strategy, RequestPicks.class, "keyed", HASH_TABLE)
                 .with("strategy", strategy);
@@ -94,7 +94,7 @@ final class PickCases {
                 .with("lanes", Integer.toString(number));
     }
 
-    /** With reported load, or with instances that refuse calls. */
+    /** Creates a case in which instances report their load or reject calls. */
     private static Case informed(String strategy, boolean refusals) {
         String name = "choose/" + strategy;
         return Case.of(name + (refusals ? "/refusals" : "/load"), Picks.class, "choose", name)

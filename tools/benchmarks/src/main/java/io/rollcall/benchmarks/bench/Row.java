@@ -5,14 +5,14 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One figure, as it is printed.
+ * One row of the benchmark results.
  *
- * @param name what was measured
- * @param n how many instances there were
- * @param nsPerOp nanoseconds per operation for which the thread had a processor, of the best iteration
- * @param bytesPerOp heap that one operation allocates
- * @param baseline what it is compared with, or null
- * @param ratio its time over the baseline's in the same run, or null
+ * @param name the name of the case
+ * @param n the number of instances
+ * @param nsPerOp the CPU time per operation in the fastest iteration, in nanoseconds
+ * @param bytesPerOp the bytes allocated per operation
+ * @param baseline the name of the baseline case, or null
+ * @param ratio the time of this case divided by the time of the baseline, or null
  */
 @JsonPropertyOrder({"name", "n", "nsPerOp", "bytesPerOp", "baseline", "ratio"})
 record Row(
@@ -28,7 +28,7 @@ record Row(
         return String.format(Locale.ROOT, FORMAT, "name", "n", "ns/op", "B/op", "baseline", "ratio");
     }
 
-    /** As a line of the table. */
+    /** Formats this row as a table line. */
     @Override
     public String toString() {
         return String.format(

@@ -13,11 +13,11 @@ import org.openjdk.jmh.results.IterationResult;
 import org.openjdk.jmh.results.ScalarResult;
 
 /**
- * The time that the benchmark's threads had a processor, per operation: what other processes do meanwhile does not
- * count. JMH makes it, in the JVM of the benchmark, and reports the least of all iterations, since noise only adds.
+ * A JMH profiler that measures the CPU time of the benchmark threads per operation. Unlike elapsed time, CPU time
+ * excludes other processes. JMH reports the minimum of all iterations, because noise can only increase the time.
  */
 public final class WorkerTime implements InternalProfiler {
-    /** The result's name. */
+    /** The name of this profiler's result. */
     public static final String NAME = "worker.time.norm";
 
     private static final String WORKER = "jmh-worker";
@@ -27,7 +27,7 @@ public final class WorkerTime implements InternalProfiler {
 
     @Override
     public String getDescription() {
-        return "Processor time of the benchmark's threads";
+        return "CPU time of the benchmark threads";
     }
 
     @Override

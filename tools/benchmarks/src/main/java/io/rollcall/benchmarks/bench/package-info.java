@@ -1,4 +1,7 @@
-/** The command {@code bench}: which cases are measured, how, and how their figures are shown. */
+/**
+ * The {@code bench} command, which runs the JMH microbenchmarks and prints their results. Start with {@code
+ * BenchCommand}.
+ */
 @NullMarked
 package io.rollcall.benchmarks.bench;
 

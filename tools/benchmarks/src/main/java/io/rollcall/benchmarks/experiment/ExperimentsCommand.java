@@ -10,16 +10,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Parameters;
 
-/** A command that runs experiments one after the other; subclasses name them. */
+/** A command that runs experiments sequentially. Subclasses supply the experiments. */
 public abstract class ExperimentsCommand extends MeasuringCommand {
     private static final String FORMAT = "%-14s %-56s %12s %-3s %10s %8s %10s  %s%n";
 
-    @Parameters(paramLabel = "NAME", description = "Only these experiments. Default: all.")
+    @Parameters(paramLabel = "NAME", description = "The experiments to run. Default: all.")
     private List<String> names = List.of();
 
     private final Map<String, Experiment> all;
 
-    /** With these experiments by name, in the order in which they are run. */
+    /** Creates a command with the given experiments, which are keyed by name and run in iteration order. */
     protected ExperimentsCommand(Map<String, Experiment> all) {
         this.all = all;
     }
@@ -34,7 +34,7 @@ public abstract class ExperimentsCommand extends MeasuringCommand {
                 figures.add(value.of(experiment.getKey()));
                 out().print(row(value.of(experiment.getKey())));
             }
-            out().flush(); // An interrupted run has shown what it has.
+            out().flush(); // If the run is interrupted, the results so far have already been printed.
         }
         out().println(machine.seen());
         end(figures);

@@ -5,16 +5,16 @@ import java.util.function.DoublePredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One measured value.
+ * A result of an experiment.
  *
- * @param experiment what was done
- * @param figure what was measured
- * @param value the value
- * @param unit its unit
- * @param floor the least that it can be on this machine: the same without Rollcall, measured in the same run; null if
- *     there is none
- * @param ratio the value over its floor, or null
- * @param target the range of the ratio, or of the value where there is no floor: {@code <= 1.03}; null if there is none
+ * @param experiment the name of the experiment
+ * @param figure the name of the measured quantity
+ * @param value the measured value
+ * @param unit the unit of the value
+ * @param floor the baseline, which is measured without Rollcall in the same run, or null if there is no baseline
+ * @param ratio the value divided by the baseline, or null
+ * @param target the allowed range, such as {@code <= 1.03}, or null. The range applies to the ratio if there is a
+ *     baseline, and otherwise to the value.
  * @param pass whether the target is met
  */
 public record MeasuredValue(
@@ -27,44 +27,44 @@ public record MeasuredValue(
         @Nullable String target,
         boolean pass) {
 
-    /** A value without a target. */
+    /** Creates a result without a target. */
     public static MeasuredValue reported(String figure, double value, String unit) {
         return new MeasuredValue("", figure, value, unit, null, null, null, true);
     }
 
-    /** A value that must not exceed {@code most}. */
+    /** Creates a result whose value must not exceed {@code most}. */
     public static MeasuredValue atMost(double most, String figure, double value, String unit) {
         return new MeasuredValue("", figure, value, unit, null, null, "<= " + number(most), value <= most);
     }
 
-    /** A value that must reach {@code least}. */
+    /** Creates a result whose value must be at least {@code least}. */
     public static MeasuredValue atLeast(double least, String figure, double value, String unit) {
         return new MeasuredValue("", figure, value, unit, null, null, ">= " + number(least), value >= least);
     }
 
-    /** The same value of this experiment. */
+    /** Returns a copy with the given experiment name. */
     public MeasuredValue of(String itsExperiment) {
         return new MeasuredValue(itsExperiment, figure, value, unit, floor, ratio, target, pass);
     }
 
-    /** The same value beside its floor. */
+    /** Returns a copy with the given baseline. */
     public MeasuredValue over(double least) {
         return new MeasuredValue(experiment, figure, value, unit, least, value / least, null, true);
     }
 
-    /** The same value, whose ratio to its floor must not exceed {@code highest}. */
+    /** Returns a copy whose ratio to the baseline must not exceed {@code highest}. */
     public MeasuredValue atMost(double highest) {
         return withTarget("<= " + number(highest), reached -> reached <= highest);
     }
 
-    /** The same value, whose ratio to its floor must reach {@code lowest}. */
+    /** Returns a copy whose ratio to the baseline must be at least {@code lowest}. */
     public MeasuredValue atLeast(double lowest) {
         return withTarget(">= " + number(lowest), reached -> reached >= lowest);
     }
 
     private MeasuredValue withTarget(String range, DoublePredicate inRange) {
         if (ratio == null) {
-            throw new IllegalStateException(figure + ": no floor (expected: one, for a target of the ratio)");
+            throw new IllegalStateException(figure + ": cannot set a target for the ratio, because there is no baseline");
         }
         return new MeasuredValue(experiment, figure, value, unit, floor, ratio, range, inRange.test(ratio));
     }

@@ -8,7 +8,10 @@ public interface PeerExperiment extends Experiment {
     /** Returns the name that selects this experiment on the command line. */
     String name();
 
-    /** Returns an experiment that also measures the build in {@code checkout}. Default: this one, which does not. */
+    /**
+     * Returns an experiment that also measures the build in {@code checkout}. The default implementation ignores the
+     * checkout.
+     */
     default Experiment beside(Path checkout) {
         return this;
     }

@@ -1,4 +1,4 @@
-/** Experiments, their figures and targets, and the commands that run them. */
+/** The types for experiments, their results and their targets. Start with {@code ExperimentsCommand}. */
 @NullMarked
 package io.rollcall.benchmarks.experiment;
 

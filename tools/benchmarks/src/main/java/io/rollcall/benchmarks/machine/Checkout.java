@@ -4,12 +4,13 @@ import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The checkout that the benchmarks were built in. */
+/** The source checkout in which the benchmarks were built. */
 public final class Checkout {
     private Checkout() {}
 
     /**
-     * The command that does in {@code other}, a checkout whose benchmarks are built, what {@code command} does here.
+     * Returns a copy of {@code command} that runs in the checkout {@code other}. The benchmarks must already be built
+     * there.
      */
     public static List<String> command(List<String> command, Path other) {
         return command.stream()
@@ -17,7 +18,9 @@ public final class Checkout {
                 .toList();
     }
 
-    /** Its folder: the jar of this class is in {@code tools/benchmarks/target}. */
+    /**
+     * Returns the root directory of the checkout, assuming that this class's jar is in {@code tools/benchmarks/target}.
+     */
     public static Path folder() {
         try {
             return Path.of(Checkout.class

@@ -8,28 +8,31 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The processors' time since the machine started, in ticks, as Linux counts it (proc(5)).
+ * The CPU time since the machine booted, in clock ticks, as reported by Linux (see proc(5)).
  *
- * @param all of all processors
- * @param busy in which they worked for this machine
- * @param stolen in which the hypervisor gave them to other machines
- * @param own in which they worked for this process or its ended children
+ * @param all the total time of all CPUs
+ * @param busy the time spent working for this machine
+ * @param stolen the time that the hypervisor gave to other machines
+ * @param own the time used by this process and its terminated child processes
  */
 record CpuTime(long all, long busy, long stolen, long own) {
     private static final Path MACHINE = Path.of("/proc/stat");
     private static final Path PROCESS = Path.of("/proc/self/stat");
-    /** Of user, nice, system, idle, iowait, irq, softirq and steal; guests' time is in the user's already. */
+    /**
+     * The fields are user, nice, system, idle, iowait, irq, softirq and steal. The user field already includes guest
+     * time.
+     */
     private static final int FIELDS = 8;
 
     private static final int IDLE = 3;
     private static final int WAITING = 4;
     private static final int STEAL = 7;
-    /** Where utime, stime, cutime and cstime are, counted from behind the process's name. */
+    /** The index of utime, counted from the end of the process name. The next fields are stime, cutime and cstime. */
     private static final int OWN = 12;
 
     private static final int OWN_END = 16;
 
-    /** The time now, or null where it is not counted in this way. */
+    /** Returns the current counters, or null if the operating system does not provide them. */
     static @Nullable CpuTime read() {
         try {
             String first = Files.readAllLines(MACHINE).get(0);
@@ -53,13 +56,13 @@ record CpuTime(long all, long busy, long stolen, long own) {
         return new CpuTime(all, all - ticks[IDLE] - ticks[WAITING] - ticks[STEAL], ticks[STEAL], own);
     }
 
-    /** Whose the time between {@code earlier} and this one was. */
+    /** Describes how much CPU time the hypervisor and other processes have taken since {@code earlier}. */
     String since(CpuTime earlier) {
         double ticks = Math.max(1, all - earlier.all);
         long others = Math.max(0, busy - earlier.busy - (own - earlier.own));
         return String.format(
                 Locale.ROOT,
-                "of the processors' time %.1f %% was stolen by the hypervisor, %.0f %% went to other processes",
+                "%.1f%% of the CPU time was stolen by the hypervisor, %.0f%% went to other processes",
                 100 * (stolen - earlier.stolen) / ticks,
                 100 * others / ticks);
     }

@@ -4,14 +4,14 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Lets time pass. */
+/** Pauses the current thread. */
 public final class Delay {
     private Delay() {}
 
-    /** Returns after {@code time}, at once if that is none or past. */
+    /** Sleeps for {@code time}. Returns immediately if {@code time} is zero or negative. */
     public static void of(Duration time) throws InterruptedException {
         if (new CountDownLatch(1).await(time.toNanos(), TimeUnit.NANOSECONDS)) {
-            throw new IllegalStateException("a pause was ended");
+            throw new IllegalStateException("Interrupted while sleeping");
         }
     }
 }

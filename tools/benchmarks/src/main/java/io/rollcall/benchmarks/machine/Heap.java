@@ -4,13 +4,13 @@ import java.lang.management.ManagementFactory;
 import java.lang.ref.Reference;
 import java.util.function.Supplier;
 
-/** The heap of this process. */
+/** Measures the heap usage of this process. */
 public final class Heap {
     private static final int COLLECTIONS = 3;
 
     private Heap() {}
 
-    /** The bytes in use after all garbage is gone. */
+    /** Returns the bytes in use after garbage collection. */
     public static long used() {
         for (int i = 0; i < COLLECTIONS; i++) {
             System.gc();
@@ -18,7 +18,7 @@ public final class Heap {
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 
-    /** The bytes of the object that {@code holding} creates, with all that it holds. */
+    /** Returns the retained size, in bytes, of the object that {@code holding} creates. */
     public static long of(Supplier<?> holding) {
         long before = used();
         Object held = holding.get();

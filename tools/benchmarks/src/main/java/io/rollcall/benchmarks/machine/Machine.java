@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a run's figures depend on besides the code: processor, JDK, and what else took the processor's time while the
- * run lasted. The latter is known on Linux only. Immutable.
+ * Describes the environment of a run, including the CPU model, the JDK and the background load. The CPU time of other
+ * processes is only available on Linux. This class is immutable.
  */
 public final class Machine {
     private static final Path CPU_INFO = Path.of("/proc/cpuinfo");
@@ -20,12 +20,12 @@ public final class Machine {
 
     private Machine() {}
 
-    /** Begins to watch. */
+    /** Starts measuring the background load. */
     public static Machine watched() {
         return new Machine();
     }
 
-    /** One line: the machine, the JDK, and what was seen since the watch began. */
+    /** Returns one line that describes the machine, the JDK and the background load since {@link #watched()}. */
     public String seen() {
         return String.format(
                 Locale.ROOT,
@@ -57,7 +57,7 @@ public final class Machine {
                     .findFirst()
                     .orElse("cores");
         } catch (IOException | RuntimeException e) {
-            return "cores"; // Not Linux, or an architecture that has no such line.
+            return "cores"; // The CPU model is only available on Linux, and not on every architecture.
         }
     }
 }

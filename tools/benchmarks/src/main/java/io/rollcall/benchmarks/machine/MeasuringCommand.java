@@ -8,26 +8,26 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A command that prints figures and reports its progress. Its exit code is 1 if a target is missed. */
+/** A command that prints results and reports its progress. The exit code is 1 if a target is missed. */
 public abstract class MeasuringCommand implements Callable<Integer> {
     @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
+    @SuppressWarnings("NullAway.Init") // Picocli sets this field.
     private CommandSpec spec;
 
-    @Option(names = "--json", description = "End with one line of JSON, such as an array of the figures.")
+    @Option(names = "--json", description = "Also print the results as one line of JSON at the end.")
     private boolean json;
 
-    /** Where figures go. */
+    /** Returns the writer for results. */
     protected final PrintWriter out() {
         return spec.commandLine().getOut();
     }
 
-    /** Where progress goes. */
+    /** Returns the writer for progress messages. */
     protected final PrintWriter err() {
         return spec.commandLine().getErr();
     }
 
-    /** Ends the output, with {@code result} as a line of JSON if the user wants it. */
+    /** Finishes the output, and prints {@code result} as a line of JSON if {@code --json} is set. */
     protected final void end(Object result) {
         if (json) {
             out().println(JsonMapper.shared().writeValueAsString(result));
@@ -35,7 +35,7 @@ public abstract class MeasuringCommand implements Callable<Integer> {
         out().flush();
     }
 
-    /** A refusal of the user's arguments, with the exit code 2. */
+    /** Returns an exception for invalid arguments, which causes exit code 2. */
     protected final ParameterException refused(String message) {
         return new ParameterException(spec.commandLine(), message);
     }

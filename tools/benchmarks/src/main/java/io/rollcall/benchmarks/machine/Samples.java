@@ -3,7 +3,7 @@ package io.rollcall.benchmarks.machine;
 import java.time.Duration;
 import java.util.Arrays;
 
-/** Durations in nanoseconds. Threadsafe. */
+/** A collection of durations in nanoseconds. This class is thread-safe. */
 public final class Samples {
     private long[] nanos = new long[1_024];
     private int count;
@@ -15,7 +15,7 @@ public final class Samples {
         nanos[count++] = sample;
     }
 
-    /** Adds all of {@code others}, to which nothing is added meanwhile. */
+    /** Adds all samples of {@code others}, which must not be modified concurrently. */
     public synchronized void add(Samples others) {
         for (int i = 0; i < others.count; i++) {
             add(others.nanos[i]);
@@ -26,7 +26,7 @@ public final class Samples {
         return count;
     }
 
-    /** The share that is at most {@code limit}. */
+    /** Returns the fraction of samples that do not exceed {@code limit}. */
     public synchronized double shareWithin(Duration limit) {
         return (double) Arrays.stream(nanos, 0, count)
                         .filter(sample -> sample <= limit.toNanos())
@@ -39,24 +39,24 @@ public final class Samples {
     }
 
     /**
-     * The value below which this share of all samples is.
+     * Returns a percentile in nanoseconds. For example, a {@code share} of 0.99 returns the p99.
      *
-     * @throws IllegalStateException if there are none
+     * @throws IllegalStateException if there are no samples
      */
     public synchronized long percentile(double share) {
         if (count == 0) {
             throw new IllegalStateException("samples: none (expected: at least one)");
         }
-        Arrays.sort(nanos, 0, count); // which is quick the second time
+        Arrays.sort(nanos, 0, count); // Sorting is fast if the samples are already sorted.
         return nanos[Math.max(0, (int) Math.ceil(share * count) - 1)];
     }
 
-    /** The same in milliseconds. */
+    /** Returns a percentile in milliseconds. */
     public double millis(double share) {
         return percentile(share) / 1e6;
     }
 
-    /** The same in microseconds. */
+    /** Returns a percentile in microseconds. */
     public double micros(double share) {
         return percentile(share) / 1e3;
     }

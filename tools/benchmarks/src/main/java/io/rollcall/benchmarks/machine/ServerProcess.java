@@ -10,19 +10,19 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A class of the benchmarks that serves HTTP on the loopback address, as a process of its own.
+ * A child process that runs an HTTP server on the loopback address.
  *
- * @param port where it serves
+ * @param port the port of the server
  */
 public record ServerProcess(Process process, int port) implements AutoCloseable {
     /**
-     * Starts {@code main}, which calls {@link #serve}, and waits until it serves.
+     * Starts the class {@code main}, which must call {@link #serve}, and waits until its server is listening.
      *
-     * @throws IOException if it ends before; it has printed why
+     * @throws IOException if the process exits before the server is listening. The process prints the cause.
      */
     public static ServerProcess start(Class<?> main, Object... arguments) throws IOException {
         List<String> command = new ArrayList<>(java(main, arguments));
-        // Several run on one machine. Undertow logs as the others do: warnings only. Netty has native parts.
+        // Several processes share the machine. Undertow should only log warnings, and Netty needs native access.
         command.addAll(
                 1,
                 List.of(
@@ -34,12 +34,14 @@ public record ServerProcess(Process process, int port) implements AutoCloseable 
                 .start();
         String port = process.inputReader().readLine();
         if (port == null) {
-            throw new IOException(main.getSimpleName() + " has ended (expected: that it serves)");
+            throw new IOException(main.getSimpleName() + " exited before its server started");
         }
         return new ServerProcess(process, Integer.parseInt(port));
     }
 
-    /** Called in the process: serves with so many threads, and ends with the JVM that has started it. */
+    /**
+     * Starts a server with the given number of threads in the child process. The process exits when its parent exits.
+     */
     public static void serve(int threads, HttpHandler handler) throws IOException {
         Undertow server = Undertow.builder()
                 .setIoThreads(1)
@@ -51,21 +53,24 @@ public record ServerProcess(Process process, int port) implements AutoCloseable 
         serves(port(server));
     }
 
-    /** Where a server with one listener is. */
+    /** Returns the port of a server that has one listener. */
     public static int port(Undertow server) {
         return ((InetSocketAddress) server.getListenerInfo().get(0).getAddress()).getPort();
     }
 
-    /** Called in the process, when it serves on {@code port}: ends with the JVM that has started it. */
+    /**
+     * Reports {@code port} to the parent process, and waits for the parent to exit. Call this method in the child
+     * process.
+     */
     public static void serves(int port) throws IOException {
         System.out.println(port);
         while (System.in.read() >= 0) {
-            continue; // Nothing is written: the end is what matters.
+            continue; // The parent never writes to the stream, so this only waits for the stream to close.
         }
         System.exit(0);
     }
 
-    /** The command that runs a class of the benchmarks. */
+    /** Returns the command that runs {@code main} in a new JVM. */
     public static List<String> java(Class<?> main, Object... arguments) {
         return Stream.concat(
                         Stream.of(

@@ -4,20 +4,20 @@ import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 
 /**
- * What a thread has spent: time on a processor, which others' work does not lengthen, and heap. Platform threads only.
+ * The CPU time and heap allocation of a platform thread. Virtual threads are not supported.
  *
- * @param cpuNanos nanoseconds on a processor, the kernel's work for the thread included
- * @param bytes allocated heap
+ * @param cpuNanos the CPU time in nanoseconds, including kernel time
+ * @param bytes the allocated bytes
  */
 public record Spent(long cpuNanos, long bytes) {
     private static final ThreadMXBean THREADS = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
 
-    /** By the current thread, since it started. */
+    /** Returns the totals of the current thread since it started. */
     public static Spent now() {
         return new Spent(THREADS.getCurrentThreadCpuTime(), THREADS.getCurrentThreadAllocatedBytes());
     }
 
-    /** The difference to an earlier reading. */
+    /** Returns the difference between this reading and {@code earlier}. */
     public Spent since(Spent earlier) {
         return new Spent(cpuNanos - earlier.cpuNanos, bytes - earlier.bytes);
     }

@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** A folder that is deleted with all that is in it. */
+/** A temporary directory that is deleted recursively when it is closed. */
 public record TemporaryFolder(Path path) implements AutoCloseable {
-    /** Creates one, empty, whose name begins with {@code prefix}. */
+    /** Creates an empty directory whose name starts with {@code prefix}. */
     public static TemporaryFolder create(String prefix) throws IOException {
         return new TemporaryFolder(Files.createTempDirectory(prefix));
     }

@@ -8,16 +8,20 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Several threads that work at the same time. */
+/** Runs a task on several threads concurrently. */
 public final class Workers {
     private Workers() {}
 
     public interface Work {
-        /** @param worker its number, from 0 */
+        /**
+         * Runs the task on one thread.
+         *
+         * @param worker the index of the thread, starting at 0
+         */
         void run(int worker) throws Exception;
     }
 
-    /** Runs {@code work} on {@code count} new threads, until all have done it. */
+    /** Runs {@code work} on {@code count} new threads, and waits for all threads to finish. */
     public static void run(int count, Work work) throws InterruptedException, ExecutionException {
         ExecutorService threads = Executors.newFixedThreadPool(count);
         try {

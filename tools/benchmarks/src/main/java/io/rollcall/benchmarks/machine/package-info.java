@@ -1,4 +1,7 @@
-/** What long runs need of the machine: its heap, and time that passes. */
+/**
+ * Utilities that measure CPU time and heap usage, and that start threads and processes. Start with {@code
+ * MeasuringCommand}.
+ */
 @NullMarked
 package io.rollcall.benchmarks.machine;
 

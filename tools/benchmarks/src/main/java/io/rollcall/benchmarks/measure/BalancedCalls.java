@@ -19,19 +19,22 @@ import okhttp3.ConnectionPool;
 import okhttp3.OkHttpClient;
 
 /**
- * Balanced calls beside the same calls to fixed addresses by plain OkHttp, which is their floor, for few and many
- * callers. Both have the same three instances and equal connection pools.
+ * Compares load-balanced calls with plain OkHttp calls to fixed addresses, at several levels of concurrency. Both
+ * clients call the same three instances and have the same connection pool settings.
  */
 final class BalancedCalls implements Experiment {
     private static final String SERVICE = "user-service";
     private static final int INSTANCES = 3;
     private static final List<Integer> CALLERS = List.of(1, 8, 64);
-    private static final double MOST_CPU = 1.03;
-    /** Of a POST, over plain OkHttp: what must not be sent twice takes more care. */
-    private static final double MOST_LATENCY = 1.05;
+    private static final double MAX_CPU_RATIO = 1.03;
+    /**
+     * The maximum latency of a POST relative to plain OkHttp. A POST needs extra checks because it must not be sent
+     * twice.
+     */
+    private static final double MAX_LATENCY_RATIO = 1.05;
 
     private static final Duration PAUSE = Duration.ofMillis(1);
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(20);
 
     private final int warmUp;
     private final int calls;
@@ -40,7 +43,9 @@ final class BalancedCalls implements Experiment {
         this(40_000, 64_000);
     }
 
-    /** With so many calls of each kind before, and for each number of callers. */
+    /**
+     * Creates the experiment with the number of warm-up calls, and the number of measured calls per concurrency level.
+     */
     BalancedCalls(int warmUp, int calls) {
         this.warmUp = warmUp;
         this.calls = calls;
@@ -58,7 +63,7 @@ final class BalancedCalls implements Experiment {
                         .respond(200, "ok")
                         .start();
                 Rollcall rollcall = Rollcall.connect(registry.uri())) {
-            rollcall.service(SERVICE).awaitInstances(INSTANCES, PATIENCE);
+            rollcall.service(SERVICE).awaitInstances(INSTANCES, DISCOVERY_TIMEOUT);
             String[] urls = users.instances().stream()
                     .map(instance -> instance.uri() + "/users/42")
                     .toArray(String[]::new);
@@ -77,7 +82,7 @@ final class BalancedCalls implements Experiment {
             throws InterruptedException, ExecutionException {
         List<MeasuredValue> values = new ArrayList<>();
         load.run(1, warmUp);
-        progress.accept("calls: warm");
+        progress.accept("calls: warm-up finished");
         for (int callers : CALLERS) {
             Compared compared = load.run(callers, calls);
             String who = callers == 1 ? "1 caller" : callers + " callers";
@@ -94,7 +99,7 @@ final class BalancedCalls implements Experiment {
 
     private List<MeasuredValue> posts(String what, Compared compared) {
         return List.of(
-                latency(what, 0.5, compared).atMost(MOST_LATENCY), latency(what, 0.99, compared), cpu(what, compared));
+                latency(what, 0.5, compared).atMost(MAX_LATENCY_RATIO), latency(what, 0.99, compared), cpu(what, compared));
     }
 
     private List<MeasuredValue> latencies(String who, Compared compared) {
@@ -115,10 +120,10 @@ final class BalancedCalls implements Experiment {
         double more = compared.balanced().bytes().percentile(0.5)
                 - compared.fixed().bytes().percentile(0.5);
         return List.of(
-                cpu(who, compared).atMost(MOST_CPU),
+                cpu(who, compared).atMost(MAX_CPU_RATIO),
                 reported(who + ", allocated", compared.balanced().bytes().percentile(0.5), "B")
                         .over(compared.fixed().bytes().percentile(0.5)),
-                reported(who + ", allocated more than plain", more, "B"));
+                reported(who + ", allocated in addition to plain OkHttp", more, "B"));
     }
 
     private MeasuredValue cpu(String who, Compared compared) {

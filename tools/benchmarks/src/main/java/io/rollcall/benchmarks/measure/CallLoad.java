@@ -17,9 +17,9 @@ import okhttp3.RequestBody;
 import okhttp3.Response;
 
 /**
- * Callers that call, without a pause unless they are given one, each a block of calls to fixed addresses, then a block
- * of balanced ones, and so on. Half of them begin with the one and half with the other, so that whatever else happens
- * falls on both.
+ * Generates load in which each caller alternates between a block of plain calls and a block of load-balanced calls.
+ * Half of the callers start with each kind, so that background load affects both kinds equally. By default, callers do
+ * not wait between calls.
  */
 final class CallLoad {
     private static final int BLOCK = 50;
@@ -40,7 +40,7 @@ final class CallLoad {
         this.pause = pause;
     }
 
-    /** A client, and the requests that its caller sends in turn. */
+    /** A client, and the requests that a caller sends with that client. */
     record Way(OkHttpClient client, List<Request> requests) {
         Way(OkHttpClient client, String... urls) {
             this(
@@ -50,7 +50,7 @@ final class CallLoad {
                             .toList());
         }
 
-        /** The same calls as POSTs: what must not be sent twice takes more care. */
+        /** Returns a copy that sends POST requests. */
         Way posting() {
             return new Way(
                     client,
@@ -67,22 +67,22 @@ final class CallLoad {
         }
     }
 
-    /** The same calls as POSTs, each after {@code pause}. */
+    /** Returns a copy that sends POST requests, and waits for {@code pause} before each request. */
     CallLoad posting(Duration pause) {
         return new CallLoad(fixed.posting(), balanced.posting(), pause);
     }
 
-    /** What calls of one kind cost: how long they took, and what a typical block spent of its caller's thread. */
+    /** The latencies of one kind of call, and the CPU time and allocation of the calling thread for each block. */
     record Cost(Samples latencies, Samples cpu, Samples bytes) {
         Cost() {
             this(new Samples(), new Samples(), new Samples());
         }
     }
 
-    /** What the calls cost. */
+    /** The costs of plain calls and of load-balanced calls. */
     record Compared(Cost fixed, Cost balanced) {}
 
-    /** Makes {@code calls} of each kind in all, by {@code callers} at once. */
+    /** Makes a total of {@code calls} calls of each kind, on {@code callers} concurrent threads. */
     Compared run(int callers, int calls) throws InterruptedException, ExecutionException {
         Compared compared = new Compared(new Cost(), new Cost());
         Workers.run(callers, caller -> {

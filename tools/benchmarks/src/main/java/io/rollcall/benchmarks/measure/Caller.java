@@ -4,10 +4,10 @@ import io.rollcall.benchmarks.machine.Samples;
 import io.rollcall.time.TimeSource;
 
 /**
- * One that is told of changes, and how long each took to get there.
+ * A subscriber that records how long each registry change takes to arrive.
  *
- * <p><em>Concurrency:</em> {@link #heard} is called by one thread at a time; the samples may be taken once all is
- * quiet.
+ * <p><em>Concurrency:</em> only one thread at a time may call {@link #heard}. Read the samples only while no changes
+ * are arriving.
  */
 abstract class Caller implements AutoCloseable {
     private final Changes changes;
@@ -21,8 +21,8 @@ abstract class Caller implements AutoCloseable {
         this.time = time;
     }
 
-    /** All changes up to {@code revision} have arrived. */
-    @SuppressWarnings("NonAtomicOperationOnVolatileField") // one thread writes
+    /** Records that all changes up to {@code revision} have arrived. */
+    @SuppressWarnings("NonAtomicOperationOnVolatileField") // Only one thread writes the volatile fields.
     final void heard(long revision) {
         long now = time.nanoTime();
         for (long each = heard == 0 ? revision : heard + 1; each <= revision; each++) {
@@ -32,17 +32,17 @@ abstract class Caller implements AutoCloseable {
         heard = revision;
     }
 
-    /** The newest revision that has arrived. */
+    /** Returns the latest revision that has arrived. */
     final long newest() {
         return heard;
     }
 
-    /** How many times something arrived: less than there were changes if it took several at once. */
+    /** Returns the number of deliveries. One delivery may contain several changes. */
     final long deliveries() {
         return deliveries;
     }
 
-    /** The samples since the last time. */
+    /** Returns the samples that were recorded since the previous call. */
     final Samples takeSamples() {
         Samples taken = samples;
         samples = new Samples();

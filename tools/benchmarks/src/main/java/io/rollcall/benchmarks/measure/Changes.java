@@ -9,14 +9,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Changes of one service's instances at an even pace, and when each was made.
+ * Changes the instances of one service at a constant rate, and records the time of each change.
  *
- * <p><em>Concurrency:</em> one thread makes changes, any thread asks when.
+ * <p><em>Concurrency:</em> one thread makes the changes, and any thread may read their times.
  */
 final class Changes {
     static final String SERVICE = "user-service";
     static final int INSTANCES = 10;
-    /** How many changes are remembered: more than a caller is ever behind. */
+    /** The number of change times to keep, which exceeds the backlog of any caller. */
     private static final int KEPT = 1 << 14;
 
     private final MockRegistry registry;
@@ -34,20 +34,21 @@ final class Changes {
         this.revision = registry.services().get(0).revision();
     }
 
-    /** Makes as many changes in a second for as many seconds, and returns the revision of the last. */
+    /** Makes {@code perSecond} changes per second for the given duration, and returns the last revision. */
     long make(int perSecond, int seconds) throws InterruptedException {
         long start = time.nanoTime();
         long period = TimeUnit.SECONDS.toNanos(1) / perSecond;
         for (int i = 1; i <= perSecond * seconds; i++) {
             Delay.of(Duration.ofNanos(start + i * period - time.nanoTime()));
-            // Nothing else changes the registry, so the next revision is known before anybody may hear of it.
+            // Nothing else changes the registry, so the time can be stored under the next revision before any caller is
+            // notified.
             madeAt.set((int) (++revision % KEPT), time.nanoTime());
             registry.register(instance(++count % INSTANCES, count));
         }
         return revision;
     }
 
-    /** When the change that led to {@code revision} was made. */
+    /** Returns the time of the change that created {@code revision}. */
     long madeAt(long revision) {
         return madeAt.get((int) (revision % KEPT));
     }

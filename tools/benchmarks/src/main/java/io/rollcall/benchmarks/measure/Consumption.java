@@ -9,17 +9,17 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the threads of this process have taken so far, but the one that asks. Threads' own time holds on a busy machine,
- * where elapsed time does not; the compiler's and the garbage collector's is not in it.
+ * The CPU time and allocation of all threads in this process, except the current thread. Unlike elapsed time, CPU time
+ * is reliable on a busy machine. The JIT compiler and the garbage collector are not included.
  */
 record Consumption(Map<Long, Taken> threads) {
     private static final ThreadMXBean THREADS = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
 
-    /** Whose thread it is. */
+    /** The component that a thread belongs to. */
     enum Owner {
-        /** And of the instances that it has started. */
+        /** The threads of the mock registry and its upstream instances. */
         REGISTRY,
-        /** Of a {@link ParsingCaller}. */
+        /** The threads of {@link ParsingCaller}, which is the baseline. */
         FLOOR,
         CALLER;
 
@@ -28,7 +28,7 @@ record Consumption(Map<Long, Taken> threads) {
         }
     }
 
-    /** By one thread. */
+    /** The consumption of one thread. */
     private record Taken(Owner owner, long nanos, long bytes) {
         Taken since(@Nullable Taken before) {
             return before == null ? this : new Taken(owner, nanos - before.nanos, bytes - before.bytes);
@@ -44,7 +44,7 @@ record Consumption(Map<Long, Taken> threads) {
             long id = thread.getThreadId();
             long nanos = THREADS.getThreadCpuTime(id);
             long bytes = THREADS.getThreadAllocatedBytes(id);
-            if (nanos >= 0 && bytes >= 0) { // else it has just ended
+            if (nanos >= 0 && bytes >= 0) { // The thread may have just terminated.
                 threads.put(id, new Taken(Owner.of(thread.getThreadName()), nanos, bytes));
             }
         }
@@ -57,19 +57,19 @@ record Consumption(Map<Long, Taken> threads) {
                 || thread.startsWith("XNIO");
     }
 
-    /** What was taken between the two. A thread that has ended meanwhile does not count. */
+    /** Returns the consumption since {@code before}, excluding threads that have terminated since then. */
     Consumption since(Consumption before) {
         Map<Long, Taken> taken = new HashMap<>();
         threads.forEach((id, now) -> taken.put(id, now.since(before.threads.get(id))));
         return new Consumption(taken);
     }
 
-    /** CPU time. */
+    /** Returns the CPU time of the owner's threads, in nanoseconds. */
     long nanos(Owner owner) {
         return sum(owner, Taken::nanos);
     }
 
-    /** Bytes allocated. */
+    /** Returns the bytes that the owner's threads have allocated. */
     long bytes(Owner owner) {
         return sum(owner, Taken::bytes);
     }

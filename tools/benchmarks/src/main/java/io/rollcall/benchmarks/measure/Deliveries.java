@@ -13,23 +13,23 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * What it costs to tell callers of changes: of both kinds at the same time, so that whatever else slows the machine
- * down slows down both.
+ * Measures the cost of delivering changes to SDK callers and to callers that only parse events. Both groups run
+ * concurrently, so that background load affects them equally.
  */
 final class Deliveries {
     static final int CHANGES_PER_SECOND = 100;
-    /** A round that costs at least this part of the one before is the last. */
+    /** The measurement stops when a round costs at least this fraction of the previous round. */
     private static final double AS_CHEAP = 0.95;
 
     private static final int SECONDS = 5;
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(30);
 
     private final TimeSource time = TimeSource.system();
     private final MockRegistry registry;
     private final Changes changes;
     private final Consumer<String> progress;
 
-    /** Callers of one kind. */
+    /** A group of callers of the same kind. */
     private record Group(Owner owner, List<Caller> callers) {
         long deliveries() {
             return callers.stream().mapToLong(Caller::deliveries).sum();
@@ -46,10 +46,14 @@ final class Deliveries {
         }
     }
 
-    /** What was measured of a group; CPU time and bytes are those of one delivery. */
+    /** The results of a group. The CPU time and the bytes are per delivery. */
     record Cost(Samples samples, double micros, double bytes) {}
 
-    /** @param registryMicros the registry's CPU time for one delivery to anybody */
+    /**
+     * The results of one round.
+     *
+     * @param registryMicros the registry's CPU time per delivery, across both groups
+     */
     record Round(Cost floor, Cost sdk, double registryMicros) {}
 
     Deliveries(MockRegistry registry, Consumer<String> progress) {
@@ -59,11 +63,12 @@ final class Deliveries {
     }
 
     /**
-     * The cheapest round: up to {@code rounds} are taken, as long as each is cheaper than those before.
+     * Runs up to {@code rounds} rounds and returns the round with the lowest cost. Stops early if the cost no longer
+     * decreases.
      *
-     * @param parsing how many callers only parse what they are told
-     * @param planning how many are the SDK's
-     * @param warmUp in seconds
+     * @param parsing the number of callers that only parse events
+     * @param planning the number of SDK callers
+     * @param warmUp the warm-up time in seconds
      */
     Round measure(int parsing, int planning, int warmUp, int rounds) throws InterruptedException, IOException {
         Group floor = new Group(Owner.FLOOR, new ArrayList<>());
@@ -103,7 +108,7 @@ final class Deliveries {
         Round round = new Round(
                 cost(floor, toFloor, spent), cost(sdk, toSdk, spent), spent.nanos(Owner.REGISTRY) / 1e3 / deliveries);
         progress.accept(String.format(
-                "propagation: %d callers: %.1f µs CPU each, p99 %.1f ms; beside %d that only parse: %.1f µs",
+                "propagation: %d SDK callers: %.1f µs CPU each, p99 %.1f ms; %d parse-only callers: %.1f µs",
                 sdk.callers.size(),
                 round.sdk.micros,
                 round.sdk.samples.millis(0.99),
@@ -120,10 +125,10 @@ final class Deliveries {
                 spent.bytes(group.owner) / deliveries);
     }
 
-    /** Makes changes, and waits until everybody has heard of them. */
+    /** Makes changes, and waits until all callers have received them. */
     private void make(int seconds, Group... groups) throws InterruptedException {
         long revision = changes.make(CHANGES_PER_SECOND, seconds);
-        long end = time.nanoTime() + PATIENCE.toNanos();
+        long end = time.nanoTime() + DELIVERY_TIMEOUT.toNanos();
         while (time.nanoTime() < end && Stream.of(groups).anyMatch(group -> group.isBehind(revision))) {
             Delay.of(Duration.ofMillis(5));
         }

@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Netflix' Eureka server as Spring Cloud has it, and Spring applications that know it: instances of user-service and
- * gateways to them. Each is a process, and has its defaults. Not threadsafe.
+ * Runs Spring Cloud's Eureka server, instances of user-service, and gateways that call those instances. Each
+ * application is a separate process with default settings. This class is not thread-safe.
  */
 final class EurekaEstate implements AutoCloseable {
     private static final String EUREKA = "registries/eureka/test-server/target/app.jar";
 
-    /** What a gateway calls its instances with. */
+    /** The discovery client that a gateway uses. */
     enum Client {
         EUREKA("Eureka's client", "--rollcall.enabled=false"),
         EUREKA_AND_RETRIES(
@@ -38,7 +38,7 @@ final class EurekaEstate implements AutoCloseable {
 
     EurekaEstate() throws IOException, InterruptedException {
         this.folder = TemporaryFolder.create("rollcall-estate");
-        // The server is there for quick tests: these are the defaults again.
+        // The server application is tuned for fast tests, so restore Eureka's default settings.
         this.eureka = start(
                         EUREKA,
                         "--server.port=0",
@@ -49,13 +49,13 @@ final class EurekaEstate implements AutoCloseable {
                 .awaitPort();
     }
 
-    /** Starts an instance of user-service, which Eureka's client registers and which answers with its name. */
+    /** Starts an instance of user-service that registers with the Eureka client and responds with its name. */
     SpringProcess instance(String name, int port) throws IOException {
         Path root = folder.path().resolve(name);
         Files.writeString(Files.createDirectories(root.resolve("users")).resolve("7"), name);
         return start(
                 SpringProcess.GATEWAY,
-                "--spring.cloud.gateway.server.webflux.enabled=false", // It serves files.
+                "--spring.cloud.gateway.server.webflux.enabled=false", // The instance only serves static files.
                 "--server.port=" + port,
                 "--spring.application.name=user-service",
                 "--spring.web.resources.static-locations=" + root.toUri(),
@@ -64,7 +64,7 @@ final class EurekaEstate implements AutoCloseable {
                 "--rollcall.enabled=false");
     }
 
-    /** Starts a gateway, which passes {@code /users/…} on. */
+    /** Starts a gateway that forwards {@code /users/…} to user-service. */
     SpringProcess gateway(Client client) throws IOException {
         List<String> options = new ArrayList<>(client.options);
         options.add("--rollcall.registry=eureka://127.0.0.1:" + eureka);

@@ -29,18 +29,19 @@ import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long a process waits for what it uses for the first time, which is mostly the loading of classes: a test for its
- * registry, and a caller for its first response. Beside each is what it is built on, in new processes, in turns.
+ * Measures the time to start a mock registry, and the time until a caller gets its first response. Both times are
+ * dominated by class loading. The baselines are plain Undertow and plain OkHttp. Each measurement runs in a new
+ * process.
  */
 final class FirstUse implements Experiment {
     private static final int ROUNDS = 9;
 
     private enum Use {
         UNDERTOW("Undertow"),
-        REGISTRY("the registry of a test, beside Undertow"),
+        REGISTRY("mock registry startup, vs. Undertow"),
         OKHTTP("OkHttp"),
-        ROLLCALL("connection and first response, beside OkHttp"),
-        OTHER_BUILD("the same of the other build");
+        ROLLCALL("connection and first response, vs. OkHttp"),
+        OTHER_BUILD("first response with the other build");
 
         private final String text;
 
@@ -51,13 +52,18 @@ final class FirstUse implements Experiment {
 
     private final @Nullable Path other;
 
-    /** @param other a checkout whose build takes turns with this one, or null */
+    /**
+     * Creates the experiment.
+     *
+     * @param other the checkout of another build to compare with, or null
+     */
     FirstUse(@Nullable Path other) {
         this.other = other;
     }
 
     /**
-     * A process that uses something once, and prints how long it took: the use, and URLs of a registry and an instance.
+     * Performs one operation and prints its duration. The arguments are the operation, the registry URL and the
+     * instance URL.
      */
     public static void main(String[] args) throws IOException {
         TimeSource time = TimeSource.system();
@@ -91,7 +97,7 @@ final class FirstUse implements Experiment {
             socket.getOutputStream()
                     .write("GET /readyz HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             if (socket.getInputStream().read() < 0) {
-                throw new IOException("the server did not answer");
+                throw new IOException("The server did not respond");
             }
         }
     }

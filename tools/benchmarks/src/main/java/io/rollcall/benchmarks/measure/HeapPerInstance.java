@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The heap of one instance, of services with 100 each, in the registry and in a caller's cache; and that of a caller.
+ * Measures the heap usage per instance in the registry and in a caller's cache, with 100 instances per service. Also
+ * measures the heap usage of one caller.
  */
 final class HeapPerInstance implements Experiment {
     static final int REGISTERED = 100_000;
@@ -25,7 +26,7 @@ final class HeapPerInstance implements Experiment {
 
     @Override
     public List<MeasuredValue> run(Consumer<String> progress) {
-        Fleet.balancers(PER_SERVICE, PER_SERVICE); // loads the classes
+        Fleet.balancers(PER_SERVICE, PER_SERVICE); // Load the classes before measuring.
         double cached = (double) Heap.of(() -> Fleet.balancers(CACHED, PER_SERVICE)) / CACHED;
         try (MockRegistry registry = MockRegistry.builder()
                 .refreshCallers(false)
@@ -39,14 +40,14 @@ final class HeapPerInstance implements Experiment {
             }
             double registered = (double) (Heap.used() - before) / REGISTERED;
             return List.of(
-                    reported("of an instance with four metadata entries, in the registry", registered, "B"),
-                    reported("in a caller's cache", cached, "B"),
-                    reported("of a caller that follows one service, its connection on both sides", caller / 1e3, "KB"));
+                    reported("per instance with 4 metadata entries, in the registry", registered, "B"),
+                    reported("per instance, in a caller's cache", cached, "B"),
+                    reported("per caller of one service, with both ends of its connection", caller / 1e3, "KB"));
         }
     }
 
     private static double ofACaller(MockRegistry registry) {
-        List<Rollcall> callers = new ArrayList<>(List.of(connected(registry))); // which loads the classes
+        List<Rollcall> callers = new ArrayList<>(List.of(connected(registry))); // Load the classes before measuring.
         long before = Heap.used();
         for (int i = 0; i < CALLERS; i++) {
             callers.add(connected(registry));
@@ -62,7 +63,7 @@ final class HeapPerInstance implements Experiment {
         return caller;
     }
 
-    /** No text of which is shared with another instance. */
+    /** Returns an instance that shares no strings with other instances. */
     static RegistrationRequest instance(int i) {
         return RegistrationRequest.of("service-" + i / PER_SERVICE, "10.0." + i / 250 % 250 + "." + (i % 250 + 1), 8080)
                 .id("instance-" + i)

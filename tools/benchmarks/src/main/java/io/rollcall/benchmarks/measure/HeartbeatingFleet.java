@@ -17,11 +17,14 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 
-/** 100,000 instances that send a heartbeat every 10 s: whether all stay alive, and what that takes of the registry. */
+/**
+ * Runs 100,000 instances that each send a heartbeat every 10 s. Checks that no lease expires, and measures the
+ * registry's CPU usage.
+ */
 final class HeartbeatingFleet implements Experiment {
     private static final int CONNECTIONS = 5;
     private static final Duration PERIOD = Duration.ofSeconds(10);
-    /** Twice the lease: an instance whose heartbeats are lost is gone by then. */
+    /** The run lasts for two lease durations, so an instance expires if its heartbeats are lost. */
     private static final int PERIODS = 6;
 
     private final TimeSource time = TimeSource.system();
@@ -42,12 +45,12 @@ final class HeartbeatingFleet implements Experiment {
                     .mapToInt(service -> registry.instances(service.name()).size())
                     .sum();
             return List.of(
-                    atMost(0, "of 100,000 instances, gone after 60 s", HeapPerInstance.REGISTERED - alive, ""),
-                    atMost(1, "processors that 10,000 heartbeats a second take", busy, ""));
+                    atMost(0, "instances expired after 60 s, out of 100,000", HeapPerInstance.REGISTERED - alive, ""),
+                    atMost(1, "CPUs used for 10,000 heartbeats per second", busy, ""));
         }
     }
 
-    /** Sends each fifth heartbeat when it is due, on a connection of its own. */
+    /** Sends every fifth heartbeat at its scheduled time, over a dedicated connection. */
     private void send(MockRegistry registry, int first, long start) throws IOException, InterruptedException {
         OkHttpClient client = new OkHttpClient();
         for (int beat = first; beat < PERIODS * HeapPerInstance.REGISTERED; beat += CONNECTIONS) {

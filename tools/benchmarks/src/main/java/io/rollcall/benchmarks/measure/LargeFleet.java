@@ -14,17 +14,19 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** What a caller's thread spends on calls to a large fleet, and on learning that half of it refuses connections. */
+/**
+ * Measures the caller's CPU time for calls to a large fleet, including when half of the instances refuse connections.
+ */
 final class LargeFleet implements Experiment {
     private static final int CALLS = 200_000;
 
     @Override
     public List<MeasuredValue> run(Consumer<String> progress) {
-        millis(1_000, true); // loads and compiles the code
+        millis(1_000, true); // Warm up the JVM.
         return Stream.of(1_000, 10_000)
                 .flatMap(size -> Stream.of(
                         reported("choose one of " + size + ", then select it", 1e3 * millis(size, false) / CALLS, "µs"),
-                        reported("200,000 such calls while half refuse", millis(size, true), "ms")))
+                        reported("200,000 such calls while 50% refuse connections", millis(size, true), "ms")))
                 .toList();
     }
 

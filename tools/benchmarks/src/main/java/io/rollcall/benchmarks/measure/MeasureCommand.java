@@ -11,7 +11,7 @@ import java.util.ServiceLoader;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Measures the cost of the SDK as a whole. */
+/** The {@code measure} command, which measures the end-to-end cost of the SDK. */
 @Command(
         name = "measure",
         description = {
@@ -47,8 +47,8 @@ public final class MeasureCommand extends ExperimentsCommand {
             names = "--beside",
             paramLabel = "FOLDER",
             description = {
-                "Another checkout, whose build takes turns with this one in start, first-use and gateway.",
-                "Build it there first: ./rollcall measure --help",
+                "Another checkout to compare with in the start, first-use and gateway experiments.",
+                "To build that checkout, run this command in it: ./rollcall measure --help",
                 "For gateway: ROLLCALL_REGISTRY=zookeeper://localhost ./rollcall --help"
             })
     void beside(Path folder) {

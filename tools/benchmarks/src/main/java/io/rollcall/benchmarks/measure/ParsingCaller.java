@@ -13,16 +13,16 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * The least that a push can cost: reads the same events from a socket, on a thread of its own, goes through their JSON
- * with Jackson's streaming parser, and does nothing with it.
+ * The baseline for the cost of a push. This caller reads events from a socket on a dedicated thread, parses them with
+ * Jackson's streaming parser, and discards them.
  */
 final class ParsingCaller extends Caller {
-    /** The name of its thread. */
+    /** The name of the reader thread. */
     static final String THREAD = "floor";
 
     private static final JsonFactory JSON = new JsonFactory();
 
-    /** Of a response in HTTP/1.0 the body is sent as it is, until the connection ends. */
+    /** The request uses HTTP/1.0, so that the response body has no chunked encoding. */
     private static final byte[] REQUEST = ("GET /services/events?service=" + Changes.SERVICE
                     + "&changes=true HTTP/1.0\r\nHost: localhost\r\n\r\n")
             .getBytes(StandardCharsets.US_ASCII);
@@ -52,7 +52,7 @@ final class ParsingCaller extends Caller {
                 }
             }
         } catch (IOException closed) {
-            // As the last caller is closed, so is this one.
+            // Closing this caller closes the socket, which ends the read.
         }
     }
 
@@ -64,7 +64,7 @@ final class ParsingCaller extends Caller {
         }
     }
 
-    /** Returns the length of the object that begins there. */
+    /** Parses the JSON object at {@code start} and returns its length. */
     private int parse(int start) {
         try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), read, start, length - start)) {
             long revision = 0;
@@ -86,7 +86,7 @@ final class ParsingCaller extends Caller {
         try {
             socket.close();
         } catch (IOException ignored) {
-            // It is closed either way.
+            // The socket is closed even if close() throws an exception.
         }
     }
 }

@@ -7,9 +7,9 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
 
-/** The SDK: a change has arrived when the plan has it. */
+/** A caller that uses the SDK. A change counts as delivered when the load balancer's plan includes it. */
 final class PlanningCaller extends Caller implements RollcallListener {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(30);
 
     private final Rollcall rollcall;
 
@@ -19,7 +19,7 @@ final class PlanningCaller extends Caller implements RollcallListener {
                 .registry(registry.uri().toString())
                 .listener(this)
                 .build();
-        rollcall.service(Changes.SERVICE).awaitInstances(Changes.INSTANCES, PATIENCE);
+        rollcall.service(Changes.SERVICE).awaitInstances(Changes.INSTANCES, DISCOVERY_TIMEOUT);
     }
 
     @Override

@@ -14,18 +14,20 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * What a change in the registry costs until it is in the plan of each of many callers, beside the least that it can
- * cost: reading and parsing the same event. Callers of both kinds hear of the same changes at the same time, so that
- * whatever else slows the machine down slows down both. Registry and callers are one process.
+ * Measures the cost and latency of propagating a registry change to the load balancers of many callers. The baseline
+ * callers only read and parse the same events. Both groups run concurrently in the same process as the registry, so
+ * that background load affects them equally.
  */
 final class Propagation implements Experiment {
     private static final int CLIENTS = 100;
-    /** Until most of the code on the way is compiled; the rest of it shows in rounds that become cheaper. */
+    /**
+     * The JIT compiler optimizes most of the code within this time. Later rounds become faster as the rest is compiled.
+     */
     private static final int WARM_UP_SECONDS = 25;
 
-    private static final int MOST_ROUNDS = 6;
-    private static final double MOST_MILLIS = 20;
-    private static final int MOST_CLIENTS = 1_000;
+    private static final int MAX_ROUNDS = 6;
+    private static final double MAX_P99_MILLIS = 20;
+    private static final int MAX_CLIENTS = 1_000;
 
     @Override
     public List<MeasuredValue> run(Consumer<String> progress) throws InterruptedException, IOException {
@@ -34,9 +36,9 @@ final class Propagation implements Experiment {
                 .ttl(Duration.ofMinutes(10))
                 .start()) {
             Deliveries deliveries = new Deliveries(registry, progress);
-            Round both = deliveries.measure(CLIENTS, CLIENTS, WARM_UP_SECONDS, MOST_ROUNDS);
+            Round both = deliveries.measure(CLIENTS, CLIENTS, WARM_UP_SECONDS, MAX_ROUNDS);
             int half = clientsOfHalfTheMachine(both);
-            Round atHalf = deliveries.measure(0, half, WARM_UP_SECONDS, MOST_ROUNDS);
+            Round atHalf = deliveries.measure(0, half, WARM_UP_SECONDS, MAX_ROUNDS);
             Cost floor = both.floor();
             Cost sdk = both.sdk();
             return List.of(
@@ -49,12 +51,12 @@ final class Propagation implements Experiment {
                     reported("parsing only, p50", floor.samples().millis(0.5), "ms"),
                     reported("parsing only, p99", floor.samples().millis(0.99), "ms"),
                     reported("change to plan, p50", sdk.samples().millis(0.5), "ms"),
-                    atMost(MOST_MILLIS, "change to plan, p99", sdk.samples().millis(0.99), "ms"),
+                    atMost(MAX_P99_MILLIS, "change to plan, p99", sdk.samples().millis(0.99), "ms"),
                     reported("change to plan, p99.9", sdk.samples().millis(0.999), "ms"),
-                    reported("clients at half the machine, parsing only", half, ""),
+                    reported("parse-only clients that use 50% of the machine", half, ""),
                     atMost(
-                            MOST_MILLIS,
-                            "change to plan, p99, with as many",
+                            MAX_P99_MILLIS,
+                            "change to plan, p99, with that many clients",
                             atHalf.sdk().samples().millis(0.99),
                             "ms"));
         }
@@ -64,6 +66,6 @@ final class Propagation implements Experiment {
         double cores = Runtime.getRuntime().availableProcessors();
         double perSecond =
                 cores / 2 * 1e6 / (round.registryMicros() + round.floor().micros());
-        return Math.min(MOST_CLIENTS, (int) perSecond / Deliveries.CHANGES_PER_SECOND);
+        return Math.min(MAX_CLIENTS, (int) perSecond / Deliveries.CHANGES_PER_SECOND);
     }
 }

@@ -26,10 +26,13 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** One of two instances restarts while they are called through Spring's gateways, with Eureka's client and Rollcall. */
+/** Restarts one of two instances while Spring gateways call them. Compares the Eureka client with Rollcall. */
 final class Restart implements Experiment {
     private static final Duration BEFORE = Duration.ofSeconds(5);
-    /** As long as what was true may be believed: Eureka's server, its client and the balancer have a cache each. */
+    /**
+     * The time for stale entries to expire from the caches of the Eureka server, the Eureka client and the load
+     * balancer.
+     */
     private static final Duration AFTER = Duration.ofSeconds(95);
 
     private static final Duration PAUSE = Duration.ofMillis(50);
@@ -84,14 +87,15 @@ final class Restart implements Experiment {
         return List.of(took);
     }
 
-    /** Calls about twenty times a second until all is over, every other time with a POST. */
+    /** Makes about 20 calls per second until the experiment ends, alternating between GET and POST. */
     private List<MeasuredValue> calls(Client client, URI gateway) throws IOException, InterruptedException {
         int calls = 0;
         int[] failed = new int[METHODS.size()];
         Set<Long> seconds = new HashSet<>();
         for (; !over; calls++) {
             int method = calls % METHODS.size();
-            // The instances answer a POST with 405; a gateway that reaches none, with 500 or more.
+            // An instance responds to a POST with 405. A status of 500 or above means that the gateway reached no
+            // instance.
             if (call(gateway, METHODS.get(method)).statusCode() >= 500) {
                 failed[method]++;
                 seconds.add(TimeUnit.NANOSECONDS.toSeconds(time.nanoTime()));

@@ -27,22 +27,28 @@ import okhttp3.Response;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Whole calls of Spring's clients, balanced by Spring Cloud LoadBalancer and by Rollcall. Two processes of the same
- * application take turns, so that both use the same HTTP libraries; the instances are in this process. The JVM compiles
- * the same code differently each time, so a second pair of processes follows. Turns have a number of calls, not a
- * length: on a busy machine they take longer, but the code is compiled all the same.
+ * Compares Spring Cloud LoadBalancer with Rollcall for complete calls through Spring's HTTP clients.
+ *
+ * <p>Two processes of the same application run alternately, so both use the same HTTP libraries. The instances run in
+ * this process. JIT compilation varies between runs, so the experiment is repeated with a second pair of processes.
+ * Each turn makes a fixed number of calls, so that the JIT compiler also finishes on a busy machine.
  */
 final class SpringClients implements Experiment {
     private static final int PAIRS = 2;
     private static final int TURNS = 3;
     private static final int INSTANCES = 3;
     private static final int CALLERS = 8;
-    /** Calls of each caller until the code is compiled: after 2,000, the compiler still takes a third of the time. */
+    /**
+     * The number of warm-up calls per caller. After 2,000 calls, the JIT compiler still uses a third of the CPU time.
+     */
     private static final int WARM_UP = 7_000;
-    /** The same in a turn. A fourth of that takes Feign half a second, and one collection of garbage shows. */
+    /**
+     * The number of calls per caller in each turn. With 1,000 calls, a single garbage collection would distort the
+     * result.
+     */
     private static final int TURN = 4_000;
 
-    /** The same in the turn with a slow instance. */
+    /** The number of calls per caller in the turn with a slow instance. */
     private static final int SLOW_TURN = 100;
 
     private static final Duration LATENCY = Duration.ofMillis(10);
@@ -71,23 +77,27 @@ final class SpringClients implements Experiment {
         }
     }
 
-    /** @param slow whether the instances take 10 ms, and one of them 100 ms */
+    /**
+     * A combination of client and load balancer.
+     *
+     * @param slow whether one instance takes 100 ms to respond, and the other instances take 10 ms
+     */
     private record Way(Client client, Balancer balancer, boolean slow) {}
 
     /**
-     * What the calls of several turns took.
+     * The measurements of several turns.
      *
-     * @param cpu of the application, by the call, once for each turn
-     * @param instancesCpu the same of the instances
-     * @param latencies of all calls
-     * @param means of each turn
+     * @param cpu the application's CPU time per call, with one sample per turn
+     * @param instancesCpu the instances' CPU time per call, with one sample per turn
+     * @param latencies the latencies of all calls
+     * @param means the mean latency of each turn
      */
     private record Calls(Samples cpu, Samples instancesCpu, Samples latencies, Samples means) {
         private Calls() {
             this(new Samples(), new Samples(), new Samples(), new Samples());
         }
 
-        /** Each caller waits for a call before it makes the next one. */
+        /** Returns the throughput. Each caller waits for a response before it makes the next call. */
         private double perSecond() {
             return CALLERS * 1e9 / means.percentile(0.5);
         }
@@ -141,7 +151,7 @@ final class SpringClients implements Experiment {
         return SpringProcess.start(folder, SpringProcess.GATEWAY, all);
     }
 
-    /** Each client calls, with the one balancer and then with the other. */
+    /** Runs each client with the first load balancer, and then with the second. */
     private void turn(List<SpringProcess> applications, int count, Map<Way, Calls> calls, boolean slow)
             throws Exception {
         for (Client client : Client.values()) {
@@ -194,18 +204,18 @@ final class SpringClients implements Experiment {
     private Stream<MeasuredValue> figures(Client client) {
         Calls spring = made(client, Balancer.SPRING, false);
         Calls rollcall = made(client, Balancer.ROLLCALL, false);
-        MeasuredValue perSecond = reported(client.text + ", calls a second", rollcall.perSecond(), "")
+        MeasuredValue perSecond = reported(client.text + ", calls per second", rollcall.perSecond(), "")
                 .over(spring.perSecond());
         Calls springSlow = made(client, Balancer.SPRING, true);
         Calls rollcallSlow = made(client, Balancer.ROLLCALL, true);
         return Stream.of(
-                reported(client.text + ", processor time of a call", rollcall.cpu.micros(0.5), "µs")
+                reported(client.text + ", CPU time per call", rollcall.cpu.micros(0.5), "µs")
                         .over(spring.cpu.micros(0.5))
                         .atMost(1.05),
-                reported(client.text + ", processor time of the instance", rollcall.instancesCpu.micros(0.5), "µs")
+                reported(client.text + ", CPU time of the instance", rollcall.instancesCpu.micros(0.5), "µs")
                         .over(spring.instancesCpu.micros(0.5)),
                 client == Client.GATEWAY ? perSecond.atLeast(0.95) : perSecond,
-                reported(client.text + ", one of 3 is slow: calls a second", rollcallSlow.perSecond(), "")
+                reported(client.text + ", one of 3 is slow: calls per second", rollcallSlow.perSecond(), "")
                         .over(springSlow.perSecond())
                         .atLeast(1.8),
                 reported(client.text + ", one of 3 is slow: p90", rollcallSlow.latencies.millis(0.9), "ms")

@@ -12,16 +12,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A Spring Boot application as a process. It ends when this JVM does at the latest.
+ * A Spring Boot application in a child process, which is stopped when this JVM exits.
  *
- * @param log the file with what it prints
+ * @param log the file that receives the application's output
  */
 record SpringProcess(Process process, Path log) implements AutoCloseable {
-    /** An application with a gateway, which passes {@code /users/…} on to user-service and also calls it by itself. */
+    /**
+     * A gateway application that forwards {@code /users/…} to user-service, and can also call that service directly.
+     */
     static final String GATEWAY = "tests/spring-apps/boot-4.1-gateway/target/app.jar";
 
     private static final Pattern PORT = Pattern.compile("(?:Tomcat|Netty) started on port (\\d+)");
-    /** As Spring Boot logs it. */
+    /** Matches Spring Boot's startup log message. */
     private static final Pattern STARTED = Pattern.compile("Started \\S+ in ([0-9.]+) seconds");
 
     static SpringProcess start(List<String> command, Path log) throws IOException {
@@ -33,7 +35,7 @@ record SpringProcess(Process process, Path log) implements AutoCloseable {
         return new SpringProcess(process, log);
     }
 
-    /** Starts a jar of this checkout, with its log in {@code folder}. */
+    /** Starts a jar from this checkout, and writes its log to {@code folder}. */
     static SpringProcess start(Path folder, String jar, List<String> options) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -43,17 +45,17 @@ record SpringProcess(Process process, Path log) implements AutoCloseable {
         return start(command, Files.createTempFile(folder, "log", ""));
     }
 
-    /** Waits until it has started, and returns how many seconds that took by its own account. */
+    /** Waits for the application to start, and returns the startup time in seconds that Spring Boot logs. */
     double awaitStart() throws IOException, InterruptedException {
         return Double.parseDouble(awaitLine(STARTED));
     }
 
-    /** Waits until it serves, and returns where. */
+    /** Waits until the server is listening, and returns its port. */
     int awaitPort() throws IOException, InterruptedException {
         return Integer.parseInt(awaitLine(PORT));
     }
 
-    /** The processors' time that it has taken so far. */
+    /** Returns the CPU time that the process has used so far. */
     Duration cpu() {
         return process.info().totalCpuDuration().orElse(Duration.ZERO);
     }

@@ -28,20 +28,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a registry's client adds to the start of a Spring Boot application, the example's order service. Each start is a
- * new JVM, and all kinds take turns. They have the same libraries, but each only its own client's auto-configuration.
+ * Measures how much each registry client adds to the startup of the example order service. Each startup uses a new JVM,
+ * and the variants run in rotation. All variants have the same libraries, but each variant enables only one client's
+ * auto-configuration.
  */
 final class Start implements Experiment {
     private static final int ROUNDS = 10;
-    /** In ms. */
+    /** The maximum increase in the main thread's CPU time that Rollcall may cause. */
     private static final int MAX_MAIN_THREAD_PERCENT = 15;
 
     private static final Path APPLICATION = Path.of("examples/order-service/target/order-service.jar");
-    /** Its libraries are those of all clients. */
+    /** This directory contains the libraries of all clients. */
     private static final Path CLOUD_LIBRARIES = Path.of("tests/spring-apps/boot-4.1-estate/target/lib");
 
     private static final String MAIN = "com.example.orders.OrderApplication";
-    /** What the names of jars begin with that configure a client, of which an application has one at most. */
+    /** The name prefixes of the jars that auto-configure a client. Each variant includes at most one client. */
     private static final List<String> CLIENTS = List.of(
             "rollcall-spring-boot-starter",
             "spring-cloud-netflix-eureka-client",
@@ -52,7 +53,7 @@ final class Start implements Experiment {
             "spring-cloud-config",
             "spring-boot-admin");
 
-    /** An application, and what names its registry. */
+    /** A variant of the application, with the property that sets its registry. */
     private enum Kind {
         BOOT("without a client", "", "spring.http.serviceclient.user-service.base-url=http://127.0.0.1:1"),
         OTHER_BUILD("Rollcall of the other build", CLIENTS.get(0), "rollcall.registry=http://127.0.0.1:%d"),
@@ -78,7 +79,7 @@ final class Start implements Experiment {
             this.option = option;
         }
 
-        /** The one without a client. */
+        /** Returns the corresponding variant without a registry client. */
         Kind plain() {
             return compareTo(CLOUD) < 0 ? BOOT : CLOUD;
         }
@@ -96,8 +97,10 @@ final class Start implements Experiment {
     private final @Nullable Path other;
 
     /**
-     * @param cloud whether the applications have Spring Cloud, and some of them other registries' clients
-     * @param other a checkout whose build takes turns with this one, or null
+     * Creates the experiment.
+     *
+     * @param cloud whether to include Spring Cloud, and to compare with the Eureka and Consul clients
+     * @param other the checkout of another build to compare with, or null
      */
     Start(boolean cloud, @Nullable Path other) {
         this.other = other;
@@ -106,12 +109,12 @@ final class Start implements Experiment {
                 .toList();
     }
 
-    /** What is measured of each. */
+    /** The quantities that are measured for each variant. */
     private enum Figure {
-        MAIN("main thread's processor time", "ms", started -> started.mainNanos() / 1e6),
-        CPU("processors' time until it has started", "ms", started -> started.cpuNanos() / 1e6),
-        CLASSES("classes by then", "", StartedApplication::classes),
-        /** Without a client, until it serves. */
+        MAIN("CPU time of the main thread", "ms", started -> started.mainNanos() / 1e6),
+        CPU("CPU time until started", "ms", started -> started.cpuNanos() / 1e6),
+        CLASSES("classes loaded until started", "", StartedApplication::classes),
+        /** For a variant without a client, this is the time until the server is listening. */
         FOUND("time until callers find it", "ms", started -> started.foundNanos() / 1e6);
 
         private final String text;
@@ -128,7 +131,9 @@ final class Start implements Experiment {
             return median(started.stream().mapToDouble(of));
         }
 
-        /** Within each round: a processor's time for the same work changes with what else the machine does. */
+        /**
+         * Compares runs within the same round, because the CPU time for the same work varies with the background load.
+         */
         double medianDifference(List<StartedApplication> started, List<StartedApplication> plain) {
             return median(IntStream.range(0, started.size())
                     .mapToDouble(round -> of.applyAsDouble(started.get(round)) - of.applyAsDouble(plain.get(round))));
@@ -176,7 +181,7 @@ final class Start implements Experiment {
                     figures.add(reported(kind.text + ": " + figure.text, figure.median(runs), figure.unit));
                 } else if (figure != Figure.FOUND || kind.isRollcall()) {
                     double more = figure.medianDifference(runs, started.getOrDefault(kind.plain(), List.of()));
-                    String text = kind.text + ": more " + figure.text;
+                    String text = kind.text + ": additional " + figure.text;
                     figures.add(reported(text, more, figure.unit));
                     if (kind == Kind.BOOT_ROLLCALL && figure == Figure.MAIN) {
                         double percent = 100 * more / figure.median(started.getOrDefault(kind.plain(), List.of()));
@@ -208,7 +213,7 @@ final class Start implements Experiment {
         }
     }
 
-    /** The folder with the application's classes and jars, which is made when it is first needed. */
+    /** Returns the directory with the application's classes and jars, and unpacks the application on first use. */
     private static Path unpacked(Path checkout, Path target) throws IOException {
         if (!Files.exists(target)) {
             try (FileSystem inside = FileSystems.newFileSystem(checkout.resolve(APPLICATION));

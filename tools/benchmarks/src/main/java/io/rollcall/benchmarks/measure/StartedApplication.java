@@ -15,21 +15,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What the start of one application has cost. The processors' time and the classes hold on a busy machine, where
- * elapsed time does not.
+ * The startup cost of one application. Unlike elapsed time, CPU time and class counts are reliable on a busy machine.
  *
- * @param mainNanos the processors' time that its main thread has taken when Spring Boot reports the start
- * @param cpuNanos the same of all its threads
- * @param classes that it has loaded by then
- * @param foundNanos from the process's beginning until callers find it
+ * @param mainNanos the CPU time of the main thread when Spring Boot reports that it has started
+ * @param cpuNanos the CPU time of all threads at that point
+ * @param classes the number of classes loaded at that point
+ * @param foundNanos the time from the start of the process until callers discover the application
  */
 record StartedApplication(double mainNanos, double cpuNanos, double classes, double foundNanos) {
 
     /**
-     * Starts the application, waits until callers find it, and ends it.
+     * Starts the application, waits until callers discover it, and stops it.
      *
-     * @param found whether callers find the application on this port
-     * @param log a file for what it prints
+     * @param found tests whether callers have discovered the application on a given port
+     * @param log the file that receives the application's output
      */
     static StartedApplication run(List<String> command, IntPredicate found, Path log)
             throws IOException, InterruptedException {
@@ -38,7 +37,7 @@ record StartedApplication(double mainNanos, double cpuNanos, double classes, dou
         try (SpringProcess application = SpringProcess.start(command, log)) {
             application.awaitStart();
             long pid = application.process().pid();
-            // It stands still while it is examined.
+            // The process is suspended while its counters are read.
             long stopped = time.nanoTime();
             output("kill", "-STOP", Long.toString(pid));
             double main = mainThread(pid);
@@ -54,7 +53,10 @@ record StartedApplication(double mainNanos, double cpuNanos, double classes, dou
         }
     }
 
-    /** The launcher's second thread, as Linux counts its time (proc(5)): the first one only waits for it. */
+    /**
+     * Returns the CPU time of Java's main thread (see proc(5)). That is the second thread of the process, because the
+     * launcher's first thread only waits.
+     */
     private static double mainThread(long pid) throws IOException {
         try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
             Path main = threads.sorted(Comparator.comparingLong(thread -> order(thread, pid)))
@@ -66,7 +68,10 @@ record StartedApplication(double mainNanos, double cpuNanos, double classes, dou
         }
     }
 
-    /** Linux numbers threads as they are made, and begins anew behind its highest number. */
+    /**
+     * Returns a sort key for the creation order of a thread. Linux assigns thread ids sequentially, and wraps around at
+     * the maximum id.
+     */
     private static long order(Path thread, long pid) {
         long id = Long.parseLong(thread.getFileName().toString());
         return id < pid ? id + Integer.MAX_VALUE : id;

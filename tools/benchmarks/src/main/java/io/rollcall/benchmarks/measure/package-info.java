@@ -1,4 +1,4 @@
-/** The cost of the SDK as a whole: calls, pushes, threads and heap, over real sockets. */
+/** Experiments that measure the end-to-end cost of the SDK over real sockets. Start with {@code MeasureCommand}. */
 @NullMarked
 package io.rollcall.benchmarks.measure;
 

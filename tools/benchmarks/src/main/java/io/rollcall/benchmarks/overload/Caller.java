@@ -5,24 +5,24 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Somebody who calls the instances, and waits a second at most. Threadsafe, but for {@link #update}. */
+/** A client that calls the instances with a timeout of 1 second. All methods except {@link #update} are thread-safe. */
 interface Caller extends AutoCloseable {
-    /** How long callers wait. */
-    Duration PATIENCE = Duration.ofSeconds(1);
+    /** The timeout of each call. */
+    Duration CALL_TIMEOUT = Duration.ofSeconds(1);
 
-    /** As tables show it. */
+    /** Returns the name of this caller in the results. */
     String name();
 
-    /** The service now has instances on these ports. Returns once the caller knows. */
+    /** Sets the ports of the service's instances, and waits until the caller uses them. */
     void update(List<Integer> ports);
 
-    /** Calls {@code path}, and returns the response's status. */
+    /** Calls {@code path} and returns the response status. */
     int call(String path) throws IOException;
 
     @Override
     void close();
 
-    /** Rollcall, and after it plain OkHttp with each of the balancers that this build knows. */
+    /** Returns a Rollcall caller, followed by a plain OkHttp caller for each load balancer in this build. */
     static List<Caller> all(List<Integer> ports) {
         List<Caller> callers = new ArrayList<>();
         callers.add(new RollcallCaller());

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * An instance joins three others under load, in a JVM that has never served a call. How slow are the fleet's slowest
- * calls then, beside the time before? Each caller meets five such instances; the median counts.
+ * Measures how the p99 latency changes when an instance with a cold JVM joins three warm instances under load. The
+ * result for each caller is the median of five runs.
  */
 final class ColdInstance implements Experiment {
     private static final int INSTANCES = 3;

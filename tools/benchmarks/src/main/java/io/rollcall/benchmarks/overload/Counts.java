@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 
-/** Two numbers that a process tells, each kind its own. */
+/** Two counters that a server process reports. Their meaning depends on the kind of process. */
 record Counts(long first, long second) {
-    /** Where it tells them. */
+    /** The endpoint that returns the counters. */
     static final String PATH = "/counts";
 
     static Counts of(int port) throws IOException {

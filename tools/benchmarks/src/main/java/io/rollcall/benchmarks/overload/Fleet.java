@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** Instances of one service, each a process. Not threadsafe. */
+/** The instances of one service, each in a separate process. This class is not thread-safe. */
 final class Fleet implements AutoCloseable {
     private static final double WARM_UP_LOAD = 0.8;
     private static final Duration WARM_UP = Duration.ofSeconds(8);
@@ -20,10 +20,10 @@ final class Fleet implements AutoCloseable {
     }
 
     /**
-     * Starts so many, and calls them until their code is compiled. The first one refuses what the others accept, on the
-     * paths that say so.
+     * Starts the instances and warms up their JVMs. The first instance rejects some requests to the paths that simulate
+     * rejections.
      *
-     * @param work what the processor does for a call
+     * @param work the CPU work for each call
      */
     static Fleet warm(int instances, Work work) throws Exception {
         Fleet fleet = new Fleet(work);
@@ -41,17 +41,17 @@ final class Fleet implements AutoCloseable {
         }
     }
 
-    /** The processor time that a call typically takes. */
+    /** Returns the typical CPU time of a call, in milliseconds. */
     double workMillis() throws IOException {
         return Counts.of(ports().get(0)).second() / 1e6;
     }
 
-    /** Another one, which belongs to the caller. */
+    /** Starts an additional instance, which the caller must close. */
     ServerProcess another() throws IOException {
         return ServerProcess.start(Instance.class, work.documents(), false);
     }
 
-    /** Starts another one, and returns its port. */
+    /** Adds an instance to the fleet and returns its port. */
     int add() throws IOException {
         processes.add(another());
         return processes.get(processes.size() - 1).port();

@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Twice as many calls as the instances can serve. They shed load, and still serve what they can, hardly slower than at
- * four fifths of their capacity; beside it, the same without shedding.
+ * Sends twice as many calls as the instances can serve, with and without load shedding. With load shedding, the
+ * instances should keep their throughput, and their latency should stay close to the latency at 80% load.
  */
 final class FullFleet implements Experiment {
     private static final int INSTANCES = 3;
@@ -29,15 +29,15 @@ final class FullFleet implements Experiment {
     public List<MeasuredValue> run(Consumer<String> progress) throws Exception {
         try (Fleet fleet = Fleet.warm(INSTANCES, Work.measured())) {
             double capacity = capacity(fleet);
-            progress.accept("full: the capacity is known");
+            progress.accept("full: capacity measured");
             List<MeasuredValue> values = new ArrayList<>();
             values.add(atLeast(1, "capacity", capacity, "/s"));
             List<Seen> all = Caller.all(fleet.ports()).stream().map(Seen::new).toList();
             Caller plain = all.get(1).caller;
             Traffic.Outcome mixed = new Traffic.Outcome();
             new Traffic(300, TURN.multipliedBy(ROUNDS)).run(() -> plain.call(Instance.MIXED), mixed);
-            values.add(atMost(1, "refused of mixed work, without an overload", 100 * mixed.refused(), "%"));
-            new Traffic(2 * capacity, TURN.multipliedBy(2)) // until the instances have found their limits
+            values.add(atMost(1, "rejected with mixed work and no overload", 100 * mixed.refused(), "%"));
+            new Traffic(2 * capacity, TURN.multipliedBy(2)) // Run until the instances have found their concurrency limits.
                     .run(() -> plain.call(Instance.SHEDDING), new Traffic.Outcome());
             for (int round = 1; round <= ROUNDS; round++) {
                 for (Seen seen : all) {
@@ -60,7 +60,7 @@ final class FullFleet implements Experiment {
         }
     }
 
-    /** Requests per second that all instances serve if each always has some to do. */
+    /** Returns the total requests per second that the instances serve when they are saturated. */
     private static double capacity(Fleet fleet) throws Exception {
         TimeSource time = TimeSource.system();
         AtomicInteger calls = new AtomicInteger();
@@ -85,7 +85,7 @@ final class FullFleet implements Experiment {
             String share = "served at 2 × capacity: " + caller.name();
             double percent = 100 * above.perSecond(TURN.multipliedBy(ROUNDS)) / capacity;
             MeasuredValue slower = reported(
-                            "p99 of these, beside that at 0.8 ×: " + caller.name(),
+                            "p99 of served calls, vs. 0.8 × capacity: " + caller.name(),
                             above.served().millis(0.99),
                             "ms")
                     .over(below.served().millis(0.99));

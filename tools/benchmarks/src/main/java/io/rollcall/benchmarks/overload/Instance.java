@@ -16,26 +16,29 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The process of an instance. It works on two requests at once, each for at least 40 ms, of which the processor has 5
- * to do: so its capacity is its own, and not what its neighbours leave of the machine. The others wait in line.
+ * An instance process that handles two requests concurrently and queues any further requests. Each request takes at
+ * least 40 ms, of which 5 ms are CPU time. The capacity therefore does not depend on other processes on the machine.
  *
- * <p><em>Concurrency:</em> one thread reads requests and refuses, two work.
+ * <p><em>Concurrency:</em> one thread reads and rejects requests, and two worker threads process them.
  */
 final class Instance {
     static final int WORKERS = 2;
     static final int MILLIS = 40;
-    /** Requests per second that it can serve. */
+    /** The number of requests per second that an instance can serve. */
     static final double CAPACITY = 1_000.0 * WORKERS / MILLIS;
 
-    /** It sheds load and reports it. */
+    /** On this path, the instance sheds load and reports its load. */
     static final String SHEDDING = "/shedding";
-    /** The same, and one that {@code refuses} accepts only a fifth of its capacity, and answers 429 to the rest. */
+    /** Works like {@link #SHEDDING}, but a rejecting instance responds with 429 above 20% of its capacity. */
     static final String LIMITED = "/limited";
-    /** The same, and one that {@code refuses} answers 429 to every third request. */
+    /** Works like {@link #SHEDDING}, but a rejecting instance responds to every third request with 429. */
     static final String EVERY_THIRD = "/every-third";
-    /** Nothing is scarce: two of three requests wait for somebody else. It sheds load. */
+    /**
+     * On this path, load shedding is enabled but the instance is not overloaded. Two of three requests wait for a
+     * simulated dependency.
+     */
     static final String MIXED = "/mixed";
-    /** All requests are accepted and wait. */
+    /** On this path, the instance accepts and queues all requests. */
     static final String WAITING = "/waiting";
 
     private static final int TOO_MANY_REQUESTS = 429;
@@ -55,7 +58,9 @@ final class Instance {
         this.refuses = refuses;
     }
 
-    /** Serves. Arguments: how much work a request is, and whether it refuses some. */
+    /**
+     * Starts the server. The arguments are the amount of work per request, and whether the instance rejects requests.
+     */
     public static void main(String[] args) throws IOException {
         Instance instance = new Instance(new Work(Integer.parseInt(args[0])), Boolean.parseBoolean(args[1]));
         ServerProcess.serve(WORKERS, instance::handle);
@@ -84,7 +89,7 @@ final class Instance {
         }
     }
 
-    /** Called by the thread that reads. */
+    /** Returns whether to reject a request. Only the reader thread calls this method. */
     private boolean isRefused(String path, int count) {
         if (path.equals(EVERY_THIRD)) {
             return count % 3 == 0;

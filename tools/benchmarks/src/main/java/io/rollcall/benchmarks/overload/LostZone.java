@@ -18,8 +18,9 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 /**
- * Three zones have equally many instances and callers. Do calls stay? Then the first zone loses two of its three
- * instances, all of them, and gets three new ones. Instances have a capacity, but leave the processor to their callers.
+ * Measures how much traffic stays in its zone when three zones have equal numbers of instances and callers. The first
+ * zone then loses two of its three instances, loses the last instance, and gets three new instances. The instances have
+ * a limited capacity but use little CPU time.
  */
 final class LostZone implements Experiment {
     private static final List<String> ZONES = List.of("a", "b", "c");
@@ -27,7 +28,7 @@ final class LostZone implements Experiment {
     private static final int INSTANCES = IN_ZONE * ZONES.size();
     private static final int ROUNDS = 3;
     private static final Duration TURN = Duration.ofSeconds(5);
-    /** An instance that had too many calls still works on those that were given up. */
+    /** The time that an overloaded instance needs to finish the calls that have already timed out. */
     private static final Duration BACKLOG = Duration.ofSeconds(3);
 
     private static final double PER_SECOND = 0.4 * INSTANCES * Instance.CAPACITY;
@@ -61,7 +62,10 @@ final class LostZone implements Experiment {
         }
     }
 
-    /** The zone's last instance dies while it is called, and the registry notices later; then three new ones join. */
+    /**
+     * Kills the zone's last instance under load, removes it from the registry after a delay, and then adds three new
+     * instances.
+     */
     private static List<MeasuredValue> emptied(
             Fleet fleet, Callers rollcall, Traffic traffic, Map<Integer, String> zones) throws Exception {
         List<Traffic.Outcome> empty = outcomes();
@@ -89,16 +93,16 @@ final class LostZone implements Experiment {
         int failed = Traffic.Outcome.of(empty).failed() + after.failed();
         return List.of(
                 atMost(0, "a zone is empty, then returns: failed calls", failed, ""),
-                atMost(34, "what it gets of all calls when it returns", 100 * received / after.calls(), "%"));
+                atMost(34, "share of all calls after the zone returns", 100 * received / after.calls(), "%"));
     }
 
     private static List<Traffic.Outcome> outcomes() {
         return ZONES.stream().map(zone -> new Traffic.Outcome()).toList();
     }
 
-    /** One of a kind in each zone. */
+    /** One caller of the same kind in each zone. */
     private record Callers(String name, List<Caller> inZones, List<Traffic.Outcome> outcomes) {
-        /** Rollcall's, and those of the other libraries that this build has. */
+        /** Returns the callers for Rollcall and for the other libraries in this build. */
         static List<Callers> all(Map<Integer, String> zones) {
             Map<String, List<Caller>> all = new LinkedHashMap<>();
             for (String zone : ZONES) {
@@ -134,14 +138,14 @@ final class LostZone implements Experiment {
         List<MeasuredValue> values() {
             Traffic.Outcome others = Traffic.Outcome.of(outcomes.subList(1, outcomes.size()));
             MeasuredValue slower = reported(
-                            "p99 where two of three are lost: " + name,
+                            "p99 after losing 2 of 3 instances: " + name,
                             outcomes.get(0).served().millis(0.99),
                             "ms")
                     .over(others.served().millis(0.99));
             boolean own = inZones.get(0) instanceof RollcallCaller;
             return List.of(
                     own ? slower.atMost(1.2) : slower,
-                    reported("the same, failed calls: " + name, outcomes.get(0).failed(), ""));
+                    reported("failed calls after losing 2 of 3 instances: " + name, outcomes.get(0).failed(), ""));
         }
 
         void close() {

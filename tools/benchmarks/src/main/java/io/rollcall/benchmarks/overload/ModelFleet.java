@@ -23,8 +23,9 @@ import okhttp3.RequestBody;
 import okhttp3.Response;
 
 /**
- * Three servers of one model. First, conversations: a server remembers the prefixes of its last ten, and answers those
- * ten times as fast. Then, servers with two places each, and five callers, whose sixth questions take long.
+ * Runs two experiments with three servers of one AI model. In the first experiment, each server caches the prefixes of
+ * its last 10 conversations, and a cache hit is 10 times faster. In the second experiment, five callers share servers
+ * with two slots each, and every sixth request is slow.
  */
 final class ModelFleet implements Experiment {
     private static final int SERVERS = 3;
@@ -34,7 +35,10 @@ final class ModelFleet implements Experiment {
     private static final int CALLERS = 5;
     private static final int QUESTIONS = 300;
 
-    /** Asks a model; {@code url} has a server's address for each question where the client does not balance. */
+    /**
+     * A client of the model. If the client does not balance requests itself, {@code url} selects the server for each
+     * request.
+     */
     private record Asker(String name, OkHttpClient client, IntFunction<String> url, Samples times) {
 
         boolean isOurs() {
@@ -70,7 +74,7 @@ final class ModelFleet implements Experiment {
         return values;
     }
 
-    /** Each asker has servers of its own, which remember nothing. */
+    /** Runs the scene with each client. Each client gets new servers with empty caches. */
     private static List<MeasuredValue> all(Scene scene, int places) throws Exception {
         List<MeasuredValue> values = new ArrayList<>();
         for (int kind = 0; kind < 3; kind++) {
@@ -117,11 +121,11 @@ final class ModelFleet implements Experiment {
         double mean = CONVERSATIONS * (double) TURNS / SERVERS;
         double fullest = servers.stream().mapToInt(ModelServer::answered).max().orElse(0) / mean;
         MeasuredValue median = reported(
-                "median answer in a conversation: " + asker.name(),
+                "median latency in a conversation: " + asker.name(),
                 asker.times().millis(0.5),
                 "ms");
-        String prefixes = "prefixes found: " + asker.name();
-        String share = "fullest server beside the mean: " + asker.name();
+        String prefixes = "prefix cache hits: " + asker.name();
+        String share = "busiest server vs. the mean: " + asker.name();
         return asker.isOurs()
                 ? List.of(atLeast(85, prefixes, found, "%"), atMost(1.3, share, fullest, "×"), median)
                 : List.of(reported(prefixes, found, "%"), reported(share, fullest, "×"), median);
@@ -135,7 +139,7 @@ final class ModelFleet implements Experiment {
                 failed.addAndGet(answered ? 0 : 1);
             }
         });
-        String figure = "failed while places were free: " + asker.name();
+        String figure = "failed while slots were free: " + asker.name();
         return List.of(asker.isOurs() ? atMost(0, figure, failed.get(), "") : reported(figure, failed.get(), ""));
     }
 

@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Plays a model's server: a conversation is its first message, and {@code long} questions take twenty times as long.
+ * A simulated model server that identifies a conversation by its first message. Prompts marked {@code long} take 20
+ * times as long as other prompts.
  */
 final class ModelServer implements AutoCloseable {
     private static final int PREFIXES = 10;
@@ -47,7 +48,7 @@ final class ModelServer implements AutoCloseable {
         return "127.0.0.1:" + ServerProcess.port(server);
     }
 
-    /** How many questions had a prefix in the cache. */
+    /** Returns the number of requests whose prefix was in the cache. */
     int found() {
         return found.get();
     }

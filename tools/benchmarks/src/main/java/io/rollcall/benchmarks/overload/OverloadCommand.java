@@ -6,11 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
-/** Measures what becomes of calls when instances are full, cold or slow. */
+/** The {@code overload} command, which measures calls to overloaded, cold and slow instances. */
 @Command(
         name = "overload",
         description = {
-            "Calls processes that are full, cold or slow, by Rollcall and by others in turns.",
+            "Compares Rollcall with other load balancers on overloaded, cold and slow instances.",
             "Exits with 1 if a target is missed. Experiments: refusals, full, cold, zones, models."
         },
         mixinStandardHelpOptions = true)

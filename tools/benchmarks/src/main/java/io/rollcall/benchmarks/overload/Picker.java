@@ -7,36 +7,39 @@ import java.util.ServiceLoader;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A balancer that only picks; its user calls, and passes on what the response says of the load. Threadsafe. */
+/**
+ * A load balancer that only picks instances. The caller sends the request and passes on any load report.
+ * Implementations must be thread-safe.
+ */
 public interface Picker {
 
-    /** The service now has instances on these ports. */
+    /** Sets the ports of the service's instances. */
     void update(List<Integer> ports);
 
     Picked pick();
 
-    /** The instance for a call. */
+    /** The instance that was picked for a call. */
     interface Picked {
         int port();
 
-        /** What its response said of its load, in ORCA's TEXT format; null if nothing. */
+        /** Receives the load report from the response in ORCA's TEXT format, or null if the response had no report. */
         default void reported(@Nullable String load) {}
     }
 
-    /** What the Maven profile {@code peers} adds, with their libraries. */
+    /** Supplies the load balancers of other libraries. The Maven profile {@code peers} adds an implementation. */
     interface Provider {
-        /** By name, in the order of the table. */
+        /** Returns the load balancers by name, in the order of the results table. */
         Map<String, Picker> pickers();
 
         /**
-         * Those that prefer their zone, by name.
+         * Returns the load balancers that prefer {@code zone}, by name.
          *
-         * @param zones those of the instances, by their ports
+         * @param zones the zone of each instance, keyed by port
          */
         Map<String, Picker> pickersIn(String zone, Map<Integer, String> zones);
     }
 
-    /** Round robin, and those of the other libraries that this build has. */
+    /** Returns plain round robin, and the load balancers of the other libraries in this build. */
     static Map<String, Picker> all() {
         Map<String, Picker> all = new LinkedHashMap<>();
         all.put("OkHttp, round robin", new RoundRobin());
@@ -44,7 +47,7 @@ public interface Picker {
         return all;
     }
 
-    /** As users write it. */
+    /** A typical handwritten round-robin load balancer. */
     final class RoundRobin implements Picker {
         private final AtomicInteger next = new AtomicInteger();
         private volatile List<Integer> ports = List.of();

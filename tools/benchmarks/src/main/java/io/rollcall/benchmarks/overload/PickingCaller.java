@@ -9,14 +9,14 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
 
-/** Plain OkHttp, to the instances that a balancer picks. */
+/** A caller that uses plain OkHttp to call the instance that a {@link Picker} selects. */
 record PickingCaller(String name, Picker picker, OkHttpClient client) implements Caller {
     PickingCaller(String name, Picker picker) {
         this(
                 name,
                 picker,
                 new OkHttpClient.Builder()
-                        .callTimeout(PATIENCE)
+                        .callTimeout(CALL_TIMEOUT)
                         .connectionPool(new ConnectionPool(256, 15, TimeUnit.SECONDS))
                         .build());
     }

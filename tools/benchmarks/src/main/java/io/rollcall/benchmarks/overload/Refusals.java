@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * One of three instances refuses calls with status 429 while the others have room: all above a fifth of its capacity,
- * or every third. How many callers see that, and how many calls does the instance still get?
+ * Measures how many calls fail when one of three instances responds with 429, and how many calls that instance still
+ * gets. The instance rejects either all calls above 20% of its capacity, or every third call.
  */
 final class Refusals implements Experiment {
     private static final int INSTANCES = 3;
@@ -26,7 +26,7 @@ final class Refusals implements Experiment {
     public List<MeasuredValue> run(Consumer<String> progress) throws Exception {
         try (Fleet fleet = Fleet.warm(INSTANCES, Work.measured())) {
             List<MeasuredValue> values = new ArrayList<>();
-            values.add(atLeast(Work.MILLIS, "processor time of a call", fleet.workMillis(), "ms"));
+            values.add(atLeast(Work.MILLIS, "CPU time per call", fleet.workMillis(), "ms"));
             for (String path : List.of(Instance.LIMITED, Instance.EVERY_THIRD)) {
                 List<Seen> all =
                         Caller.all(fleet.ports()).stream().map(Seen::new).toList();
@@ -45,7 +45,7 @@ final class Refusals implements Experiment {
         }
     }
 
-    /** What one caller saw, and what the instances saw of it. */
+    /** The results of one caller, and the requests that the instances received from that caller. */
     private static final class Seen {
         private final Caller caller;
         private final Traffic.Outcome outcome = new Traffic.Outcome();
@@ -83,12 +83,12 @@ final class Refusals implements Experiment {
         }
 
         List<MeasuredValue> everyThird() {
-            String figure = "one refuses every third, its share of an equal one: " + caller.name();
+            String figure = "one rejects every third call, its share vs. an equal share: " + caller.name();
             double percent = 100.0 * INSTANCES * ofRefusing / ofAll;
             return isRollcall()
                     ? List.of(
                             atLeast(50, figure, percent, "%"),
-                            atMost(0, "the same, instances that explain shows as left out", leftOut, ""))
+                            atMost(0, "one rejects every third call, instances excluded in explain", leftOut, ""))
                     : List.of(reported(figure, percent, "%"));
         }
 

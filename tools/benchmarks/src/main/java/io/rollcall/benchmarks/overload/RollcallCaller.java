@@ -16,10 +16,10 @@ import java.util.concurrent.atomic.LongAdder;
 import okhttp3.Request;
 import okhttp3.Response;
 
-/** Rollcall's client with its defaults, but for the time that it waits, and in a zone if there are some. */
+/** A caller that uses Rollcall with default settings, except for the timeout and an optional zone. */
 final class RollcallCaller implements Caller {
     private static final String SERVICE = "user-service";
-    /** In zones, the service of which each caller is an instance. */
+    /** The service under which the callers register in the zone experiment. */
     private static final String CALLERS = "order-service";
 
     private final MockRegistry registry = MockRegistry.builder()
@@ -35,7 +35,11 @@ final class RollcallCaller implements Caller {
         this("", Map.of());
     }
 
-    /** @param zones those of the instances, by their ports; each has a caller */
+    /**
+     * Creates a caller in {@code zone}.
+     *
+     * @param zones the zone of each instance, keyed by port. Every zone has a caller.
+     */
     RollcallCaller(String zone, Map<Integer, String> zones) {
         this.zones = zones;
         Set.copyOf(zones.values())
@@ -45,7 +49,7 @@ final class RollcallCaller implements Caller {
         this.rollcall = Rollcall.builder()
                 .registry(registry.uri().toString())
                 .ownService(CALLERS)
-                .service(SERVICE, policy -> policy.locality(Locality.auto(zone)).timeout(PATIENCE))
+                .service(SERVICE, policy -> policy.locality(Locality.auto(zone)).timeout(CALL_TIMEOUT))
                 .listener(new RollcallListener() {
                     @Override
                     public void onTransferred(ServiceInstance instance, long bytes) {
@@ -88,12 +92,12 @@ final class RollcallCaller implements Caller {
         }
     }
 
-    /** The bytes that stayed in its zone, and all. */
+    /** Returns the bytes that stayed in this caller's zone, and the total bytes. */
     Counts bytes() {
         return new Counts(stayed.sum(), all.sum());
     }
 
-    /** How many instances get no calls now. */
+    /** Returns the number of instances that currently get no calls. */
     long leftOut() {
         return rollcall.service(SERVICE).explain().stages().stream()
                 .mapToLong(stage -> stage.leftOut().size())

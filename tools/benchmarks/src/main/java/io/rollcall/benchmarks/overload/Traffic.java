@@ -14,18 +14,18 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
-/** Calls at random times, as many users make them: they do not wait for each other's responses. */
+/** An open-loop load generator. Calls start at random times and do not wait for earlier calls to complete. */
 record Traffic(double perSecond, Duration length) {
-    /** Of all users. They end when they were idle for a minute. */
+    /** The threads that make the calls. A thread exits after it has been idle for 1 minute. */
     static final ExecutorService THREADS = Executors.newCachedThreadPool();
 
-    /** What users do. */
+    /** The operation that generates the load. */
     interface Call {
-        /** Calls, and returns the response's status. */
+        /** Makes a call and returns the response status. */
         int call() throws IOException;
     }
 
-    /** What became of calls. Threadsafe. */
+    /** The results of a set of calls. This class is thread-safe. */
     static final class Outcome {
         private final Samples served = new Samples();
         private final AtomicInteger calls = new AtomicInteger();
@@ -40,17 +40,17 @@ record Traffic(double perSecond, Duration length) {
             }
         }
 
-        /** How long those took that succeeded, from the moment at which the user wanted them. */
+        /** Returns the latencies of successful calls, measured from their scheduled start times. */
         Samples served() {
             return served;
         }
 
-        /** How many calls a second succeeded, of those that were made for {@code length}. */
+        /** Returns the successful calls per second, for a run of the given length. */
         double perSecond(Duration length) {
             return served.count() / (length.toNanos() / 1e9);
         }
 
-        /** All of these, which have ended, as one. */
+        /** Merges the results of completed runs. */
         static Outcome of(List<Outcome> outcomes) {
             Outcome all = new Outcome();
             for (Outcome one : outcomes) {
@@ -61,28 +61,31 @@ record Traffic(double perSecond, Duration length) {
             return all;
         }
 
-        /** How many were made. */
+        /** Returns the number of calls. */
         int calls() {
             return calls.get();
         }
 
-        /** How many had no successful response in time. */
+        /** Returns the number of calls that failed or timed out. */
         int failed() {
             return calls.get() - served.count();
         }
 
-        /** The share that ended with status 429 or 503. */
+        /** Returns the fraction of calls that got status 429 or 503. */
         double refused() {
             return (double) refused.get() / calls.get();
         }
     }
 
-    /** Makes the calls, waits until all have ended, and adds them to {@code outcome}. */
+    /** Makes the calls, waits for them to complete, and adds their results to {@code outcome}. */
     void run(Call call, Outcome outcome) throws InterruptedException, ExecutionException {
         run(List.of(call), List.of(outcome));
     }
 
-    /** The same for several users, who take turns. */
+    /**
+     * Distributes the calls over {@code users} in rotation, and records each user's results in the corresponding
+     * outcome.
+     */
     void run(List<Call> users, List<Outcome> outcomes) throws InterruptedException, ExecutionException {
         TimeSource time = TimeSource.system();
         SplittableRandom random = new SplittableRandom(1);
@@ -105,7 +108,7 @@ record Traffic(double perSecond, Duration length) {
         }
     }
 
-    /** Calls, and returns the response's status, or 0 if there was none in time. */
+    /** Makes a call and returns the response status, or 0 if no response arrived in time. */
     static int status(Call call) {
         try {
             return call.call();

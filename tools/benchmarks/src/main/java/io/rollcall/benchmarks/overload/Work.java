@@ -5,12 +5,12 @@ import java.util.stream.IntStream;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What a request costs. It is an amount, not a time: a JVM that has just started takes longer for it, as for all code.
+ * The CPU work of one request. The amount of work is fixed, so a cold JVM takes longer than a warm JVM.
  *
- * @param documents how many are read and written
+ * @param documents the number of documents to read and write
  */
 record Work(int documents) {
-    /** The processor time that it takes once its code is compiled, at least. */
+    /** The minimum CPU time of a request in a warm JVM, in milliseconds. */
     static final double MILLIS = 5;
 
     private static final double MARGIN = 1.2;
@@ -20,7 +20,7 @@ record Work(int documents) {
     private static final String DOCUMENT = JSON.writeValueAsString(
             IntStream.range(0, 40).mapToObj(i -> "item " + i).toList());
 
-    /** As much as this machine does in that time. */
+    /** Returns the amount of work that this machine does in {@link #MILLIS}. */
     static Work measured() {
         Work batch = new Work(BATCH);
         long least = Long.MAX_VALUE;
@@ -32,7 +32,7 @@ record Work(int documents) {
         return new Work((int) (MARGIN * MILLIS * 1e6 * BATCH / least));
     }
 
-    /** Does it, and returns how much text came out. */
+    /** Does the work and returns the length of the output. */
     int run() {
         int length = 0;
         for (int i = 0; i < documents; i++) {

@@ -1,4 +1,7 @@
-/** What full, cold and slow instances do to calls: real processes, called by Rollcall and by others in turns. */
+/**
+ * Experiments that compare load balancers on overloaded, cold and slow instances in real processes. Start with {@code
+ * OverloadCommand}.
+ */
 @NullMarked
 package io.rollcall.benchmarks.overload;
 

@@ -4,29 +4,29 @@ import java.util.List;
 import java.util.ServiceLoader;
 import java.util.function.IntFunction;
 
-/** Another library's balancer over a fleet. Threadsafe. */
+/** An adapter for another library's load balancer. Implementations must be thread-safe. */
 public interface Peer {
 
-    /** What it chose. */
+    /** Picks an instance and returns it. */
     Object pick();
 
     /**
-     * A way in which a library picks.
+     * A load-balancing algorithm of another library.
      *
-     * @param name library and algorithm
-     * @param ours the case of Rollcall that does the same
-     * @param isQuick whether the quick form has the time for it
-     * @param over creates one over a fleet of that size
+     * @param name the names of the library and the algorithm
+     * @param ours the name of the equivalent Rollcall case
+     * @param isQuick whether a quick run includes this algorithm
+     * @param over creates the load balancer for a given number of instances
      */
     record Kind(String name, String ours, boolean isQuick, IntFunction<Peer> over) {}
 
-    /** What the Maven profile {@code peers} adds, with their libraries. */
+    /** Supplies the adapters. The Maven profile {@code peers} adds an implementation. */
     interface Provider {
-        /** By name. */
+        /** Returns the algorithms of this provider. */
         List<Kind> kinds();
     }
 
-    /** All by name; none in a build without them. */
+    /** Returns all algorithms, or an empty list if the build does not include the {@code peers} profile. */
     static List<Kind> kinds() {
         return ServiceLoader.load(Provider.class)
                 .findFirst()

@@ -6,20 +6,20 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** A pick by another library. */
+/** The JMH benchmark for picks by other libraries. */
 @State(Scope.Benchmark)
 public class PeerPicks {
-    /** Library and algorithm. */
+    /** The names of the library and the algorithm. */
     @Param("armeria/round-robin")
     public String peer = "";
 
-    /** How many instances there are. */
+    /** The number of instances. */
     @Param("100")
     public int n;
 
     private Peer opened = Object::new;
 
-    /** Sets the peer up. */
+    /** Creates the other library's load balancer. */
     @Setup
     public void open() {
         opened = Peer.kinds().stream()

@@ -1,4 +1,4 @@
-/** Other load balancers, each through a small adapter, set up as their users would. */
+/** Adapters that set up the load balancers of other libraries as an application would. Start with {@code Peer}. */
 @NullMarked
 package io.rollcall.benchmarks.peers;
 

@@ -15,17 +15,20 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** The least code that picks: arrays and atomics, without routes, updates, statistics or explanations. */
+/**
+ * Minimal implementations of the load-balancing algorithms. They use only arrays and atomics, and support no routes,
+ * updates or statistics.
+ */
 @State(Scope.Benchmark)
 public class Baselines {
     private static final TimeSource TIME = TimeSource.system();
     private static final double DECAY_NANOS = 10e9;
 
-    /** How many instances there are. */
+    /** The number of instances. */
     @Param("100")
     public int n;
 
-    /** Whose subset is taken; not a constant, as it would not be for a caller. */
+    /** The zone to pick from. The field is not final, so that the JIT compiler cannot treat it as a constant. */
     public String zone = "zone-1";
 
     private final AtomicInteger next = new AtomicInteger();
@@ -58,26 +61,26 @@ public class Baselines {
                 .forEach((zone, members) -> subsets.put(zone, members.toArray(ServiceInstance[]::new)));
     }
 
-    /** An array and an atomic counter. */
+    /** Picks from an array with an atomic counter. */
     @Benchmark
     public ServiceInstance arrayCounter() {
         return instances[turn()];
     }
 
-    /** The instances of a zone, kept by its name, and an atomic counter. */
+    /** Looks up the instances of a zone by name, and picks with an atomic counter. */
     @Benchmark
     public ServiceInstance cachedSubset() {
         ServiceInstance[] subset = subsets.getOrDefault(zone, instances);
         return subset[(next.getAndIncrement() & Integer.MAX_VALUE) % subset.length];
     }
 
-    /** An array and an atomic counter, the call counted as in flight and back. */
+    /** Picks from an array with an atomic counter, and updates the number of calls in flight. */
     @Benchmark
     public ServiceInstance arrayCounterCall() {
         return called(turn());
     }
 
-    /** An alias table of thresholds and other indices. */
+    /** Picks by weight with an alias table. */
     @Benchmark
     public ServiceInstance aliasTable() {
         ThreadLocalRandom random = ThreadLocalRandom.current();
@@ -85,7 +88,7 @@ public class Baselines {
         return instances[random.nextDouble() < threshold[i] ? i : alias[i]];
     }
 
-    /** Two distinct ones at random, the one with fewer calls in flight. */
+    /** Picks two different instances at random, and returns the instance with fewer calls in flight. */
     @Benchmark
     public ServiceInstance p2c() {
         return instances[lessBusy()];
@@ -95,13 +98,13 @@ public class Baselines {
         return (next.getAndIncrement() & Integer.MAX_VALUE) % n;
     }
 
-    /** A peak EWMA: of two at random the one whose average and calls in flight cost less. */
+    /** Picks two instances at random, and returns the instance with the lower peak EWMA cost. */
     @Benchmark
     public ServiceInstance ewma() {
         return instances[cheaper()];
     }
 
-    /** As above, with the call's time and outcome. */
+    /** Picks by peak EWMA cost, and records the latency and outcome of the call. */
     @Benchmark
     public ServiceInstance ewmaCall() {
         int i = cheaper();

@@ -15,23 +15,23 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** A pick through the SDK, of a service in a real registry: the cost of the discovery cache for a caller. */
+/** Benchmarks a pick through the SDK with a real registry, which includes the cost of the discovery cache. */
 @State(Scope.Benchmark)
 public class CachedPicks {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The strategy's name. */
+    /** The name of the strategy. */
     @Param("round-robin")
     public String strategy = "";
 
-    /** How many instances there are. */
+    /** The number of instances. */
     @Param("100")
     public int n;
 
     private @Nullable MockRegistry registry;
     private @Nullable Rollcall rollcall;
 
-    /** Registers the fleet, and waits until the SDK knows it. */
+    /** Registers the instances and waits until the SDK has discovered them. */
     @Setup
     public void discover() {
         MockRegistry started = MockRegistry.builder()
@@ -47,7 +47,7 @@ public class CachedPicks {
                 .service(Fleet.SERVICE, (ServicePolicy.Builder policy) -> policy.strategy(strategy))
                 .build();
         DiscoveredService service = connected.service(Fleet.SERVICE);
-        service.awaitInstances(n, PATIENCE);
+        service.awaitInstances(n, DISCOVERY_TIMEOUT);
         registry = started;
         rollcall = connected;
     }
@@ -63,9 +63,9 @@ public class CachedPicks {
         }
     }
 
-    /** Looks the service up and chooses. */
+    /** Looks up the service and chooses an instance. */
     @Benchmark
-    @SuppressWarnings("NullAway") // set by discover()
+    @SuppressWarnings("NullAway") // discover() initializes the field.
     public ServiceInstance choose() {
         return rollcall.service(Fleet.SERVICE).choose();
     }

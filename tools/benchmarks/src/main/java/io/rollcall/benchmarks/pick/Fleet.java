@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** The instances and requests that every benchmark of a pick uses, so that each strategy and peer gets the same. */
+/**
+ * Creates the instances and requests for the pick benchmarks, so that all strategies and libraries get the same input.
+ */
 public final class Fleet {
     public static final String SERVICE = "user-service";
 
@@ -15,18 +17,19 @@ public final class Fleet {
 
     private Fleet() {}
 
-    /** {@code n} instances of equal weight. */
+    /** Returns {@code n} instances with equal weights. */
     public static List<ServiceInstance> equal(int n) {
         return IntStream.range(0, n).mapToObj(i -> instance(i, 100)).toList();
     }
 
-    /** {@code n} instances whose weights are 10, 20, … 100 and again. */
+    /** Returns {@code n} instances whose weights cycle through 10, 20, … 100. */
     public static List<ServiceInstance> weighted(int n) {
         return IntStream.range(0, n).mapToObj(i -> instance(i, weight(i))).toList();
     }
 
     /**
-     * What a caller has of {@code n} instances of services with {@code perService} each: a balancer for each service.
+     * Returns one load balancer per service, for a total of {@code n} instances with {@code perService} instances in
+     * each service.
      */
     public static List<LoadBalancer> balancers(int n, int perService) {
         List<LoadBalancer> balancers = new ArrayList<>();
@@ -46,7 +49,7 @@ public final class Fleet {
         return "10.0." + i / 250 + "." + (i % 250 + 1);
     }
 
-    /** Requests with keys of their own, a power of two of them. */
+    /** Returns requests with distinct hash keys. The number of requests is a power of two. */
     public static RequestContext[] keyed() {
         return IntStream.range(0, REQUESTS)
                 .mapToObj(i -> RequestContext.keyed("user-" + i))

@@ -12,13 +12,13 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** A pick through the public API, for each strategy: without and with the call's outcome. */
+/** Benchmarks each strategy through the public API, with and without reporting the outcome of the call. */
 @State(Scope.Benchmark)
 public class Picks {
     private static final int CALLS_BEFORE = 30;
     private static final int REFUSING = 10;
 
-    /** The strategy's name. */
+    /** The name of the strategy. */
     @Param("round-robin")
     public String strategy = "";
 
@@ -26,17 +26,17 @@ public class Picks {
     @Param("false")
     public boolean load;
 
-    /** Whether one of ten instances refuses every third call, so that it gets less. */
+    /** Whether 10% of the instances reject every third call, which reduces their share. */
     @Param("false")
     public boolean refusals;
 
-    /** How many instances there are. */
+    /** The number of instances. */
     @Param("100")
     public int n;
 
     private LoadBalancer balancer = LoadBalancer.of(Fleet.SERVICE);
 
-    /** Compiles the plan and makes calls, from which the balancer learns. Weighted strategies get unequal weights. */
+    /** Compiles the plan and makes some calls to initialize the statistics. Weighted strategies get unequal weights. */
     @Setup
     public void compile() {
         balancer = LoadBalancer.builder(Fleet.SERVICE)
@@ -51,19 +51,19 @@ public class Picks {
             }
             selection.complete(refusing && i % 3 == 0 ? Outcome.OVERLOADED : Outcome.SUCCESS);
         }
-        balancer.tick(); // The only one: it forgets nothing.
+        balancer.tick(); // Tick only once, so that the recorded rejections do not expire.
         if (refusals != balancer.explain(RequestContext.empty()).toString().contains("of its share")) {
             throw new IllegalStateException("shares: " + balancer.explain(RequestContext.empty()));
         }
     }
 
-    /** Chooses only. */
+    /** Chooses an instance without reporting an outcome. */
     @Benchmark
     public ServiceInstance choose() {
         return balancer.choose();
     }
 
-    /** Chooses, counts the call as in flight and reports its outcome. */
+    /** Selects an instance, counts the call as in flight, and reports its outcome. */
     @Benchmark
     public ServiceInstance select() {
         Selection selection = balancer.select(RequestContext.empty());

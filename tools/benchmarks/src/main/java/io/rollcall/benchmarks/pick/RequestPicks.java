@@ -18,25 +18,27 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** Picks by what a request says: its key, against the minimum, which is the key's hash into a table; or its route. */
+/**
+ * Benchmarks picks that depend on the request's hash key or route. The baseline for hash keys is a plain table lookup.
+ */
 @State(Scope.Benchmark)
 public class RequestPicks {
     private static final int TABLE = 65_537;
     private static final double BOUND = 1.25;
 
-    /** The strategy's name, or {@code maglev-bounded}. */
+    /** The name of the strategy, or {@code maglev-bounded}. */
     @Param("round-robin")
     public String strategy = "";
 
-    /** Which route: by a request's header, by zone, into one of many lanes, or none. */
+    /** The kind of route, which matches by header, by zone or by lane. The route is optional. */
     @Param("none")
     public String route = "";
 
-    /** How many instances there are. */
+    /** The number of instances. */
     @Param("100")
     public int n;
 
-    /** How many lanes there are, each with an instance. */
+    /** The number of lanes. Each lane has one instance. */
     @Param("0")
     public int lanes;
 
@@ -46,7 +48,7 @@ public class RequestPicks {
     private ServiceInstance[] instances = new ServiceInstance[0];
     private int[] table = new int[0];
 
-    /** Compiles the plan, and fills the baseline's table. */
+    /** Compiles the plan and fills the baseline's table. */
     @Setup
     public void compile() {
         ServicePolicy.Builder policy = ServicePolicy.builder();
@@ -74,7 +76,7 @@ public class RequestPicks {
         table = new SplittableRandom(1).ints(TABLE, 0, n).toArray();
     }
 
-    /** Where a thread is among the requests. */
+    /** A thread's position in the array of requests. */
     @State(Scope.Thread)
     public static class Way {
         private int at;
@@ -84,21 +86,21 @@ public class RequestPicks {
         }
     }
 
-    /** Chooses by the route. */
+    /** Chooses an instance by route. */
     @Benchmark
     public ServiceInstance routed() {
         return balancer.choose(request);
     }
 
-    /** Chooses by the key. */
+    /** Chooses an instance by hash key. */
     @Benchmark
     public ServiceInstance keyed(Way way) {
         return balancer.choose(way.next(requests));
     }
 
-    /** The key's hash code, spread by two multiplications, into a table of the Maglev size. */
+    /** Mixes the key's hash code with two multiplications, and looks it up in a table of the same size as Maglev's. */
     @Benchmark
-    @SuppressWarnings("NullAway") // every request has a key
+    @SuppressWarnings("NullAway") // Every request has a key.
     public ServiceInstance hashTable(Way way) {
         long hash = way.next(requests).key().hashCode() + 0x9e3779b97f4a7c15L;
         hash = (hash ^ hash >>> 30) * 0xbf58476d1ce4e5b9L;

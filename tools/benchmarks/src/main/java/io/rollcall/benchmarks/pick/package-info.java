@@ -1,4 +1,4 @@
-/** Benchmarks of a pick: Rollcall's strategies, and the least code that does the same. */
+/** JMH benchmarks for Rollcall's strategies and for minimal baseline implementations. Start with {@code Picks}. */
 @NullMarked
 package io.rollcall.benchmarks.pick;
 

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
-/** An SVG image with a line for each series, over whole steps from 0 on, for light and for dark pages. */
+/** Renders an SVG line chart that supports light and dark themes. The x values are the integers from 0. */
 final class LineChart {
     private static final int WIDTH = 760;
     private static final int HEIGHT = 340;
@@ -45,7 +45,7 @@ final class LineChart {
                 .orElse(1));
     }
 
-    /** The next of 1, 2, 2.5, 5 and 10 times a power of ten. */
+    /** Rounds up to 1, 2, 2.5, 5 or 10 times a power of ten. */
     private static double roundedUp(double value) {
         double power = Math.pow(10, Math.floor(Math.log10(value)));
         return DoubleStream.of(1, 2, 2.5, 5)
@@ -55,7 +55,11 @@ final class LineChart {
                 .orElse(value > 0 ? 10 * power : 1);
     }
 
-    /** @param series values by name, in the order of the legend; at least one, none empty */
+    /**
+     * Returns the chart as SVG.
+     *
+     * @param series the values of each series by name, in legend order. The map and its lists must not be empty.
+     */
     static String of(String title, String axis, Map<String, List<Double>> series) {
         return new LineChart(series.values()).drawn(title, axis, series);
     }

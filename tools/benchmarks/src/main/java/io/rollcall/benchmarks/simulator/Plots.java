@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** The charts of one run: one for each curve, with a line for each strategy. */
+/** Writes the charts of a simulation run. Each chart has one line per strategy. */
 final class Plots {
 
     private Plots() {}
@@ -18,9 +18,9 @@ final class Plots {
     private record Axes(String title, String steps) {}
 
     /**
-     * Writes each chart to a file in {@code folder}, which is made if need be, and returns the files.
+     * Writes each chart to a file in {@code folder}, and returns the files. Creates the directory if necessary.
      *
-     * @throws IOException if that fails
+     * @throws IOException if a file cannot be written
      */
     static List<Path> write(List<Played> all, Path folder) throws IOException {
         Map<Axes, Map<String, List<Double>>> charts = new LinkedHashMap<>();

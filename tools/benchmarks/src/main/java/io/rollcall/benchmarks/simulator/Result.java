@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.rollcall.benchmarks.simulator.scenario.Figure;
 import java.util.Locale;
 
-/** A figure, and what was played for it. */
+/** A metric, with the scenario, seed and strategy that produced it. */
 record Result(
         String scenario,
         long seed,
@@ -16,7 +16,7 @@ record Result(
         return String.format(Locale.ROOT, FORMAT, "scenario", "strategy", "metric", "value", "gate", "");
     }
 
-    /** As a line of the table. */
+    /** Formats this result as a table line. */
     @Override
     public String toString() {
         String gate = figure.gate() == null ? "" : figure.gate().toString();

@@ -17,25 +17,25 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** Plays scenarios on virtual time and checks their gates. */
+/** The {@code simulate} command, which runs scenarios in virtual time and checks their targets. */
 @Command(
         name = "simulate",
-        description = "Plays scenarios on virtual time; exits with 1 if a gate does not hold.",
+        description = "Runs scenarios in virtual time. Exits with 1 if a target is missed.",
         mixinStandardHelpOptions = true)
 public final class SimulateCommand extends MeasuringCommand {
-    @Option(names = "--scenario", split = ",", description = "Only these. Default: all.")
+    @Option(names = "--scenario", split = ",", description = "The scenarios to run. Default: all.")
     private List<String> names = List.of();
 
-    @Option(names = "--gossip", description = "Fleets without a registry, instead of load balancing. Takes minutes.")
+    @Option(names = "--gossip", description = "Run the gossip scenarios instead of the load-balancing scenarios. Takes several minutes.")
     private boolean gossip;
 
-    @Option(names = "--strategies", split = ",", description = "These instead of each scenario's own.")
+    @Option(names = "--strategies", split = ",", description = "The strategies to compare. Default: each scenario's own list.")
     private List<String> strategies = List.of();
 
     @Option(names = "--seed", description = "The seed of all random choices. Default: ${DEFAULT-VALUE}.")
     private long seed = 1;
 
-    @Option(names = "--plots", paramLabel = "DIR", description = "Draw charts as SVG into this folder.")
+    @Option(names = "--plots", paramLabel = "DIR", description = "Write SVG charts to this directory.")
     private @Nullable Path plots;
 
     private final List<Scenario> balancing;
@@ -60,7 +60,7 @@ public final class SimulateCommand extends MeasuringCommand {
             Plots.write(played, plots).forEach(out()::println);
         }
         end(results);
-        // Not on standard output: that is the same for a seed, on any machine.
+        // Print the machine to standard error, so that standard output depends only on the seed.
         err().println(machine.seen());
         return results.stream().allMatch(result -> result.figure().passes()) ? 0 : 1;
     }

@@ -1,5 +1,5 @@
 /**
- * Discrete events on virtual time: how strategies behave in fleets, hours of traffic in seconds, the same for a seed.
+ * A deterministic simulator that runs hours of load-balanced traffic in seconds. Start with {@code SimulateCommand}.
  */
 @NullMarked
 package io.rollcall.benchmarks.simulator;

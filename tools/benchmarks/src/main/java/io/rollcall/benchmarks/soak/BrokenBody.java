@@ -6,7 +6,7 @@ import okhttp3.RequestBody;
 import okio.BufferedSink;
 import org.jspecify.annotations.Nullable;
 
-/** A request body that fails while it is written, as one does that is read from a file which is gone. */
+/** A request body that throws an exception while it is written, like a body whose source file has been deleted. */
 final class BrokenBody extends RequestBody {
 
     static final class Failure extends IOException {

@@ -13,7 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Draws faults from a seed. Not threadsafe. */
+/** Generates random faults from a seed. This class is not thread-safe. */
 final class Faults {
     private static final Duration SLOW = Duration.ofMillis(200);
     private static final int OK = 200;
@@ -70,13 +70,13 @@ final class Faults {
         return kinds.size();
     }
 
-    /** Starts a round: each host has at most one fault of its own in it. */
+    /** Starts a round, in which each host gets at most one host-specific fault. */
     void newRound(List<String> hosts) {
         freeHosts.clear();
         freeHosts.addAll(hosts);
     }
 
-    /** The fault of this kind, at a place drawn at random. */
+    /** Returns a fault of the given kind at a random location. */
     Fault draw(int kind) {
         return kinds.get(kind).get();
     }
@@ -100,13 +100,14 @@ final class Faults {
     }
 
     /**
-     * In place of the registry, as while it is deployed behind a proxy. Removals reach it: one that somebody else
-     * confirms would last as long as the lease.
+     * Returns a fault in which a proxy responds in place of the registry, as can happen during a deployment.
+     * Deregistrations still reach the registry. If the proxy acknowledged them, the instances would stay listed until
+     * their leases expired.
      */
     private Fault proxyAnswers() {
         String page = "<!doctype html><title>Welcome</title>";
         return new Fault(
-                "proxy answers for the registry",
+                "proxy responds instead of the registry",
                 "",
                 () -> {
                     answers(404, page, 1);
@@ -116,7 +117,7 @@ final class Faults {
                 () -> registry.faults().clear());
     }
 
-    /** Of several answers, the last one that was ordered has its share first. */
+    /** Injects a response for a fraction of the requests. The most recently injected response takes precedence. */
     private void answers(int status, String body, double share) {
         registry.faults()
                 .on(Operation.REGISTER, Operation.HEARTBEAT, Operation.INSTANCES, Operation.SERVICES, Operation.EVENTS)
@@ -161,14 +162,17 @@ final class Faults {
 
     private Fault callersStranded() {
         String host = someHost();
-        return new Fault("host's connections cut in silence:", host, () -> fleet.strand(fleet.host(host)), () -> {});
+        return new Fault("host's connections become half-open:", host, () -> fleet.strand(fleet.host(host)), () -> {});
     }
 
     private Fault hostCrashes() {
         return hostEnds("host crashes:", fleet::crash);
     }
 
-    /** It drains and deregisters meanwhile; another of the same name may join before that has finished. */
+    /**
+     * Returns a fault in which a host drains and deregisters. A new host with the same name may join before the
+     * deregistration completes.
+     */
     private Fault hostLeaves() {
         return hostEnds("host leaves:", host -> {});
     }
@@ -189,7 +193,7 @@ final class Faults {
     private Fault hostFails() {
         String host = someHost();
         return new Fault(
-                "host answers 503:",
+                "host responds with 503:",
                 host,
                 () -> fleet.host(host).respondsWith(SoakConfig.UNAVAILABLE),
                 () -> fleet.host(host).respondsWith(OK));
@@ -220,13 +224,16 @@ final class Faults {
                 module::restore);
     }
 
-    /** Meanwhile a process in the site needs a service that nobody there has asked for. */
+    /**
+     * Returns a fault that slows the relay's uplink. During the fault, a process at the site looks up a service that
+     * the relay has not cached.
+     */
     private Fault lineIsSlow() {
         String service = "new-service-" + ++changes;
         RegisteredInstance instance =
                 RegistrationRequest.of(service, "127.0.0.1", 1).build().instance();
         return new Fault(
-                "relay behind a slow line:",
+                "relay with a slow uplink:",
                 service,
                 () -> {
                     site.slowsLine(threads);

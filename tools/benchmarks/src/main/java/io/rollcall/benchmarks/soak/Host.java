@@ -18,10 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A process with one instance of each service: a server for HTTP/1.1 and HTTP/2, a {@link Rollcall} of its own, and a
- * network of its own to the registry.
+ * A simulated process that runs one instance of each service. Each host has a server for HTTP/1.1 and HTTP/2, a {@link
+ * Rollcall}, and a separate network link to the registry.
  *
- * <p><b>Concurrency.</b> Threadsafe; one fault at a time controls it.
+ * <p><b>Concurrency.</b> This class is thread-safe. Only one fault controls a host at a time.
  */
 final class Host implements AutoCloseable {
     private static final int WORKERS = 8;
@@ -29,7 +29,7 @@ final class Host implements AutoCloseable {
 
     private final Orders orders;
     private final Undertow server;
-    /** Its network to callers. */
+    /** The proxy between the callers and this host. */
     private final TcpProxy front;
 
     private final Duration keepAlive;
@@ -42,10 +42,10 @@ final class Host implements AutoCloseable {
     private volatile Duration delay = Duration.ZERO;
 
     /**
-     * Starts it.
+     * Starts the host.
      *
-     * @param keepAlive how long it keeps idle connections of callers
-     * @param orders where it enters what it processes
+     * @param keepAlive how long the host keeps idle connections open
+     * @param orders records the orders that the host processes
      */
     Host(String name, URI registry, Duration keepAlive, Orders orders) {
         this.keepAlive = keepAlive;
@@ -93,40 +93,40 @@ final class Host implements AutoCloseable {
         exchange.getResponseSender().send("ok");
     }
 
-    /** Where callers reach it. */
+    /** Returns the host and port that callers connect to. */
     String authority() {
         return instances().get(0).authority();
     }
 
-    /** The instances as they are to be registered. */
+    /** Returns the instances that the registry should list for this host. */
     List<ServiceInstance> instances() {
         return registrations.stream().map(Registration::instance).toList();
     }
 
-    /** Callers' connections carry nothing more, and are not closed. New ones work. */
+    /** Makes the existing connections from callers half-open. New connections still work. */
     void strandsCallers() {
         front.strand();
     }
 
-    /** Its network to the registry. */
+    /** Returns the proxy between this host and the registry. */
     TcpProxy link() {
         return link;
     }
 
     /**
-     * Closes connections that were idle for longer than it keeps them, and returns how many. One over which nothing was
-     * sent may still wait for the rest of a response, so that it closes none while it serves a request.
+     * Closes the connections that have exceeded the keep-alive time, and returns their number. This method does nothing
+     * while a request is in progress, because a quiet connection may be waiting for the response.
      */
     int closeIdle() {
         return requests.get() == 0 ? front.closeIdle(keepAlive) : 0;
     }
 
-    /** Responds with {@code newStatus} from now on. */
+    /** Sets the status of subsequent responses. */
     void respondsWith(int newStatus) {
         status = newStatus;
     }
 
-    /** Delays each response from now on. */
+    /** Sets the delay of subsequent responses. */
     void respondsAfter(Duration newDelay) {
         delay = newDelay;
     }
@@ -135,12 +135,12 @@ final class Host implements AutoCloseable {
         return status == HEALTHY;
     }
 
-    /** Changes the metadata of all its instances. */
+    /** Changes the metadata of all instances on this host. */
     void changesMetadata(String key, String value) {
         registrations.forEach(registration -> registration.update(instance -> instance.metadata(key, value)));
     }
 
-    /** Ends as a killed process does: it sends nothing more and does not respond. The rest of it is closed later. */
+    /** Simulates a killed process, which stops sending and responding. The host's resources are released later. */
     void crash() {
         link.refuse();
         front.refuse();
@@ -148,7 +148,7 @@ final class Host implements AutoCloseable {
         ended.countDown();
     }
 
-    /** Ends gracefully: deregisters first, then stops. */
+    /** Deregisters the instances and then stops the server. */
     @Override
     public void close() {
         rollcall.close();

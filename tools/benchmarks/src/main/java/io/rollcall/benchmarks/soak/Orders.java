@@ -4,20 +4,20 @@ import io.rollcall.registry.internal.view.RecentlyUsed;
 import java.util.Collections;
 import java.util.Set;
 
-/** What the fleet has processed of what may be processed once. Threadsafe. */
+/** Detects orders that are processed twice. An order is a POST request with a unique id. This class is thread-safe. */
 final class Orders {
-    /** The request's header with the order's number. */
+    /** The request header that contains the order id. */
     static final String HEADER = "X-Order";
 
     private final Violations violations;
-    /** The last ones: an order is repeated within seconds, or never. */
+    /** Only recent orders are kept, because any duplicate would arrive within seconds. */
     private final Set<String> processed = Collections.synchronizedSet(Collections.newSetFromMap(new RecentlyUsed<>()));
 
     Orders(Violations violations) {
         this.violations = violations;
     }
 
-    /** An instance has read the whole order. */
+    /** Records that an instance has read the complete order. */
     void process(String order) {
         if (!processed.add(order)) {
             violations.add("the order " + order + " was processed twice");

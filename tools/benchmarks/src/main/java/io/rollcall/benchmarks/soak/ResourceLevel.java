@@ -4,10 +4,10 @@ import io.rollcall.benchmarks.machine.Heap;
 import java.util.List;
 
 /**
- * The resources of the process at one time.
+ * The resource usage of the process at one point in time.
  *
  * @param threads the number of threads
- * @param heapMegabytes the heap in use after a collection
+ * @param heapMegabytes the heap in use after garbage collection
  */
 record ResourceLevel(int threads, int heapMegabytes) {
     private static final int MORE_THREADS = 60;
@@ -17,14 +17,17 @@ record ResourceLevel(int threads, int heapMegabytes) {
         return new ResourceLevel(Thread.activeCount(), (int) (Heap.used() >> 20));
     }
 
-    /** The lowest of several. Each fault leaves pools busy for a while; a leak raises what is left between them. */
+    /**
+     * Returns the minimum of several readings. Faults temporarily enlarge the pools, but only a leak raises the
+     * minimum.
+     */
     static ResourceLevel lowest(List<ResourceLevel> levels) {
         return new ResourceLevel(
                 levels.stream().mapToInt(ResourceLevel::threads).min().orElseThrow(),
                 levels.stream().mapToInt(ResourceLevel::heapMegabytes).min().orElseThrow());
     }
 
-    /** Whether it has grown since {@code before} by more than busy pools explain. */
+    /** Returns whether the usage has grown since {@code before} by more than busy pools can explain. */
     boolean hasGrownSince(ResourceLevel before) {
         return threads > before.threads + MORE_THREADS || heapMegabytes > before.heapMegabytes + MORE_MEGABYTES;
     }

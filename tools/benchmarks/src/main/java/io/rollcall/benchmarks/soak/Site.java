@@ -8,9 +8,9 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 
-/** A site at the edge: a relay, and its line to the registry. Threadsafe. */
+/** An edge site with a relay and an uplink to the registry. This class is thread-safe. */
 final class Site implements AutoCloseable {
-    /** A slow line passes data once in this time: a response takes up to twice as long. */
+    /** The interval at which a slow uplink forwards data. A response takes up to two intervals. */
     private static final Duration PASSES = Duration.ofMillis(600);
 
     private final TcpProxy line;
@@ -46,7 +46,7 @@ final class Site implements AutoCloseable {
         });
     }
 
-    /** Within the time in which a slow line passes data. */
+    /** Restores the uplink to full speed within one forwarding interval. */
     void healsLine() {
         isSlow = false;
     }

@@ -22,23 +22,31 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Fifty instances on ten hosts, twenty callers, one registry; some callers are behind a relay. In each round a few
- * faults start and end; then the fleet must converge. Calls continue throughout, over HTTP/1.1 and HTTP/2, a tenth of
- * them POSTs; hosts close connections that are idle, and some bodies cannot be written.
+ * Runs 50 instances on 10 hosts, 20 callers and one registry under random faults. Some callers use a relay. In each
+ * round, a few faults start and stop, and then the fleet must converge.
  *
- * <p>Invariants: no call fails while its caller knows a healthy instance, unless the instance crashed during its
- * response; no POST is processed twice, and none ends in doubt unless its connection was cut; no call goes to an
- * instance that its caller knows to be removed; a heartbeat after the last fault the registry holds exactly the live
- * instances, without duplicates; soon after, so does every caller; and threads and heap do not grow. Every other caller
- * has a strategy in WebAssembly, whose module is swapped, also for broken ones.
+ * <p>Calls continue throughout over HTTP/1.1 and HTTP/2, and 10% of the calls are POSTs. Hosts close idle connections,
+ * and some request bodies throw exceptions. Half of the callers use a WebAssembly strategy whose module is replaced
+ * repeatedly, sometimes with a broken module.
  *
- * <p>Not threadsafe.
+ * <p>The test checks these invariants:
+ *
+ * <ul>
+ *   <li>No call fails while its caller knows a healthy instance, unless an instance crashes during the response.
+ *   <li>No POST is processed twice. The outcome of a POST is only unknown if its connection broke.
+ *   <li>No call goes to an instance after the caller has learned of its removal.
+ *   <li>One heartbeat after the last fault, the registry lists exactly the live instances, without duplicates.
+ *   <li>Shortly after that, every caller also has exactly the live instances.
+ *   <li>The thread count and the heap do not grow.
+ * </ul>
+ *
+ * <p>This class is not thread-safe.
  */
 final class Soak {
     private static final int FAULTS_PER_ROUND = 4;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final Duration END = Duration.ofSeconds(20);
-    /** Idle threads of OkHttp end after a minute: until then, there are more after each round. */
+    /** OkHttp's idle threads exit after 1 minute, so the thread count grows during the first rounds. */
     private static final Duration WARM_UP = Duration.ofSeconds(90);
 
     private final long seed;
@@ -141,7 +149,7 @@ final class Soak {
                     time.nanoTime(),
                     SoakConfig.RELOADED,
                     () -> module.strategy().failure() == null)) {
-                violations.add("the module does not pick after " + drawn + ": "
+                violations.add("the WebAssembly module is not in use after " + drawn + ": "
                         + module.strategy().failure());
             }
             if (time.nanoTime() - begin < WARM_UP.toNanos()) {
@@ -153,7 +161,7 @@ final class Soak {
         } while (time.nanoTime() - begin < length.toNanos());
     }
 
-    /** A few different kinds; over the rounds each has its turn. */
+    /** Returns a few distinct fault kinds for a round. Successive rounds cover every kind. */
     private static Set<Integer> kinds(int all, int round, Randomness random) {
         Set<Integer> kinds = new TreeSet<>();
         kinds.add(round % all);
@@ -163,14 +171,14 @@ final class Soak {
         return kinds;
     }
 
-    /** All faults have ended: the registry and all callers must converge within bounds. */
+    /** Checks that the registry and all callers converge in time after the faults have stopped. */
     private void settle(SoakFleet fleet, List<SoakCaller> callers, List<String> after) throws InterruptedException {
         long healed = time.nanoTime();
         for (String service : SoakConfig.SERVICES) {
             boolean held = within(
                     healed, SoakConfig.HEALED, () -> fleet.registered(service).equals(fleet.expected(service)));
             if (!held) {
-                violations.add("the registry does not hold the live instances of " + service + " after " + after + ": "
+                violations.add("the registry does not list the live instances of " + service + " after " + after + ": "
                         + difference(fleet.registered(service), fleet.expected(service)));
             }
         }
@@ -205,21 +213,21 @@ final class Soak {
 
     private void checkThreads() throws InterruptedException {
         if (!within(time.nanoTime(), END, () -> ours().isEmpty())) {
-            violations.add("threads are left after everything was closed: " + ours());
+            violations.add("threads are still running after everything was closed: " + ours());
         }
         ResourceLevel first = first();
         ResourceLevel last = last();
         if (last.hasGrownSince(first)) {
-            violations.add("threads and megabytes of heap have grown from " + first + " to " + last);
+            violations.add("the thread count or heap size has grown from " + first + " to " + last);
         }
     }
 
-    /** Of the first third of the rounds. */
+    /** Returns the minimum resource usage in the first third of the rounds. */
     private ResourceLevel first() {
         return ResourceLevel.lowest(levels.subList(0, (levels.size() + 2) / 3));
     }
 
-    /** Of the last third of the rounds. */
+    /** Returns the minimum resource usage in the last third of the rounds. */
     private ResourceLevel last() {
         return ResourceLevel.lowest(levels.subList(levels.size() * 2 / 3, levels.size()));
     }

@@ -32,10 +32,10 @@ import okhttp3.RequestBody;
 import okhttp3.Response;
 
 /**
- * Calls services at random, and checks each call: it must not go to an instance that the caller knows to be removed,
- * and must not fail while the caller knows a healthy one.
+ * Calls random services and checks each call. A call must not go to an instance that the caller knows to be removed. A
+ * call must not fail while the caller knows a healthy instance.
  *
- * <p><b>Concurrency.</b> One call at a time, on the scheduler's threads. Events arrive on the SDK's threads.
+ * <p><b>Concurrency.</b> Calls run one at a time on the scheduler's threads. Events arrive on the SDK's threads.
  */
 final class SoakCaller implements RollcallListener, AutoCloseable {
     private final String name;
@@ -47,16 +47,18 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
     private final Rollcall rollcall;
     private final OkHttpClient client;
     private final Map<String, Long> removedSince = new ConcurrentHashMap<>();
-    /** The instances that it knew when the present call began. */
+    /** The instances that were known when the current call started. */
     private volatile List<ServiceInstance> knownBefore = List.of();
-    /** Of the present call. */
+    /** The attempts of the current call. */
     private final Queue<String> attempts = new ConcurrentLinkedQueue<>();
 
     private final SoakCounts counts;
 
     /**
-     * @param http2 whether it speaks HTTP/2 to instances, else HTTP/1.1
-     * @param strategy picks the instances
+     * Creates a caller.
+     *
+     * @param http2 whether to use HTTP/2 instead of HTTP/1.1
+     * @param strategy the load-balancing strategy
      */
     SoakCaller(
             String name,
@@ -92,7 +94,7 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
                 : rollcall.httpClient();
     }
 
-    /** Waits until it knows all instances of all services. */
+    /** Waits until this caller has discovered all instances of all services. */
     void awaitAll() {
         SoakConfig.SERVICES.forEach(
                 service -> rollcall.service(service).awaitInstances(SoakConfig.HOSTS, Duration.ofSeconds(20)));
@@ -130,22 +132,25 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
         }
     }
 
-    /** The caller's own exception: it gets that one back, and no instance is to blame. */
+    /**
+     * Checks that an exception from the request body reaches the caller unchanged, and does not count against an
+     * instance.
+     */
     private void callWithBrokenBody(Request request) {
         counts.brokenBodies.increment();
         Request broken = request.newBuilder().put(new BrokenBody()).build();
         try (Response response = client.newCall(broken).execute()) {
-            violations.add(name + ": a body that could not be written was answered with " + response.code());
+            violations.add(name + ": a request with a broken body got status " + response.code());
         } catch (IOException | RuntimeException e) {
             if (!(e instanceof BrokenBody.Failure) && hasInstances(request)) {
-                violations.add(name + ": a body that could not be written failed with " + e);
+                violations.add(name + ": a request with a broken body failed with " + e);
             }
         }
     }
 
     /**
-     * A POST, which must not be processed twice. Its instance may refuse it. It may end in doubt if its connection
-     * ended under it, but then it says so.
+     * Sends a POST, which must not be processed twice. The instance may reject the POST. If the connection breaks, the
+     * exception must state that the POST may have been processed.
      */
     private void order(String service, List<ServiceInstance> known, Request request) {
         counts.orders.increment();
@@ -156,7 +161,7 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
                 .build();
         try (Response response = client.newCall(order).execute()) {
             if (response.code() != SoakConfig.UNAVAILABLE && !response.isSuccessful()) {
-                failed(service, known, "an order was answered with " + response.code());
+                failed(service, known, "an order got status " + response.code());
             }
         } catch (IOException | RuntimeException e) {
             boolean inDoubt = ServiceCallException.find(e).filter(ServiceCallException::mayHaveBeenProcessed).stream()
@@ -171,17 +176,17 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
     }
 
     /**
-     * Asks for a service that has an instance. It may hear that nothing is known of it, but not that there is none.
+     * Looks up a service that has an instance. The lookup may fail, but must not return an empty list.
      *
-     * @param isListed whether the registry has not lost it meanwhile
+     * @param isListed whether the registry still lists the instance
      */
     void needs(String service, BooleanSupplier isListed) {
         try {
             if (rollcall.service(service).instances().isEmpty() && isListed.getAsBoolean()) {
-                violations.add(name + ": " + service + " has an instance, and the first answer is that it has none");
+                violations.add(name + ": " + service + " has an instance, but the first lookup returned an empty list");
             }
         } catch (RegistryException e) {
-            // The registry may be out of reach.
+            // The registry may be unreachable.
         }
     }
 
@@ -190,8 +195,7 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
     }
 
     /**
-     * A body that ends early because its instance crashed fails the call, but violates no invariant: its caller was
-     * already reading.
+     * Reads the response body. If the instance crashes during the body, the call fails but no invariant is violated.
      */
     private void read(String service, List<ServiceInstance> known, Response response) {
         try {
@@ -208,7 +212,10 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
     }
 
     /**
-     * @param known at the start of the call: only instances known from then until its failure could have been called
+     * Checks whether a failed call violates an invariant.
+     *
+     * @param known the instances that were known when the call started. Only instances that stayed known until the
+     *     failure count as available.
      */
     private void failed(String service, List<ServiceInstance> known, String why) {
         counts.failed.increment();
@@ -216,8 +223,8 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
         long healthy =
                 known.stream().filter(still::contains).filter(fleet::isHealthy).count();
         if (healthy > 0) {
-            violations.add(name + ": a call to " + service + " failed, though " + healthy + " of the " + known.size()
-                    + " instances that it knew are healthy: " + why + " after " + attempts);
+            violations.add(name + ": a call to " + service + " failed, although " + healthy + " of the " + known.size()
+                    + " known instances are healthy: " + why + " after " + attempts);
         }
     }
 
@@ -240,7 +247,10 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
         }
     }
 
-    /** An instance that is back may be called at once, and the event that says so may come later than the call. */
+    /**
+     * Returns whether the instance is currently listed. A call may reach a re-registered instance before the change
+     * event arrives.
+     */
     private boolean isListed(ServiceInstance instance) {
         return Stream.of(knownBefore, rollcall.service(instance.service()).instances())
                 .flatMap(List::stream)
@@ -251,7 +261,7 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
         return instance.id() + " " + instance.authority();
     }
 
-    /** The instances of {@code service} that it sees, each with its address. */
+    /** Returns the instances of {@code service} that this caller knows, with their addresses. */
     TreeSet<String> sees(String service) {
         return SoakFleet.seen(rollcall.service(service).instances());
     }

@@ -5,7 +5,7 @@ import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Runs a fleet under faults. */
+/** The {@code soak} command, which runs a fleet under random faults. */
 @Command(
         name = "soak",
         description =
@@ -14,17 +14,17 @@ import picocli.CommandLine.Option;
 public final class SoakCommand extends MeasuringCommand {
     private static final int SECONDS = 60;
 
-    @Option(names = "--minutes", description = "For how many minutes to inject faults. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--minutes", description = "The number of minutes for which to inject faults. Default: ${DEFAULT-VALUE}.")
     private double minutes = 1;
 
-    @Option(names = "--seed", description = "The seed of faults and calls. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--seed", description = "The random seed for faults and calls. Default: ${DEFAULT-VALUE}.")
     private long seed = 1;
 
     @Option(
             names = "--slower",
             description =
-                    "How many times longer heartbeats, limits and faults last: more than 1 if other processes keep"
-                            + " the machine busy. Default: ${DEFAULT-VALUE}.")
+                    "The multiplier for heartbeat intervals, timeouts and fault durations. Use more than 1 on"
+                            + " a busy machine. Default: ${DEFAULT-VALUE}.")
     private int slower = 1;
 
     @Override
@@ -43,7 +43,7 @@ public final class SoakCommand extends MeasuringCommand {
                 .run();
         SoakCounts counts = report.counts();
         out().println(report.violations() + " violations; " + counts.failed + " of " + counts.calls + " calls failed; "
-                + counts.ordersInDoubt + " of " + counts.orders + " POSTs ended in doubt; the fleet converged at most "
+                + counts.ordersInDoubt + " of " + counts.orders + " POSTs had an unknown outcome; the fleet converged at most "
                 + report.settledMillis() + " ms after the faults of a round; threads " + report.threads() + ", heap "
                 + report.heapMegabytes() + " MB");
         end(report);

@@ -3,16 +3,16 @@ package io.rollcall.benchmarks.soak;
 import java.time.Duration;
 import java.util.List;
 
-/** The sizes and durations of the soak: as in production, but ten times faster, or less so on a busy machine. */
+/** The sizes and durations of the soak test. By default, durations are 10 times shorter than in production. */
 final class SoakConfig {
-    /** The system property with how many times longer all durations are. */
+    /** The system property that holds the multiplier for all durations. */
     static final String SLOWER = "rollcall.soak.slower";
 
     static final List<String> SERVICES =
             List.of("user-service", "order-service", "stock-service", "price-service", "mail-service");
     static final int HOSTS = 10;
     static final int CALLERS = 20;
-    /** One caller of so many is behind a relay. */
+    /** One in this many callers uses the relay. */
     static final int IN_SITE = 5;
 
     static final Duration HEARTBEAT = seconds(1);
@@ -24,33 +24,34 @@ final class SoakConfig {
     static final Duration DRAIN_DELAY = millis(300);
     static final Duration CALL_PERIOD = millis(50);
 
-    /** How long hosts keep idle connections, which they then close. */
+    /** The times after which hosts close idle connections. */
     static final List<Duration> KEEP_ALIVE = List.of(millis(200), millis(500), seconds(1), seconds(2), seconds(5));
 
-    /** One call of so many has a body that fails while it is written. */
+    /** One in this many calls has a body that throws an exception. */
     static final int BROKEN_BODIES = 50;
 
-    /** One call of so many is a POST. */
+    /** One in this many calls is a POST. */
     static final int ORDERS = 10;
 
-    /** What a failing host responds with. */
+    /** The status that a failing host returns. */
     static final int UNAVAILABLE = 503;
 
     /**
-     * More than the hosts that may fail at once: four in a round, and one from the round before, whose connections are
-     * still used. With the default of three attempts, a call may fail that meets three of them.
+     * The number of attempts must exceed the number of hosts that can fail simultaneously. Up to four hosts fail in one
+     * round, and connections to a fifth host may still be broken from the previous round.
      */
     static final int ATTEMPTS = 6;
 
-    /** What callers grant an attempt. Only a connection cut in silence takes so long, on a busy machine too. */
+    /** The timeout of an attempt. Only a half-open connection reaches this timeout, even on a busy machine. */
     static final Duration ATTEMPT_TIMEOUT = seconds(2);
 
     /**
-     * From the cut of a connection until nobody can use it any more: it was idle for too long, and its last call late.
+     * The maximum time for which a half-open connection can remain in use, including the idle time and the last call's
+     * timeout.
      */
     static final Duration CUT = seconds(20);
 
-    /** For how long a request may be under way that crosses the end of an idle connection, on a busy machine. */
+    /** The maximum time for which a request can race with the closing of an idle connection, on a busy machine. */
     static final Duration CROSSING = seconds(1);
 
     /** The part of a round in which faults start. */
@@ -59,18 +60,21 @@ final class SoakConfig {
     static final Duration LONGEST_FAULT = seconds(5);
 
     /**
-     * From the end of the last fault until the registry must hold exactly the live instances: a backoff and a
-     * heartbeat.
+     * The time after the last fault until the registry must list exactly the live instances. This time covers one
+     * backoff and one heartbeat.
      */
     static final Duration HEALED = HEARTBEAT.plus(TTL.dividedBy(3)).plus(REQUEST_TIMEOUT.multipliedBy(2));
 
-    /** From then until every caller must see the same: its watch reconnects, or its next fetch is due. */
+    /**
+     * The additional time until every caller must have the registry's list. This time covers a watch reconnect or the
+     * next poll.
+     */
     static final Duration SEEN = DISCOVERY_TTL.plus(LOST_RETAINED).plus(seconds(1));
 
-    /** From a caller's event until its calls must take it into account. */
+    /** The time that a caller may take to apply an event to its calls. */
     static final Duration PROPAGATION = millis(250);
 
-    /** From the return of a module's file until it picks: two readings of the file. */
+    /** The time until a restored WebAssembly module must be in use. This time covers two reads of the file. */
     static final Duration RELOADED = seconds(5);
 
     private SoakConfig() {}

@@ -13,16 +13,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 
-/** The ground truth: which hosts are alive, and which are healthy. Threadsafe. */
+/** Tracks which hosts are actually alive and healthy. This class is thread-safe. */
 final class SoakFleet implements AutoCloseable {
     private final MockRegistry registry;
     private final Orders orders;
     private final TimeSource time;
     private final Map<String, Host> hosts = new ConcurrentHashMap<>();
     private final LongAdder idleClosed = new LongAdder();
-    /** When the connections of hosts were cut, by the hosts' addresses. */
+    /** The time at which each host's connections were broken, keyed by host address. */
     private final Map<String, Long> cutNanos = new ConcurrentHashMap<>();
-    /** When they closed idle ones last. */
+    /** The time at which each host last closed idle connections. */
     private final Map<String, Long> idleClosedNanos = new ConcurrentHashMap<>();
 
     SoakFleet(MockRegistry registry, Orders orders, TimeSource time) {
@@ -35,13 +35,13 @@ final class SoakFleet implements AutoCloseable {
         hosts.put(name, new Host(name, registry.uri(), keepAlive(name), orders));
     }
 
-    /** Servers differ in how long they keep idle connections: each of these by its name. */
+    /** Derives a keep-alive time from the host name, so that hosts have different keep-alive times. */
     private static Duration keepAlive(String name) {
         List<Duration> kept = SoakConfig.KEEP_ALIVE;
         return kept.get(Math.floorMod(name.hashCode(), kept.size()));
     }
 
-    /** Closes connections of callers that were idle for too long. */
+    /** Closes the connections that have exceeded their host's keep-alive time. */
     void closeIdle() {
         for (Host host : living()) {
             int closed = host.closeIdle();
@@ -52,7 +52,7 @@ final class SoakFleet implements AutoCloseable {
         }
     }
 
-    /** How many connections were closed for that so far. */
+    /** Returns the number of idle connections that hosts have closed. */
     long idleClosed() {
         return idleClosed.sum();
     }
@@ -60,33 +60,33 @@ final class SoakFleet implements AutoCloseable {
     Host host(String name) {
         Host host = hosts.get(name);
         if (host == null) {
-            throw new IllegalStateException(name + ": does not live");
+            throw new IllegalStateException(name + ": the host is not running");
         }
         return host;
     }
 
-    /** Removes it from the live hosts; the caller closes it. */
+    /** Removes a host from the live hosts and returns it. The caller must close the host. */
     Host leave(String name) {
         Host host = host(name);
         hosts.remove(name);
         return host;
     }
 
-    /** The host ends without a word. */
+    /** Stops a host without deregistering it. */
     void crash(Host host) {
         cutNanos.put(host.authority(), time.nanoTime());
         host.crash();
     }
 
-    /** The host's connections to callers carry nothing more, and nobody closes them. */
+    /** Makes the host's connections from callers half-open. */
     void strand(Host host) {
         cutNanos.put(host.authority(), time.nanoTime());
         host.strandsCallers();
     }
 
     /**
-     * Whether the connection of {@code order} may have ended under it, at the host with {@code authority}: it was cut,
-     * or closed as idle just then. In the latter case the host has read nothing of the order.
+     * Returns whether the connection to {@code authority} may have broken while {@code order} was in flight. The cause
+     * is either an injected fault, or an idle close before the host read the order.
      */
     boolean wasCut(String order, String authority) {
         return isRecent(cutNanos, authority, SoakConfig.CUT)
@@ -102,7 +102,7 @@ final class SoakFleet implements AutoCloseable {
         return List.copyOf(hosts.values());
     }
 
-    /** Whether a call to {@code instance} would succeed. */
+    /** Returns whether a call to {@code instance} would succeed. */
     boolean isHealthy(ServiceInstance instance) {
         return living().stream()
                 .filter(Host::isHealthy)
@@ -110,7 +110,7 @@ final class SoakFleet implements AutoCloseable {
                         .anyMatch(own -> own.authority().equals(instance.authority())));
     }
 
-    /** The instances of {@code service} that everyone should see. */
+    /** Returns the instances of {@code service} that the registry and all callers should have. */
     TreeSet<String> expected(String service) {
         return seen(living().stream()
                 .flatMap(host -> host.instances().stream())
@@ -118,7 +118,7 @@ final class SoakFleet implements AutoCloseable {
                 .toList());
     }
 
-    /** What the registry has of {@code service}. */
+    /** Returns the instances of {@code service} that the registry lists. */
     Set<String> registered(String service) {
         return registry.instances(service).stream()
                 .map(instance -> line(instance.id(), instance.ip() + ":" + instance.port(), instance.metadata()))

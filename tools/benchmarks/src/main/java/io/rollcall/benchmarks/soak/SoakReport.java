@@ -5,21 +5,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The result of a soak.
+ * The result of a soak test.
  *
- * @param seed the seed of all random choices
- * @param seconds how long it ran
- * @param registrations how many instances there were
- * @param callers how many callers there were
- * @param counts the calls of all callers
- * @param faults how many faults there were
- * @param faultKinds how many of each kind
- * @param idleClosed how many idle connections of callers were closed by hosts
- * @param settledMillis the longest time, after faults had ended, until every caller saw exactly the live instances
- * @param threads the fewest after a round, in the first third of the rounds and in the last
- * @param heapMegabytes the same, after a collection
- * @param violations how many violations of invariants there were
- * @param violated the first hundred of them
+ * @param seed the seed for all random choices
+ * @param seconds the duration of the test
+ * @param registrations the number of instances
+ * @param callers the number of callers
+ * @param counts the call counts of all callers
+ * @param faults the number of injected faults
+ * @param faultKinds the number of faults of each kind
+ * @param idleClosed the number of idle connections that hosts closed
+ * @param settledMillis the longest time from the end of the faults until every caller had exactly the live instances
+ * @param threads the minimum thread count in the first third of the rounds, and in the last third
+ * @param heapMegabytes the minimum heap usage after garbage collection in the same two periods
+ * @param violations the number of invariant violations
+ * @param violated the first 100 violations
  */
 record SoakReport(
         long seed,

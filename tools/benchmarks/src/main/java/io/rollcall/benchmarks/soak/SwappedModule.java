@@ -11,9 +11,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 
-/** A strategy in WebAssembly whose file changes while callers use it. Threadsafe. */
+/** A WebAssembly strategy whose file is replaced while callers use it. This class is thread-safe. */
 final class SwappedModule implements AutoCloseable {
-    /** What is put in its place: some work, and others are refused, or fail at the first pick. */
+    /**
+     * The replacement modules. Some modules work, some are rejected when they load, and some fail on the first pick.
+     */
     static final List<String> OTHERS = List.of(
             "samples/cost",
             "samples/near",
@@ -45,7 +47,7 @@ final class SwappedModule implements AutoCloseable {
         return strategy;
     }
 
-    /** Puts another module in its place, in one step. */
+    /** Atomically replaces the file with another module. */
     void swap(String other) {
         try {
             Path next = file.resolveSibling("next");

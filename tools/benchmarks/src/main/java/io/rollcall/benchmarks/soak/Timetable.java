@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Starts and ends faults at their times. Not threadsafe. */
+/** Starts and stops faults on a schedule. This class is not thread-safe. */
 final class Timetable {
     private record Entry(Duration at, Runnable action) {}
 
     private final List<Entry> entries = new ArrayList<>();
 
-    /** Schedules {@code fault} within the round, for at most the longest duration. */
+    /** Schedules {@code fault} with a random start time within the round, and a random duration. */
     void add(Fault fault, Randomness random) {
         Duration begin = part(SoakConfig.ROUND, random);
         entries.add(new Entry(begin, fault.begin()));
@@ -24,7 +24,7 @@ final class Timetable {
         return Duration.ofNanos((long) (whole.toNanos() * random.unit()));
     }
 
-    /** Returns when all have ended. */
+    /** Runs the schedule and returns when all faults have stopped. */
     void run() throws InterruptedException {
         entries.sort(Comparator.comparing(Entry::at));
         Duration now = Duration.ZERO;

@@ -7,7 +7,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
-/** Violations of invariants, reported at once. Threadsafe. */
+/** Collects invariant violations, and reports each violation immediately. This class is thread-safe. */
 final class Violations {
     private static final int KEPT = 100;
 
@@ -36,7 +36,7 @@ final class Violations {
         return count.sum();
     }
 
-    /** The first hundred. */
+    /** Returns the first 100 violations. */
     List<String> first() {
         return List.copyOf(first);
     }

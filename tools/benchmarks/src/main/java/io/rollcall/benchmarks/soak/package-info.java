@@ -1,4 +1,4 @@
-/** A fleet that runs for minutes under faults of all kinds, and what must hold all the while. */
+/** The soak test, which checks invariants while a fleet runs under random faults. Start with {@code Soak}. */
 @NullMarked
 package io.rollcall.benchmarks.soak;
 

@@ -12,7 +12,7 @@ import java.util.function.IntFunction;
 import org.apache.dubbo.rpc.cluster.loadbalance.RandomLoadBalance;
 import org.apache.dubbo.rpc.cluster.loadbalance.RoundRobinLoadBalance;
 
-/** Every balancer that Rollcall is measured beside: its picks alone, and those for instances under overload. */
+/** Supplies the load balancers of other libraries for the pick benchmarks and the overload experiments. */
 public final class AllPeers implements Peer.Provider, Picker.Provider {
     private static final String ROUND_ROBIN = "choose/round-robin";
     private static final String SMOOTH = "choose/smooth-weighted-round-robin";
@@ -34,7 +34,7 @@ public final class AllPeers implements Peer.Provider, Picker.Provider {
                 quick("grpc/least-request", "choose/least-request", n -> GrpcPeer.of("least_request_experimental", n)),
                 slow("grpc/ring-hash", "choose/maglev", GrpcPeer::ringHash),
                 quick("grpc/round-robin", ROUND_ROBIN, n -> GrpcPeer.of("round_robin", n)),
-                // Without reports of load all weights are equal; the stride is walked all the same.
+                // Without load reports, all weights are equal, but gRPC still runs its stride scheduler.
                 slow("grpc/weighted-round-robin", SMOOTH, n -> GrpcPeer.of("weighted_round_robin", n)),
                 quick("nacos/weighted-random", "choose/weighted-random", NacosPeer::weightedRandom),
                 slow("ribbon/best-available", "choose/least-request", n -> RibbonPeer.of(new BestAvailableRule(), n)),
@@ -55,7 +55,7 @@ public final class AllPeers implements Peer.Provider, Picker.Provider {
         return new Peer.Kind(name, ours, true, over);
     }
 
-    /** For the long form only. */
+    /** Creates an algorithm that a quick run skips. */
     private static Peer.Kind slow(String name, String ours, IntFunction<Peer> over) {
         return new Peer.Kind(name, ours, false, over);
     }

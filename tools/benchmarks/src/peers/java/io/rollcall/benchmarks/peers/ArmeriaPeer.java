@@ -10,7 +10,7 @@ import io.rollcall.benchmarks.pick.Fleet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
-/** Armeria's endpoint groups. */
+/** The adapter for Armeria's endpoint groups. */
 final class ArmeriaPeer {
     private static final ClientRequestContext REQUEST = ClientRequestContext.of(HttpRequest.of(HttpMethod.GET, "/"));
 

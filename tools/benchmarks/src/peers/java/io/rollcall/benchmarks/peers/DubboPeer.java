@@ -10,7 +10,7 @@ import org.apache.dubbo.rpc.Result;
 import org.apache.dubbo.rpc.RpcInvocation;
 import org.apache.dubbo.rpc.cluster.LoadBalance;
 
-/** Dubbo's cluster module. */
+/** The adapter for Dubbo's load balancers. */
 final class DubboPeer {
 
     private DubboPeer() {}
@@ -36,7 +36,7 @@ final class DubboPeer {
 
         @Override
         public Result invoke(Invocation invocation) {
-            throw new UnsupportedOperationException("only picked, never called");
+            throw new UnsupportedOperationException("This invoker is only used for picks and cannot be called");
         }
 
         @Override

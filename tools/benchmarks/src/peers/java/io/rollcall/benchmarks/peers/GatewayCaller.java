@@ -111,13 +111,13 @@ final class GatewayCaller {
         for (int call = 1; call <= SLOW_CALLS; call++) {
             var unused = client.sendAsync(get(host.apply(call), "/hold"), BodyHandlers.discarding());
             if (call % 100 == 0) {
-                Delay.of(Duration.ofMillis(100)); // 1,000 calls a second.
+                Delay.of(Duration.ofMillis(100)); // Start 1,000 calls per second.
             }
         }
         int held = -1;
         for (int now = count(addresses, "/held"); now != held; now = count(addresses, "/held")) {
             held = now;
-            Delay.of(Duration.ofSeconds(12)); // Threads that only connected exit meanwhile.
+            Delay.of(Duration.ofSeconds(12)); // Wait for the threads that only opened connections to exit.
         }
         print(held - before, ManagementFactory.getThreadMXBean().getThreadCount());
     }
@@ -152,12 +152,12 @@ final class GatewayCaller {
 
     /** Prints the milliseconds of CPU time per minute, and the kilobytes of heap per service. */
     private static void idle(Step watch, Step await) throws Exception {
-        watch.run(0); // Loads the classes.
+        watch.run(0); // Load the classes before measuring.
         await.run(0);
         long empty = Heap.used();
         repeat(IDLE_SERVICES - 1, service -> watch.run(service + 1));
         repeat(IDLE_SERVICES - 1, service -> await.run(service + 1));
-        Delay.of(Duration.ofSeconds(70)); // The first periodic check has run by then.
+        Delay.of(Duration.ofSeconds(70)); // The first periodic check has completed by this point.
         long start = cpuNanos();
         Delay.of(Duration.ofMinutes(2));
         double cpuMillis = (cpuNanos() - start) / 1e6 / 2;

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures a caller of many services, next to the JDK's client, Curator and, optionally, another build of Rollcall.
- * Each caller is a process of its own, so that its threads, heap and CPU time can be read.
+ * Compares a Rollcall caller of many services with the JDK's client, Curator and, optionally, another Rollcall build.
+ * Each caller runs in a separate process, so that its threads, heap and CPU time can be measured.
  */
 public final class GatewayExperiment implements PeerExperiment {
     private static final String BESIDE = "other build";
@@ -95,7 +95,7 @@ public final class GatewayExperiment implements PeerExperiment {
     private void idleInZookeeper(List<MeasuredValue> values) throws Exception {
         try (GatewayZookeeper zookeeper = new GatewayZookeeper(GatewayCaller.IDLE_SERVICES)) {
             Results results = compareConcurrently(Scenario.IDLE, Scenario.IDLE_CURATOR, zookeeper.address());
-            results.add(values, 0, "1,000 idle services, CPU time a minute", "ms", "Curator", 0.1);
+            results.add(values, 0, "1,000 idle services, CPU time per minute", "ms", "Curator", 0.1);
             results.add(values, 1, "heap per service", "KB", "Curator", 0.75);
         }
     }
@@ -136,7 +136,7 @@ public final class GatewayExperiment implements PeerExperiment {
                 otherLibraries == null ? List.of() : measure(otherLibraries, rollcall, argument));
     }
 
-    /** Saves time if the callers mostly wait. */
+    /** Runs the callers concurrently, which saves time if they are mostly idle. */
     private Results compareConcurrently(Scenario rollcall, Scenario peer, String argument) throws Exception {
         List<Process> callers = new ArrayList<>();
         try {
@@ -163,7 +163,11 @@ public final class GatewayExperiment implements PeerExperiment {
         }
     }
 
-    /** @param libraries the jars of another build, which take precedence over those of this build */
+    /**
+     * Starts a caller process.
+     *
+     * @param libraries the jars of another build, which take precedence over the jars of this build
+     */
     private static Process start(@Nullable Path libraries, Scenario scenario, String argument) throws IOException {
         List<String> command = new ArrayList<>(ServerProcess.java(GatewayCaller.class, scenario, argument));
         if (libraries != null) {
@@ -179,15 +183,23 @@ public final class GatewayExperiment implements PeerExperiment {
     private static List<Double> readValues(Process caller) throws IOException {
         String line = caller.inputReader().readLine();
         if (line == null) {
-            throw new IOException("The caller exited without a result; it has printed why.");
+            throw new IOException("The caller exited without a result. See its output for the cause.");
         }
         return Arrays.stream(line.split(" ")).map(Double::valueOf).toList();
     }
 
-    /** @param otherBuild empty if there is none */
+    /**
+     * The values that each caller measured.
+     *
+     * @param otherBuild the values of the other build, or an empty list if there is no other build
+     */
     private record Results(List<Double> rollcall, List<Double> peer, List<Double> otherBuild) {
 
-        /** @param maxRatio the target, as a ratio to the other build; null if there is none */
+        /**
+         * Adds one metric to the results.
+         *
+         * @param maxRatio the maximum ratio to the other build, or null if there is no target
+         */
         void add(
                 List<MeasuredValue> values,
                 int index,

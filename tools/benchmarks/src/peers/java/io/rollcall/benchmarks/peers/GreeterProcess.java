@@ -17,7 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 
-/** A gRPC server with four places, as a process that registers itself. It answers with its name. */
+/** A gRPC server process that registers itself, handles four calls concurrently, and responds with its name. */
 final class GreeterProcess {
     static final String SERVICE = "greeter";
     static final MethodDescriptor<String, String> GREET = MethodDescriptor.<String, String>newBuilder(
@@ -30,7 +30,10 @@ final class GreeterProcess {
 
     private GreeterProcess() {}
 
-    /** Serves once the registry has it. Arguments: the registry, its name, and how long a call takes. */
+    /**
+     * Starts and registers the server. The arguments are the registry URL, the server's name and the duration of a
+     * call.
+     */
     public static void main(String[] args) throws Exception {
         Duration work = Duration.parse(args[2]);
         Semaphore places = new Semaphore(PLACES, true);
@@ -52,7 +55,7 @@ final class GreeterProcess {
                         .build())
                 .build()
                 .start();
-        Rollcall rollcall = Rollcall.connect(args[0]); // drains and deregisters when the process is asked to end
+        Rollcall rollcall = Rollcall.connect(args[0]); // Rollcall drains and deregisters the instance when the process shuts down.
         rollcall.register(ServiceInstance.named(SERVICE)
                         .id(args[1])
                         .host("127.0.0.1")

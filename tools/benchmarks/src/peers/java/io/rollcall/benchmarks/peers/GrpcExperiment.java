@@ -39,9 +39,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * gRPC's own policies beside Rollcall's, on channels that Rollcall resolves: one of three servers is slow; servers are
- * killed, drained and added; and the cost of a pick. The registry is one in this process, or that of the variable
- * {@code ROLLCALL_REGISTRY}.
+ * Compares gRPC's built-in load-balancing policies with Rollcall's policy, on channels that Rollcall resolves. The
+ * experiment measures the share of a slow server, failures while servers change, and the cost of a pick. It uses an
+ * in-process registry unless the environment variable {@code ROLLCALL_REGISTRY} is set.
  */
 public final class GrpcExperiment implements PeerExperiment, RollcallListener {
     private static final List<String> POLICIES =
@@ -58,11 +58,11 @@ public final class GrpcExperiment implements PeerExperiment, RollcallListener {
     private static final int PICKING_ROUNDS = 8;
 
     private final TimeSource time = TimeSource.system();
-    /** When each server got its first call. */
+    /** The time at which each server received its first call. */
     private final Map<String, Long> first = new ConcurrentHashMap<>();
     private final List<ServerProcess> servers = new CopyOnWriteArrayList<>();
 
-    /** Created by its command. */
+    /** Creates the experiment. */
     public GrpcExperiment() {}
 
     @Override
@@ -85,12 +85,12 @@ public final class GrpcExperiment implements PeerExperiment, RollcallListener {
                 rollcall.service(GreeterProcess.SERVICE).awaitInstances(3, Duration.ofSeconds(20));
                 values.addAll(slowServer(rollcall, progress));
                 values.addAll(faults(rollcall, registry));
-            } finally { // while there is a registry to leave
+            } finally { // Stop the servers while the registry is still running, so that they can deregister.
                 servers.forEach(server -> server.process().destroy());
                 servers.forEach(server -> server.process().onExit().join());
             }
         }
-        progress.accept("grpc: calls are measured, picks follow");
+        progress.accept("grpc: calls measured, measuring picks");
         values.addAll(picks());
         return values;
     }
@@ -128,13 +128,13 @@ public final class GrpcExperiment implements PeerExperiment, RollcallListener {
         return ClientCalls.blockingUnaryCall(channel, GreeterProcess.GREET, CallOptions.DEFAULT, "hello");
     }
 
-    /** What the callers of one policy saw. */
+    /** The results of the calls with one policy. */
     private record Seen(Map<String, Integer> answered, Samples took) {
         Seen() {
             this(new ConcurrentHashMap<>(), new Samples());
         }
 
-        /** The slow server's calls beside those of another one. */
+        /** Returns the slow server's call count relative to a normal server. */
         double share() {
             int all = answered.values().stream().mapToInt(Integer::intValue).sum();
             int slow = answered.getOrDefault("slow", 0);
@@ -146,7 +146,7 @@ public final class GrpcExperiment implements PeerExperiment, RollcallListener {
         Map<String, Seen> seen = new LinkedHashMap<>();
         for (int round = 0; round <= ROUNDS; round++) {
             for (String policy : POLICIES) {
-                Seen one = round == 0 ? new Seen() : seen.computeIfAbsent(policy, any -> new Seen()); // 0: warms up
+                Seen one = round == 0 ? new Seen() : seen.computeIfAbsent(policy, any -> new Seen()); // Round 0 is the warm-up.
                 ManagedChannel channel = channel(rollcall, policy);
                 AtomicInteger left = new AtomicInteger(round == 0 ? CALLS / 4 : CALLS);
                 Workers.run(CALLERS, worker -> {
@@ -173,7 +173,7 @@ public final class GrpcExperiment implements PeerExperiment, RollcallListener {
         return values;
     }
 
-    /** About 200 calls a second, while one server is killed, one drained and one added. */
+    /** Makes about 200 calls per second while one server is killed, one is drained and one is added. */
     private List<MeasuredValue> faults(Rollcall rollcall, String registry) throws Exception {
         AtomicInteger calls = new AtomicInteger();
         AtomicInteger failed = new AtomicInteger();
@@ -203,9 +203,9 @@ public final class GrpcExperiment implements PeerExperiment, RollcallListener {
         channel.shutdownNow();
         double wait = (first.getOrDefault("added", time.nanoTime()) - added.get()) / 1e9;
         return List.of(
-                reported("calls while one is killed, drained and added", calls.get(), ""),
-                atMost(0, "those that failed", failed.get(), ""),
-                atMost(1, "until the new one is called", Math.max(0, wait), "s"));
+                reported("calls while servers are killed, drained and added", calls.get(), ""),
+                atMost(0, "failed calls", failed.get(), ""),
+                atMost(1, "time until the new server is called", Math.max(0, wait), "s"));
     }
 
     private static List<MeasuredValue> picks() {
@@ -222,12 +222,12 @@ public final class GrpcExperiment implements PeerExperiment, RollcallListener {
                 ours = better(ours, spent(own));
             }
             return List.of(
-                    reported("a pick, beside least_request_experimental", (double) ours.cpuNanos() / PICKS, "ns")
+                    reported("time per pick, vs. least_request_experimental", (double) ours.cpuNanos() / PICKS, "ns")
                             .over((double) least.cpuNanos() / PICKS)
                             .atMost(1.5),
                     atMost(
                             (double) (least.bytes() / PICKS),
-                            "its garbage, beside the same",
+                            "allocation per pick, vs. least_request_experimental",
                             (double) (ours.bytes() / PICKS),
                             "B"));
         }

@@ -48,13 +48,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** gRPC's balancers, over subchannels that are ready without a connection. */
+/** The adapter for gRPC's load balancers. It uses fake subchannels that are ready without a connection. */
 final class GrpcPeer {
     private static final int HASHES = 1_024;
 
     private GrpcPeer() {}
 
-    /** Its hash of a request comes ready-made, as xDS hands it over. */
+    /** Creates the ring hash policy. Each request has a precomputed hash, as it would with xDS. */
     static Peer ringHash(int n) {
         Channel channel = channel("ring_hash_experimental", n);
         CallOptions.Key<Long> hash = hashKey();
@@ -62,14 +62,14 @@ final class GrpcPeer {
         List<LoadBalancer.PickSubchannelArgs> requests = IntStream.range(0, HASHES)
                 .mapToObj(i -> args(CallOptions.DEFAULT.withOption(hash, random.nextLong())))
                 .toList();
-        // It connects a subchannel when the first request falls to it, and has another picker after that.
+        // The policy connects each subchannel on its first request, and then publishes a new picker.
         requests.forEach(request -> channel.newest().pickSubchannel(request));
         SubchannelPicker picker = channel.ready();
         AtomicInteger next = new AtomicInteger();
         return () -> picker.pickSubchannel(requests.get(next.getAndIncrement() & HASHES - 1));
     }
 
-    /** gRPC keeps it to itself. */
+    /** Returns the call option for the request hash, which is not public in gRPC. */
     @SuppressWarnings("unchecked")
     private static CallOptions.Key<Long> hashKey() {
         try {
@@ -77,7 +77,7 @@ final class GrpcPeer {
             key.setAccessible(true);
             return (CallOptions.Key<Long>) key.get(null);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("grpc: this version has another key for the request's hash", e);
+            throw new IllegalStateException("grpc: cannot find the request hash key in this gRPC version", e);
         }
     }
 
@@ -87,7 +87,7 @@ final class GrpcPeer {
         return () -> picker.pickSubchannel(args);
     }
 
-    /** Rollcall's own policy in the same place, for a channel to {@link Fleet#SERVICE}. */
+    /** Creates Rollcall's gRPC policy for a channel to {@link Fleet#SERVICE}. */
     static Peer rollcall(Rollcall rollcall) {
         Channel channel = new Channel(RollcallGrpc.POLICY);
         NameResolver.Args args = NameResolver.Args.newBuilder()
@@ -119,7 +119,7 @@ final class GrpcPeer {
                     @Override
                     public <Q, R> ClientCall<Q, R> interceptCall(
                             MethodDescriptor<Q, R> method, CallOptions ofCall, io.grpc.Channel next) {
-                        options.set(ofCall); // with what Rollcall puts into them for its picker
+                        options.set(ofCall); // Capture the call options that Rollcall adds for its picker.
                         return next.newCall(method, ofCall);
                     }
                 });
@@ -141,7 +141,7 @@ final class GrpcPeer {
         }
     }
 
-    /** Its weighted round robin for real calls, whose servers report their load. */
+    /** Creates gRPC's weighted round robin for real calls to servers that report their load. */
     static Picker weightedRoundRobin() {
         Channel channel = new Channel("weighted_round_robin");
         LoadBalancer.PickSubchannelArgs args = args(CallOptions.DEFAULT);
@@ -160,7 +160,7 @@ final class GrpcPeer {
         };
     }
 
-    /** A pick that is told of the load as by a call: in its trailers. */
+    /** A pick that passes load reports to gRPC in the call's trailers. */
     private record Reporting(LoadBalancer.PickResult result) implements Picker.Picked {
         private static final Metadata.Key<byte[]> TRAILER =
                 Metadata.Key.of("endpoint-load-metrics-bin", Metadata.BINARY_BYTE_MARSHALLER);
@@ -210,7 +210,7 @@ final class GrpcPeer {
         return channel;
     }
 
-    /** A channel that makes subchannels ready as soon as they are requested to connect. */
+    /** A fake channel whose subchannels become ready as soon as a connection is requested. */
     private static final class Channel extends LoadBalancer.Helper {
         private final SynchronizationContext sync = new SynchronizationContext((thread, failure) -> {
             throw new IllegalStateException(failure);

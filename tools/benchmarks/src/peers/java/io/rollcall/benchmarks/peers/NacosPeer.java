@@ -7,7 +7,7 @@ import io.rollcall.benchmarks.pick.Fleet;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The choice that nacos-client makes in selectOneHealthyInstance. */
+/** The adapter for the algorithm that nacos-client uses in {@code selectOneHealthyInstance}. */
 final class NacosPeer {
     private NacosPeer() {}
 

@@ -7,11 +7,11 @@ import io.rollcall.benchmarks.pick.Fleet;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Ribbon, in maintenance since 2018 and still in use. */
+/** The adapter for Ribbon, which has been in maintenance mode since 2018 but is still in use. */
 final class RibbonPeer {
     private RibbonPeer() {}
 
-    /** Each server has its own response time, by which a rule may weigh. */
+    /** Creates a load balancer whose servers have different response times, which a rule may use as weights. */
     static Peer of(IRule rule, int n) {
         BaseLoadBalancer balancer = new BaseLoadBalancer();
         List<Server> servers = new ArrayList<>();
@@ -26,7 +26,7 @@ final class RibbonPeer {
         for (int i = 0; i < n; i++) {
             balancer.getLoadBalancerStats().getSingleServerStat(servers.get(i)).noteResponseTime(1.0 + i % 10);
         }
-        // Last, since a rule may look at the figures when it is set.
+        // Set the rule last, because a rule may read the statistics immediately.
         balancer.setRule(rule);
         return () -> rule.choose(null);
     }

@@ -29,7 +29,10 @@ import org.springframework.cloud.loadbalancer.core.ZonePreferenceServiceInstance
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Spring Cloud LoadBalancer, used as its blocking client uses it: it blocks on the Mono of the choice. */
+/**
+ * The adapter for Spring Cloud LoadBalancer. Like Spring's blocking client, the adapter blocks on the {@code Mono} of
+ * each pick.
+ */
 final class SpringPeer {
     private static final String HINT = "zone-1";
 
@@ -63,12 +66,12 @@ final class SpringPeer {
         return () -> Objects.requireNonNull(Mono.from(balancer.choose(request)).block());
     }
 
-    /** Its round robin, for real calls. */
+    /** Creates Spring's round robin for real calls. */
     static Picker roundRobin() {
         return picker(Map.of(), supplier -> supplier);
     }
 
-    /** The same among the instances of {@code zone}, if there are any. */
+    /** Creates Spring's round robin with a preference for the instances in {@code zone}. */
     static Picker inZone(String zone, Map<Integer, String> zones) {
         return picker(
                 zones,
@@ -132,7 +135,7 @@ final class SpringPeer {
         }
     }
 
-    /** Default properties, and no beans. */
+    /** A factory with default properties and no beans. */
     private static final class Properties implements ReactiveLoadBalancer.Factory<ServiceInstance> {
         private final LoadBalancerProperties properties = new LoadBalancerProperties();
 

@@ -13,18 +13,16 @@ import io.smallrye.stork.loadbalancer.random.RandomLoadBalancerProvider;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/**
- * SmallRye Stork. Where it counts calls, the whole call is measured, because the pick alone would leave it in flight.
- */
+/** The adapter for SmallRye Stork. If a strategy counts calls in flight, each pick also completes its call. */
 final class StorkPeer {
     private StorkPeer() {}
 
-    @SuppressWarnings("NullAway") // the discovery is not used
+    @SuppressWarnings("NullAway") // The provider does not use the service discovery.
     static Peer random(int n) {
         return pick(new RandomLoadBalancerProvider().createLoadBalancer(new RandomConfiguration(), null), n);
     }
 
-    @SuppressWarnings("NullAway") // the discovery is not used
+    @SuppressWarnings("NullAway") // The provider does not use the service discovery.
     static Peer powerOfTwoChoices(int n) {
         return call(
                 new PowerOfTwoChoicesLoadBalancerProvider()
@@ -41,7 +39,7 @@ final class StorkPeer {
         return () -> balancer.selectServiceInstance(instances);
     }
 
-    @SuppressWarnings("NullAway") // Stork reports a success as null
+    @SuppressWarnings("NullAway") // Stork represents success as a null failure.
     private static Peer call(LoadBalancer balancer, int n) {
         List<ServiceInstance> instances = instances(n);
         return () -> {

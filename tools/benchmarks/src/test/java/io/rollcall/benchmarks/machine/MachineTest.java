@@ -18,6 +18,6 @@ class MachineTest {
         CpuTime before = new CpuTime(1_000, 500, 10, 100);
 
         assertThat(new CpuTime(1_200, 650, 20, 190).since(before))
-                .isEqualTo("of the processors' time 5.0 % was stolen by the hypervisor, 30 % went to other processes");
+                .isEqualTo("5.0% of the CPU time was stolen by the hypervisor, 30% went to other processes");
     }
 }

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A client with a balancer of its own, as a process with the SDK has. Confined to the simulation's thread. */
+/** A simulated client with its own load balancer. Only the simulation thread may use this class. */
 final class Client {
     private final Cluster cluster;
     private final @Nullable String zone;
@@ -34,7 +34,7 @@ final class Client {
         return balancer;
     }
 
-    /** Chooses a server for a call; empty if there is none. */
+    /** Selects a server for a call, or returns empty if no server is available. */
     Optional<Selection> begin(RequestContext request) {
         try {
             Selection selection = balancer.select(request);
@@ -55,7 +55,7 @@ final class Client {
         call.complete(outcome);
     }
 
-    /** The same call on another server, if there is one and the budget of retries allows it. */
+    /** Selects another server for a retry, or returns empty if no server or retry budget is left. */
     Optional<Selection> retry(Selection call, Outcome outcome) {
         return !call.isFailingEverywhere() && balancer.retryBudget().acquire(outcome == Outcome.OVERLOADED)
                 ? call.next()

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** Servers and the clients that call them. Confined to one thread. */
+/** A set of simulated servers and clients. This class is not thread-safe. */
 public final class Cluster {
-    /** The strategy of the oracle: join the shortest queue. */
+    /** The name of the {@link Oracle} strategy, which picks the server with the shortest queue. */
     public static final String ORACLE = "oracle";
 
     static final String SERVICE = "service";
@@ -22,7 +22,7 @@ public final class Cluster {
     private final Timeline crossing = new Timeline();
     private boolean reportsLoad;
 
-    /** An empty cluster; {@code seed} determines all random choices. */
+    /** Creates an empty cluster. The seed determines all random choices. */
     public Cluster(long seed) {
         this.simulation = new Simulation(seed);
     }
@@ -31,7 +31,7 @@ public final class Cluster {
         return simulation;
     }
 
-    /** All servers, in the order in which they were added. */
+    /** Returns all servers in the order in which they were added. */
     public List<Server> servers() {
         return servers;
     }
@@ -40,17 +40,17 @@ public final class Cluster {
         return clients;
     }
 
-    /** What clients have ejected. */
+    /** Returns the ejections by all clients. */
     public Ejections ejections() {
         return ejections;
     }
 
-    /** Calls that began in each second and went to another zone than their client's. */
+    /** Returns the number of cross-zone calls that started in each second. */
     public Timeline crossing() {
         return crossing;
     }
 
-    /** Adds {@code count} servers with so many workers each. */
+    /** Adds {@code count} servers that each have the given number of workers. */
     public Cluster servers(int count, int workers, ServiceTime serviceTime) {
         for (int i = 0; i < count; i++) {
             server(workers, serviceTime, instance -> instance);
@@ -58,7 +58,7 @@ public final class Cluster {
         return this;
     }
 
-    /** Adds a server, registered as {@code described}. */
+    /** Adds a server, and customizes its registration with {@code described}. */
     public Server server(int workers, ServiceTime serviceTime, UnaryOperator<ServiceInstance.Builder> described) {
         int index = servers.size();
         ServiceInstance.Builder instance =
@@ -68,7 +68,7 @@ public final class Cluster {
         return server;
     }
 
-    /** Adds clients that balance by {@code strategy} with an otherwise default policy, or the oracle. */
+    /** Adds clients that use the default policy with the given strategy, which may be {@link #ORACLE}. */
     public Cluster clients(int count, String strategy) {
         if (strategy.equals(ORACLE)) {
             return clients(
@@ -80,7 +80,7 @@ public final class Cluster {
         return clients(count, () -> policy(strategy).build());
     }
 
-    /** Adds clients, each with a policy of its own, because strategies keep state. */
+    /** Adds clients. Each client gets a separate policy, because strategies are stateful. */
     public Cluster clients(int count, Supplier<ServicePolicy> policy) {
         for (int i = 0; i < count; i++) {
             client(policy.get());
@@ -94,7 +94,7 @@ public final class Cluster {
         clients.add(client);
     }
 
-    /** Tells every client of the fleet that it belongs to. */
+    /** Gives each client the list of all callers. */
     public void callers(List<ServiceInstance> fleet) {
         clients.forEach(client -> client.balancer().setCallers(fleet));
     }
@@ -103,14 +103,14 @@ public final class Cluster {
         return ServicePolicy.builder().strategy(strategy);
     }
 
-    /** Publishes these servers, and no others, to every client. */
+    /** Replaces every client's instance list with the given servers. */
     public void announce(List<Server> registered) {
         List<ServiceInstance> instances =
                 registered.stream().map(Server::instance).toList();
         clients.forEach(client -> client.balancer().update(instances));
     }
 
-    /** Lets servers report their requests in flight with each response. */
+    /** Makes servers report their number of requests in flight with each response. */
     public Cluster reportingLoad() {
         reportsLoad = true;
         return this;
@@ -124,7 +124,7 @@ public final class Cluster {
         return servers.get(instance.port() - 1);
     }
 
-    /** Calls at {@code perSecond} for {@code length}, at random times, by clients at random. */
+    /** Creates traffic with the given rate and duration. Each call starts at a random time on a random client. */
     public Traffic traffic(double perSecond, Duration length) {
         return new Traffic(this, perSecond, length);
     }

@@ -5,7 +5,7 @@ import io.rollcall.loadbalancer.event.LoadBalancerListener;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The servers that clients ejected. Confined to the simulation's thread. */
+/** Records the servers that clients eject. Only the simulation thread may use this class. */
 public final class Ejections implements LoadBalancerListener {
     private final List<String> ids = new ArrayList<>();
 
@@ -14,7 +14,7 @@ public final class Ejections implements LoadBalancerListener {
         ids.add(event.instance().id());
     }
 
-    /** How often a server other than {@code failing} was ejected. */
+    /** Returns the number of ejections of servers that are not in {@code failing}. */
     public long ofOthersThan(List<Server> failing) {
         List<String> expected =
                 failing.stream().map(server -> server.instance().id()).toList();

@@ -7,8 +7,8 @@ import io.rollcall.loadbalancer.strategy.Strategy;
 import java.util.SplittableRandom;
 
 /**
- * Joins the shortest queue, as no real client can: it sees every server's queue at the moment of the call. Its result
- * is the best that balancing by load alone can reach.
+ * An idealized strategy that picks the server with the shortest queue. No real client can see every queue, so this
+ * strategy gives an upper bound for balancing by load.
  */
 record Oracle(Cluster cluster, SplittableRandom random) implements Strategy {
 

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Measurements of the calls: latencies, failures, calls per server. Calls of the warm-up do not count. */
+/** Records the latencies, failures and per-server counts of calls. Warm-up calls are excluded. */
 public final class Recording {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -55,27 +55,27 @@ public final class Recording {
         return latencies.count();
     }
 
-    /** Requests sent in each second, retries included, the warm-up too. */
+    /** Returns the number of requests in each second, including retries and warm-up calls. */
     public Timeline attempted() {
         return attempted;
     }
 
-    /** Calls that began in each second. */
+    /** Returns the number of calls that started in each second. */
     public Timeline began() {
         return began;
     }
 
-    /** Calls that failed in each second. */
+    /** Returns the number of calls that failed in each second. */
     public Timeline failed() {
         return failed;
     }
 
-    /** Calls that began in each second and succeeded within another one. */
+    /** Returns the number of calls that started in each second and succeeded within 1 s. */
     public Timeline prompt() {
         return prompt;
     }
 
-    /** Failed calls as a share of all. */
+    /** Returns the fraction of calls that failed. */
     public double failureShare() {
         return (double) failures / calls();
     }
@@ -88,14 +88,17 @@ public final class Recording {
         return latencies.millis(share);
     }
 
-    /** The percentile of the successful calls that began between two whole seconds. */
+    /**
+     * Returns a latency percentile of the successful calls that started between {@code from} and {@code to}. Both times
+     * must be whole seconds.
+     */
     public double percentileMillis(double share, Duration from, Duration to) {
         Samples all = new Samples();
         latenciesBySecond.subList((int) from.toSeconds(), (int) to.toSeconds()).forEach(all::add);
         return all.millis(share);
     }
 
-    /** The share of calls with a response within {@code limit}. */
+    /** Returns the fraction of calls that got a response within {@code limit}. */
     public double shareWithin(Duration limit) {
         return latencies.shareWithin(limit);
     }

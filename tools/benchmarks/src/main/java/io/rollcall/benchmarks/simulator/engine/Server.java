@@ -10,16 +10,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A server with workers and one queue, first come, first served. Confined to the simulation's thread. */
+/** A simulated server with a pool of workers and a FIFO queue. Only the simulation thread may use this class. */
 public final class Server {
-    /** As many workers as there are requests: a server that only waits. */
+    /** The worker count for a server that never queues requests. */
     public static final int UNLIMITED = Integer.MAX_VALUE;
 
-    /** A packet there and one back. */
+    /** A refused connection takes one network round trip. */
     private static final long REFUSAL_NANOS = 200_000;
-    /** A response such as 429. */
+    /** The time to reject a request, for example with status 429. */
     private static final long OVERLOADED_NANOS = 1_000_000;
-    /** As in production. */
+    /** The initial concurrency limit, which matches the default in production. */
     private static final int INITIAL_LIMIT = 20;
 
     private final Simulation simulation;
@@ -45,38 +45,38 @@ public final class Server {
         this.failureTime = serviceTime;
     }
 
-    /** As it is registered. */
+    /** Returns the registered instance of this server. */
     public ServiceInstance instance() {
         return instance;
     }
 
-    /** Changes how long requests take from now on. */
+    /** Sets the service time for subsequent requests. */
     public void serviceTime(ServiceTime serviceTime) {
         this.serviceTime = serviceTime;
     }
 
-    /** Lets this share of requests fail from now on, each after {@code failureTime}. */
+    /** Makes the given fraction of subsequent requests fail after {@code failureTime}. */
     public void fail(double share, ServiceTime failureTime) {
         fail(() -> share > 0 && random.nextDouble() < share, failureTime);
     }
 
-    /** Lets those requests fail from now on for which {@code fails} is true, each after {@code failureTime}. */
+    /** Makes a request fail after {@code failureTime} whenever {@code fails} returns true. */
     public void fail(BooleanSupplier fails, ServiceTime failureTime) {
         this.fails = fails;
         this.failureTime = failureTime;
     }
 
-    /** Lets it refuse those requests from now on for which {@code refuses} is true, as a full server does. */
+    /** Makes the server reject a request as overloaded whenever {@code refuses} returns true. */
     public void refuse(BooleanSupplier refuses) {
         this.refuses = refuses;
     }
 
-    /** Lets it find its own limit and refuse what exceeds it, as servers with Rollcall's starter do. */
+    /** Enables adaptive load shedding, as in a server that uses Rollcall's starter. */
     public void shed() {
         shedder = new LoadShedder(INITIAL_LIMIT, simulation);
     }
 
-    /** Whether it accepts connections from now on. While it does not, they are refused at once. */
+    /** Sets whether the server accepts connections. A server that is not listening refuses connections immediately. */
     public void listen(boolean listening) {
         this.listening = listening;
     }
@@ -85,17 +85,17 @@ public final class Server {
         return listening;
     }
 
-    /** Requests that wait or are worked on. */
+    /** Returns the number of requests that are queued or in progress. */
     public int load() {
         return queue.size() + busy;
     }
 
-    /** Requests that came in, in each second. */
+    /** Returns the number of requests that arrived in each second. */
     public Timeline received() {
         return received;
     }
 
-    /** Accepts a request, unless its connection is refused; {@code response} is called once. */
+    /** Handles a request, and passes its outcome to {@code response} exactly once. */
     public void handle(Consumer<Outcome> response) {
         if (!listening) {
             simulation.after(REFUSAL_NANOS, () -> response.accept(Outcome.CONNECTION_REFUSED));
@@ -122,7 +122,7 @@ public final class Server {
         simulation.after((request.fails ? failureTime : serviceTime).nanos(random), request);
     }
 
-    /** Waits or is worked on; runs when that ends. */
+    /** A request that is queued or in progress. The simulation calls {@code run} when the request completes. */
     private final class Request implements Runnable {
         private final Consumer<Outcome> response;
         private final LoadShedder.Admitted admitted;

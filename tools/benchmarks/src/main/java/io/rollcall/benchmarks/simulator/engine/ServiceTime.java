@@ -3,27 +3,30 @@ package io.rollcall.benchmarks.simulator.engine;
 import java.time.Duration;
 import java.util.SplittableRandom;
 
-/** How long a server works on one request. */
+/** The distribution of the time that a server needs to process one request. */
 public interface ServiceTime {
 
-    /** The next one, in nanoseconds. */
+    /** Returns a random service time in nanoseconds. */
     long nanos(SplittableRandom random);
 
-    /** Log-normal, of this mean, as most real services are: few are much faster, some are much slower. */
+    /**
+     * Returns a log-normal distribution with the given mean. Like most real services, this distribution has a long
+     * tail.
+     */
     static ServiceTime logNormal(Duration mean, double sigma) {
         double shift = -sigma * sigma / 2;
         double nanos = mean.toNanos();
         return random -> (long) (nanos * Math.exp(shift + sigma * random.nextGaussian()));
     }
 
-    /** Uniform around {@code mean}, at most {@code spread} away from it. */
+    /** Returns a uniform distribution from {@code mean - spread} to {@code mean + spread}. */
     static ServiceTime around(Duration mean, Duration spread) {
         long from = mean.minus(spread).toNanos();
         long range = 2 * spread.toNanos() + 1;
         return random -> from + random.nextLong(range);
     }
 
-    /** The same, slower by {@code factor}. */
+    /** Returns a distribution whose times are multiplied by {@code factor}. */
     default ServiceTime times(double factor) {
         return random -> (long) (nanos(random) * factor);
     }

@@ -7,20 +7,20 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 
 /**
- * Virtual time and what happens on it. Events at the same time happen in the order in which they were scheduled, and
- * one seed determines all random choices, so that a simulation is reproducible. Confined to one thread.
+ * A discrete-event simulation with a virtual clock. Simultaneous events run in the order in which they were scheduled.
+ * The seed determines all random choices, so runs are reproducible. This class is not thread-safe.
  */
 public final class Simulation implements TimeSource {
     private final long seed;
     private final Agenda agenda = new Agenda();
     private long streams;
 
-    /** A world at time 0. */
+    /** Creates a simulation whose clock starts at 0. */
     public Simulation(long seed) {
         this.seed = seed;
     }
 
-    /** Nanoseconds since the start. */
+    /** Returns the virtual time in nanoseconds since the start. */
     @Override
     public long nanoTime() {
         return agenda.now();
@@ -31,27 +31,27 @@ public final class Simulation implements TimeSource {
         return agenda.now() / 1_000_000;
     }
 
-    /** Schedules {@code action} for {@code delayNanos} from now; a negative delay counts as 0. */
+    /** Schedules {@code action} to run after {@code delayNanos}. A negative delay is treated as 0. */
     public void after(long delayNanos, Runnable action) {
         agenda.add(delayNanos, action);
     }
 
-    /** Schedules {@code action} for {@code time} after the start. */
+    /** Schedules {@code action} to run at {@code time}, measured from the start of the simulation. */
     public void at(Duration time, Runnable action) {
         after(time.toNanos() - agenda.now(), action);
     }
 
-    /** Runs all events, those that they schedule included. */
+    /** Runs events until no scheduled event remains. */
     public void run() {
         agenda.pass(Long.MAX_VALUE - agenda.now());
     }
 
-    /** A generator of its own for each call, in the order of the calls. */
+    /** Returns a new random generator that is derived from the seed. */
     public SplittableRandom random() {
         return new SplittableRandom(nextStream());
     }
 
-    /** The same, as the balancers take it. */
+    /** Returns a new source of randomness for a load balancer. */
     public Randomness randomness() {
         return Randomness.seeded(nextStream());
     }

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Counts per second. Confined to one thread. */
+/** A counter for each second of a simulation. This class is not thread-safe. */
 public final class Timeline {
     private static final long SECOND = 1_000_000_000;
 
@@ -21,7 +21,7 @@ public final class Timeline {
         counts[index]++;
     }
 
-    /** The count of the second that begins {@code index} seconds after the start. */
+    /** Returns the count for the second with the given index. */
     public long at(int index) {
         return index < length ? counts[index] : 0;
     }
@@ -30,7 +30,7 @@ public final class Timeline {
         return Arrays.stream(counts).sum();
     }
 
-    /** The sum of the seconds from {@code from} (inclusive) to {@code to} (exclusive). */
+    /** Returns the sum of the counts from {@code from} (inclusive) to {@code to} (exclusive). */
     public long between(Duration from, Duration to) {
         long sum = 0;
         for (int i = (int) from.toSeconds(); i < Math.min(length, to.toSeconds()); i++) {
@@ -39,7 +39,7 @@ public final class Timeline {
         return sum;
     }
 
-    /** This one's count as a share of {@code whole}'s, for each of {@code whole}'s seconds. */
+    /** Returns this timeline's count divided by the count of {@code whole}, for each second of {@code whole}. */
     public List<Double> shareOf(Timeline whole) {
         List<Double> shares = new ArrayList<>();
         for (int i = 0; i < whole.length; i++) {

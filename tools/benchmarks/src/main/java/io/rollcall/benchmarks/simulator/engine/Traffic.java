@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** Calls as a Poisson process: the load does not wait for responses, as with many users. Confined to one thread. */
+/** Generates calls as a Poisson process. New calls do not wait for earlier responses. This class is not thread-safe. */
 public final class Traffic {
     private static final long TICK_NANOS = Duration.ofMillis(250).toNanos();
     private static final RequestContext[] USERS = IntStream.range(0, 10_000)
@@ -33,26 +33,26 @@ public final class Traffic {
         this.untilNanos = length.toNanos();
     }
 
-    /** Calls that start earlier are made and not recorded. Default: none. */
+    /** Sets the initial period in which calls are not recorded. By default, all calls are recorded. */
     public Traffic warmup(Duration warmup) {
         this.warmup = warmup;
         return this;
     }
 
-    /** Tries a failed call again, up to this many attempts and as the client's budget allows. Default: 1. */
+    /** Sets the maximum number of attempts per call, subject to the client's retry budget. The default is 1. */
     public Traffic attempts(int attempts) {
         this.attempts = attempts;
         return this;
     }
 
-    /** Makes so many times as many calls between the two. */
+    /** Multiplies the call rate by {@code more} between {@code from} and {@code to}. */
     public Traffic times(double more, Duration from, Duration to) {
         simulation.at(from, () -> factor = more);
         simulation.at(to, () -> factor = 1);
         return this;
     }
 
-    /** Runs until the last call has ended. */
+    /** Runs the simulation until the last call completes. */
     public Recording run() {
         Recording recording = new Recording(warmup);
         tick();
@@ -68,7 +68,7 @@ public final class Traffic {
         }
     }
 
-    /** Each call schedules the next one. */
+    /** Starts a call and schedules the next call. */
     private final class Arrivals implements Runnable {
         private final Recording recording;
 
@@ -93,7 +93,7 @@ public final class Traffic {
         }
     }
 
-    /** One call on its way, over all its attempts. */
+    /** A call in flight, including its retries. */
     private final class Trip implements Consumer<Outcome> {
         private final Recording recording;
         private final long start = simulation.nanoTime();
@@ -116,7 +116,7 @@ public final class Traffic {
             cluster.serverOf(call.get().instance()).handle(this);
         }
 
-        /** Called with each response. */
+        /** Handles the outcome of one attempt. */
         @Override
         public void accept(Outcome outcome) {
             Selection ended = call.orElseThrow();

@@ -1,4 +1,4 @@
-/** The simulated world: time, servers with queues, clients that balance, traffic, and what is recorded of it. */
+/** The simulation engine, with virtual time, servers, clients and traffic. Start with {@code Cluster}. */
 @NullMarked
 package io.rollcall.benchmarks.simulator.engine;
 

@@ -2,7 +2,7 @@ package io.rollcall.benchmarks.simulator.matrix;
 
 import java.util.function.Predicate;
 
-/** What goes wrong in a fleet. The affected servers are the first ones. */
+/** A fault that changes how servers respond. The affected servers have the lowest indexes. */
 @FunctionalInterface
 interface Fault {
     Fault NONE = (request, response) -> {};
@@ -11,14 +11,16 @@ interface Fault {
     void apply(Request request, Response response);
 
     /**
-     * @param seconds the time since the fault began
+     * A simulated request.
+     *
+     * @param seconds the time since the fault started
      * @param otherPath whether the request is for the second of two paths
-     * @param owner the server to which the request's key belongs, or -1
+     * @param owner the server that owns the request's key, or -1
      * @param dice a random number from 0 to 1
      */
     record Request(int server, double seconds, boolean otherPath, int owner, double dice) {}
 
-    /** The status, and the time until the response: the usual time multiplied by the factor, plus the delay. */
+    /** A simulated response. Its latency is the normal latency multiplied by the factor, plus the delay. */
     final class Response {
         int status = 200;
         double factor = 1;

@@ -8,8 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * M18: failing, slow and overloaded servers, and situations in which any reaction does harm. A response takes 23 ms on
- * average, with a p99 of 63 ms. The goals are gates for the default strategy; the other strategies are for comparison.
+ * Scenario M18, which tests failing, slow and overloaded servers. It also covers situations in which the load balancer
+ * should not react. Responses take 23 ms on average, with a p99 of 63 ms. Only the default strategy must meet the
+ * targets.
  */
 public final class FaultMatrix {
     /** The default strategy with outlier detection disabled. */
@@ -18,8 +19,8 @@ public final class FaultMatrix {
     private FaultMatrix() {}
 
     /**
-     * Plays all situations. Those about a particular strategy are only played with the default, and the oracle knows no
-     * routes or weights.
+     * Runs all situations that apply to {@code strategy}. A situation that sets its own strategy only runs with the
+     * default. The oracle skips situations with routes or weights.
      */
     public static Report play(String strategy, long seed) {
         boolean isDefault = strategy.equals(ServicePolicy.defaults().strategy().name());

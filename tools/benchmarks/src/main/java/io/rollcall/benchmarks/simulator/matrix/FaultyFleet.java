@@ -16,9 +16,9 @@ import java.util.SplittableRandom;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
-/** The servers of a situation. Confined to the simulation's thread. */
+/** The servers of one situation. Only the simulation thread may use this class. */
 final class FaultyFleet {
-    /** The status of a request without a response. */
+    /** The status code that represents a timeout. */
     static final int TIMED_OUT = 0;
 
     static final String OTHER_PATH = "/reports/7";
@@ -30,7 +30,7 @@ final class FaultyFleet {
     private final double faultStart;
     private final SplittableRandom random;
     private final int[] generations;
-    /** The requests that each server works on or has queued. */
+    /** The number of requests that are queued or in progress at each server. */
     private final int[] open;
 
     private final List<Queue<Runnable>> queues = new ArrayList<>();
@@ -66,7 +66,10 @@ final class FaultyFleet {
         generations[server]++;
     }
 
-    /** Handles a request, and passes its status to {@code caller} once. The server goes on working after a timeout. */
+    /**
+     * Handles a request, and passes its status to {@code caller} exactly once. The server continues to process a
+     * request that has timed out.
+     */
     void handle(int server, boolean otherPath, int owner, IntConsumer caller) {
         Fault.Response response = response(server, otherPath, owner, random.nextDouble());
         int status = response.status == 200 && queues.get(server).size() >= situation.maxQueue ? 503 : response.status;
@@ -112,7 +115,7 @@ final class FaultyFleet {
         simulation.after((long) (seconds * 1e9), action);
     }
 
-    /** Returns a strategy that sees every server's fault and queue, as no real caller can. */
+    /** Returns an idealized strategy that knows the fault and the queue of every server. */
     Strategy oracle() {
         return new Strategy() {
             @Override
@@ -127,7 +130,7 @@ final class FaultyFleet {
         };
     }
 
-    /** Returns the server that responds soonest. An error counts as a response after 300 ms if there are queues. */
+    /** Returns the server that would respond first. If servers have queues, an error counts as a latency of 300 ms. */
     private Candidate best(List<Candidate> candidates, boolean otherPath) {
         int start = random.nextInt(candidates.size());
         Candidate best = candidates.get(start);

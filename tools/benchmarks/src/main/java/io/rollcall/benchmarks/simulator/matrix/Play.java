@@ -17,7 +17,9 @@ import java.util.SplittableRandom;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
-/** One situation, played by real balancers with the retry rules of the HTTP clients. Confined to one thread. */
+/**
+ * Runs one situation with real load balancers and the retry rules of the HTTP clients. This class is not thread-safe.
+ */
 final class Play {
     private static final double TICK_SECONDS = 0.25;
     private static final int CHART_SECONDS = 60;
@@ -37,7 +39,7 @@ final class Play {
     private int attempts;
     private int watched;
 
-    /** Plays {@code situation} to its end. */
+    /** Runs {@code situation} to completion. */
     Play(Situation situation, String strategy, long seed) {
         this.situation = situation;
         this.simulation = new Simulation(seed);
@@ -109,7 +111,7 @@ final class Play {
                 .toList();
     }
 
-    /** Returns the time since the fault began. */
+    /** Returns the seconds since the fault started. */
     private double seconds() {
         return simulation.nanoTime() / 1e9 - faultStart;
     }
@@ -145,7 +147,8 @@ final class Play {
             this.balancer = callers.get(caller);
             this.otherPath = otherPath;
             this.measured = start >= situation.from && (!otherPath || situation.measuresOtherPath);
-            this.key = otherPath || owners.length == 0 ? 0 : random.nextInt(owners.length); // The other path is hot.
+            // Requests for the second path all use the same hot key.
+            this.key = otherPath || owners.length == 0 ? 0 : random.nextInt(owners.length);
             this.owner = owners.length == 0 ? -1 : owners[key];
         }
 

@@ -9,14 +9,20 @@ import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** One row of the matrix: a fleet, its callers, a fault that begins after a time without one, and the goals. */
+/**
+ * One row of the fault matrix. A situation defines the servers, the callers, the targets, and a fault that starts after
+ * a healthy period.
+ */
 final class Situation {
-    /** Latencies are those of successful calls. */
+    /** The measured quantities. Latencies only include successful calls. */
     enum Metric {
         FAILED("failed %"),
         MEAN("mean ms"),
         P99("p99 ms"),
-        /** Of the first server; with zones or keys, of the attempts that leave their zone or their key's server. */
+        /**
+         * The first server's share of attempts. With zones or keys, this is the share of attempts that leave their zone
+         * or their key's server.
+         */
         SHARE("share %");
 
         final String label;
@@ -28,21 +34,21 @@ final class Situation {
 
     final String name;
     final int servers;
-    /** Calls per second of each caller. */
+    /** The calls per second of each caller. */
     final double rate;
 
     final Fault fault;
     final Map<Metric, Gate> goals = new EnumMap<>(Metric.class);
     int callers;
-    /** The requests that a server works on at once; 0 for any number. */
+    /** The number of requests that a server processes concurrently, or 0 for no limit. */
     int workers;
-    /** The waiting requests from which a server responds with 503. */
+    /** The queue length at which a server responds with 503. */
     int maxQueue = Integer.MAX_VALUE;
-    /** The calls between these times, in seconds since the fault began, are measured. */
+    /** The measurement window, in seconds since the fault started. */
     double from;
 
     double until = 300;
-    /** The median time of a request. */
+    /** The median service time of a request. */
     double workSeconds = 0.02;
     /** The share of calls to a second path, which takes {@link #otherFactor} times as long. */
     double otherPath;
@@ -51,7 +57,7 @@ final class Situation {
     boolean measuresOtherPath = true;
     /** Whether 20 calls to the second path arrive together every 10 seconds. */
     boolean bursts;
-    /** The servers that restart, one each minute. */
+    /** The number of servers that restart, at a rate of one per minute. */
     int restarts;
 
     int keys;
@@ -60,14 +66,14 @@ final class Situation {
     boolean oneAtATime;
     boolean zones;
     int firstWeight = 100;
-    /** The strategy, if the situation is about one. */
+    /** The strategy, if this situation tests a specific strategy. */
     @Nullable
     String strategy;
     /** Changes the policy of the caller with the given index. */
     @Nullable
     ObjIntConsumer<ServicePolicy.Builder> policy;
 
-    /** Callers with few calls are many, so that chance matters little. */
+    /** Creates a situation. A low call rate gets more callers, which reduces random variation. */
     Situation(String name, int servers, double rate, Fault fault) {
         this.name = String.format(Locale.ROOT, "%s (%d, %.0f/s)", name, servers, rate);
         this.servers = servers;
@@ -81,7 +87,7 @@ final class Situation {
         return this;
     }
 
-    /** Gives the servers real queues. */
+    /** Limits the workers of each server, so that requests queue. */
     Situation queues(int callerCount, int workerCount) {
         callers = callerCount;
         workers = workerCount;
@@ -95,7 +101,7 @@ final class Situation {
         return this;
     }
 
-    /** Sends this share of the calls to a second path, and leaves them out of the figures. */
+    /** Sends the given fraction of calls to a second path, and excludes those calls from the results. */
     Situation unmeasuredPath(double share) {
         measuresOtherPath = false;
         return paths(share, 1);

@@ -13,9 +13,9 @@ import io.rollcall.loadbalancer.route.Subset;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The rows of the matrix. A name ends with the number of servers and the calls per second of each caller. */
+/** The rows of the fault matrix. Each name ends with the number of servers and the calls per second of each caller. */
 final class Situations {
-    /** The situation of the chart. */
+    /** The name of the situation that is plotted. */
     static final String CHARTED = "2 return 500 (3, 10/s)";
 
     private static final int ALL = Integer.MAX_VALUE;
@@ -109,7 +109,7 @@ final class Situations {
                 newPath(500).p99(1_300));
     }
 
-    /** No server is worse than the others, so the balancer must do nothing. */
+    /** Returns the situations in which all servers are equally healthy, so the load balancer must not react. */
     private static List<Situation> harmless() {
         return List.of(
                 of("no fault, 85% load", 5, 374, NONE).queues(1, 2).p99(115),
@@ -139,7 +139,7 @@ final class Situations {
                         .mean(250));
     }
 
-    /** What weights, routes, zones and strategies promise. */
+    /** Returns the situations that check the guarantees of weights, routes, zones and strategies. */
     private static List<Situation> promises() {
         Fault sharded = status(ALL, 404).when(r -> r.server() != r.owner() || r.otherPath());
         return List.of(
@@ -189,7 +189,7 @@ final class Situations {
                 .between(180, 240);
     }
 
-    /** A rolling deploy has added a path to one of five servers so far. */
+    /** Returns a situation in which a rolling deployment has added a new path to only one of five servers. */
     private static Situation newPath(int status) {
         return of(
                         "4 return " + status + " on a new path",

@@ -1,4 +1,7 @@
-/** The fault matrix: how the default policy handles many fleets, call rates and faults. */
+/**
+ * The fault matrix, which tests the default policy with many fleet sizes, call rates and faults. Start with {@code
+ * Situations}.
+ */
 @NullMarked
 package io.rollcall.benchmarks.simulator.matrix;
 

@@ -7,8 +7,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * B16: the load doubles for half a minute, to 1.4 times what the servers can carry. They shed what exceeds it, and five
- * seconds after the burst all is as before. Without shedding, callers wait for what has queued up.
+ * Scenario B16, in which the load doubles for 30 s, to 1.4 times the servers' capacity. With load shedding, the servers
+ * reject the excess and recover within 5 s after the burst. Without load shedding, callers have to wait for the
+ * backlog.
  */
 final class Burst {
     static final String WITHOUT_SHEDDING = "round-robin without shedding";
@@ -45,12 +46,12 @@ final class Burst {
         double usual = seen.percentileMillis(0.99, Duration.ofSeconds(10), FROM);
         return new Report(
                 List.of(
-                        Figure.of("served within 1 s in the burst, of capacity", served)
+                        Figure.of("served within 1 s during the burst, vs. capacity", served)
                                 .must(shedding, Gate.atLeast(0.95)),
-                        Figure.of("p99 in the burst, beside before", seen.percentileMillis(0.99, FROM, TO) / usual),
-                        Figure.of("served from 5 s after it", after).must(shedding, Gate.atLeast(0.999)),
+                        Figure.of("p99 during the burst, vs. before", seen.percentileMillis(0.99, FROM, TO) / usual),
+                        Figure.of("served from 5 s after the burst", after).must(shedding, Gate.atLeast(0.999)),
                         Figure.of(
-                                        "p99 from 5 s after it, beside before",
+                                        "p99 from 5 s after the burst, vs. before",
                                         seen.percentileMillis(0.99, SOON, LENGTH) / usual)
                                 .must(shedding, Gate.atMost(1.1))),
                 List.of(new Report.Curve(

@@ -9,15 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * J15: a server joins under load. Like a fresh JVM it is cold: its first 500 requests take five times as long. The p99
- * of all calls, in the worst of the five minutes after, beside the minute before; the same if it gets its share at
- * once.
+ * Scenario J15, in which a cold server joins under load. The server's first 500 requests take 5 times as long as
+ * normal. The scenario compares the worst p99 of the next five minutes with the p99 of the preceding minute. It also
+ * runs without slow start, for comparison.
  */
 final class ColdNewcomer {
     private static final double LOAD = 0.6;
     private static final int SERVERS = 10;
     private static final int FEW = 3;
-    /** A small share of its ring may be twice as large as it should be. */
+    /** With ring hash, a server with a low weight may get twice its intended share. */
     private static final String UNEVEN = "ring-hash";
 
     private static final int COLD_REQUESTS = 500;
@@ -35,7 +35,7 @@ final class ColdNewcomer {
             double earned = worst(strategy, SlowStart.earned(), seed, servers);
             Gate hardlyMore = Gate.atMost(strategy.equals(UNEVEN) ? 1.1 : 1.05);
             figures.add(Figure.of(beside, earned).must(servers == SERVERS, hardlyMore));
-            figures.add(Figure.of(beside + ", at once", worst(strategy, SlowStart.off(), seed, servers)));
+            figures.add(Figure.of(beside + ", no slow start", worst(strategy, SlowStart.off(), seed, servers)));
             figures.add(Figure.of("share after 5 min, " + servers + " + 1", lastShare(strategy, seed, servers))
                     .must(Gate.atLeast(0.5)));
         }
@@ -51,7 +51,7 @@ final class ColdNewcomer {
         return worst / p99(cluster(strategy, slowStart, seed, servers), servers, JOINS.minus(MINUTE));
     }
 
-    /** Of the minute that begins at {@code from}. */
+    /** Returns the p99 latency of the minute that starts at {@code from}. */
     private static double p99(Cluster cluster, int servers, Duration from) {
         return run(cluster, servers, from).percentileMillis(0.99);
     }
@@ -62,7 +62,7 @@ final class ColdNewcomer {
                 .run();
     }
 
-    /** What the newcomer gets after these minutes, beside an equal share. */
+    /** Returns the new server's final share of calls, relative to an equal share. */
     private static double lastShare(String strategy, long seed, int servers) {
         Cluster cluster = cluster(strategy, SlowStart.earned(), seed, servers);
         Duration from = JOINS.plus(MINUTE.multipliedBy(MINUTES));

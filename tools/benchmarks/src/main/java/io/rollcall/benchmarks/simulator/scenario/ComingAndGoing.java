@@ -11,8 +11,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * S7: an instance joins, another fails everything, is ejected, heals and returns. The newcomer has a slow start of 30
- * seconds, and the other one follows its health score. Their share rises to fair and never above it.
+ * Scenario S7, in which one server joins, while another server fails, is ejected and recovers. The new server has a
+ * slow start of 30 s, and the recovered server's share follows its health score. Both shares must rise to the fair
+ * share without exceeding it.
  */
 final class ComingAndGoing {
     private static final int SERVERS = 10;
@@ -21,7 +22,7 @@ final class ComingAndGoing {
     private static final Duration JOINS = Duration.ofSeconds(20);
     private static final Duration FAILS = Duration.ofSeconds(80);
     private static final Duration HEALS = Duration.ofSeconds(90);
-    /** Some time after the ejections have ended. */
+    /** A time shortly after the ejections have ended. */
     private static final Duration RETURNS = Duration.ofSeconds(111);
 
     private static final Duration LENGTH = Duration.ofSeconds(180);
@@ -48,17 +49,17 @@ final class ComingAndGoing {
         Shares returning = new Shares(patient, seen);
         return new Report(
                 List.of(
-                        Figure.of("newcomer: first 5 s, of fair", joining.from(JOINS))
+                        Figure.of("new server: first 5 s, vs. fair share", joining.from(JOINS))
                                 .must(Gate.atMost(0.5)),
-                        Figure.of("newcomer: most in 5 s, of fair", joining.most(JOINS, FAILS))
+                        Figure.of("new server: peak over 5 s, vs. fair share", joining.most(JOINS, FAILS))
                                 .must(joining.gate()),
-                        Figure.of("newcomer: 30 s later, of fair", joining.from(JOINS.plusSeconds(35)))
+                        Figure.of("new server: after 30 s, vs. fair share", joining.from(JOINS.plusSeconds(35)))
                                 .must(Gate.atLeast(0.8)),
-                        Figure.of("failing: share after 5 s, of fair", returning.from(FAILS.plus(STEP)))
+                        Figure.of("failing server: after 5 s, vs. fair share", returning.from(FAILS.plus(STEP)))
                                 .must(Gate.atMost(0.05)),
-                        Figure.of("returning: most in 5 s, of fair", returning.most(HEALS, LENGTH))
+                        Figure.of("recovered server: peak over 5 s, vs. fair share", returning.most(HEALS, LENGTH))
                                 .must(returning.gate()),
-                        Figure.of("returning: 45 s later, of fair", returning.from(RETURNS.plusSeconds(45)))
+                        Figure.of("recovered server: after 45 s, vs. fair share", returning.from(RETURNS.plusSeconds(45)))
                                 .must(Gate.atLeast(0.8)),
                         Figure.of("error share", seen.failureShare())),
                 List.of(new Report.Curve(
@@ -67,7 +68,7 @@ final class ComingAndGoing {
                         patient.received().shareOf(seen.began()))));
     }
 
-    /** A server's share in windows of five seconds, as a multiple of the fair one. */
+    /** A server's share of calls in 5-second windows, as a multiple of the fair share. */
     private record Shares(Server server, Recording seen) {
         double from(Duration start) {
             return server.received().between(start, start.plus(STEP))
@@ -82,7 +83,10 @@ final class ComingAndGoing {
             return most;
         }
 
-        /** Fair, and four standard deviations of a window's count: the most of some hundred windows is looked at. */
+        /**
+         * Allows the fair share plus four standard deviations, because the result is the maximum of hundreds of
+         * windows.
+         */
         Gate gate() {
             double expected = FAIR * seen.began().between(JOINS, JOINS.plus(STEP));
             return Gate.atMost(1 + 4 / Math.sqrt(expected));

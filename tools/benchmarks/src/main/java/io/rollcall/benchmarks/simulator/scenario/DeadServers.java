@@ -9,10 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * K11: one to nine of ten servers end at once, stay listed, and refuse connections until they are back. No call fails,
- * and hardly one goes to them. Afterwards they soon have their share again, in the mean of the nine plays. With few
- * calls, a single play shows chance: a server that returns must prove itself first, and its first call may be seconds
- * late or slow. To begin with more calls mends that, but raises the p99 of {@link ColdNewcomer} by up to a fifth.
+ * Scenario K11, in which one to nine of ten servers stop simultaneously. They stay registered and refuse connections
+ * until they restart. No call may fail, and very few calls may go to the stopped servers.
+ *
+ * <p>The restarted servers must quickly regain their share, averaged over the nine runs. A single run with few calls is
+ * too noisy, because a restarted server gets more calls only after its first calls succeed. A larger initial share
+ * would reduce the noise, but would raise the p99 of {@link ColdNewcomer} by up to 20%.
  */
 final class DeadServers {
     private static final int SERVERS = 10;
@@ -44,14 +46,14 @@ final class DeadServers {
             }
             figures.add(
                     Figure.of("failed calls, at " + perSecond + "/s", failed).must(Gate.atMost(0)));
-            figures.add(Figure.of("most refused, at " + perSecond + "/s", refused));
-            figures.add(Figure.of("back after 10 s, of fair, at " + perSecond + "/s", back)
+            figures.add(Figure.of("maximum refused, at " + perSecond + "/s", refused));
+            figures.add(Figure.of("share 10 s after restart, vs. fair share, at " + perSecond + "/s", back)
                     .must(Gate.atLeast(0.8)));
         }
         return Report.of(figures);
     }
 
-    /** The share of all calls that {@code servers} have in the last seconds. */
+    /** Returns the fraction of calls that went to {@code servers} in the last seconds of the run. */
     private static double share(List<Server> servers, Recording seen) {
         double received = servers.stream()
                 .mapToLong(server -> server.received().between(LAST, LENGTH))

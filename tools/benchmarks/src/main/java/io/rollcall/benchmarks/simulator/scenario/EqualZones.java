@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Z17: three zones with equal capacity and as many callers, at 0.7 of capacity. Zones must not cost latency: a busy
- * instance in the caller's zone gives calls to others.
+ * Scenario Z17, in which three zones have equal capacity and equal numbers of callers, at 70% load. Zone preference
+ * must not increase latency, so calls must move from a busy local instance to other instances.
  */
 final class EqualZones {
     private static final String ZONES = "abc";
@@ -18,7 +18,10 @@ final class EqualZones {
     private static final double LOAD = 0.7;
     private static final Duration LENGTH = Duration.ofSeconds(60);
 
-    /** One instance has nobody in its zone to even out with. Seeds 1 to 6 and all strategies give 1.16 to 1.24. */
+    /**
+     * The p99 limit with one instance per zone, where no local peer can absorb a burst. Seeds 1 to 6 give 1.16 to 1.24
+     * with all strategies.
+     */
     private static final double ONE_EACH = 1.25;
 
     private EqualZones() {}
@@ -30,7 +33,7 @@ final class EqualZones {
             Recording without = run(new Cluster(seed), strategy, servers, zone -> Locality.off());
             Recording with = run(cluster, strategy, servers, Locality::auto);
             double beside = with.percentileMillis(0.99) / without.percentileMillis(0.99);
-            figures.add(Figure.of("p99 beside no zones, " + servers + " servers", beside)
+            figures.add(Figure.of("p99 vs. no zones, " + servers + " servers", beside)
                     .must(Gate.atMost(servers == 3 ? ONE_EACH : 1.05)));
             figures.add(Figure.of(
                     "cross-zone share, " + servers + " servers",

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * F5: one of 50 servers fails all calls within a millisecond. It is never busy and always quick, so a balancer that
- * looks at nothing else sends it more than its share. Played twice: by the strategy alone, and with outlier detection.
+ * Scenario F5, in which one of 50 servers fails every call within 1 ms. That server appears idle and fast, so a load
+ * balancer that ignores errors sends it extra calls. The scenario runs with and without outlier detection.
  */
 final class FastFailer {
     private static final double LOAD = 0.6;

@@ -6,36 +6,36 @@ import java.math.MathContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One measured value.
+ * A metric that a scenario measures.
  *
- * @param metric what, with its unit: {@code p99 ms}
- * @param value how much
- * @param gate the required range, or null if there is none
+ * @param metric the name and unit, such as {@code p99 ms}
+ * @param value the measured value
+ * @param gate the required range, or null if the metric has no target
  */
 public record Figure(String metric, double value, @Nullable Gate gate) {
     private static final MathContext DIGITS = new MathContext(5);
 
-    /** Rounds the value to five digits. */
+    /** Rounds the value to five significant digits. */
     public Figure {
         value = Double.isFinite(value) ? new BigDecimal(value).round(DIGITS).doubleValue() : value;
     }
 
-    /** A figure without a gate. */
+    /** Creates a metric without a target. */
     public static Figure of(String metric, double value) {
         return new Figure(metric, value, null);
     }
 
-    /** The same figure with a gate. */
+    /** Returns a copy with the given target. */
     public Figure must(Gate condition) {
         return new Figure(metric, value, condition);
     }
 
-    /** The same figure, with a gate if {@code when} holds. */
+    /** Returns a copy with the given target if {@code when} is true, and otherwise returns this metric. */
     public Figure must(boolean when, Gate condition) {
         return when ? must(condition) : this;
     }
 
-    /** Whether it is in range, if it has a gate. */
+    /** Returns true if the value meets its target, or if there is no target. */
     @JsonProperty("pass")
     public boolean passes() {
         return gate == null || gate.holds(value);

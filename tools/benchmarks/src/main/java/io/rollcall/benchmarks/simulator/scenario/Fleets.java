@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The fleet that most scenarios use: 50 servers of four workers each, that take 28 ms on average, and 20 clients. With
- * these figures round-robin, two choices and the oracle come out within a few per cent of the reference simulator's.
+ * Creates the fleet that most scenarios use. The fleet has 20 clients and 50 servers, each with four workers and a mean
+ * service time of 28 ms. With these values, the results for round robin, two choices and the oracle are within a few
+ * percent of the reference simulator.
  */
 final class Fleets {
     static final int SERVERS = 50;
@@ -29,9 +30,9 @@ final class Fleets {
     }
 
     /**
-     * Adds servers and clients in zones, each of which a letter names. The clients know of each other.
+     * Adds servers and clients, with one letter for the zone of each. Every client gets the list of all clients.
      *
-     * @param policy of the clients in a zone
+     * @param policy returns the policy for the clients in a zone
      */
     static void add(Cluster cluster, String servers, String clients, Function<String, ServicePolicy> policy) {
         for (String zone : servers.split("")) {
@@ -50,12 +51,12 @@ final class Fleets {
         cluster.callers(callers);
     }
 
-    /** Requests per second that {@code servers} servers at full speed can carry. */
+    /** Returns the requests per second that the given number of full-speed servers can handle. */
     static double capacity(double servers) {
         return servers * WORKERS / (MEAN.toNanos() / 1e9);
     }
 
-    /** The latencies that every scenario shows. */
+    /** Returns the latency percentiles that every scenario reports. */
     static List<Figure> latencies(Recording seen) {
         return List.of(
                 Figure.of("p50 ms", seen.percentileMillis(0.5)),
@@ -63,7 +64,7 @@ final class Fleets {
                 Figure.of("p99.9 ms", seen.percentileMillis(0.999)));
     }
 
-    /** The same figures, the one of this metric with a condition. */
+    /** Returns a copy of {@code figures} in which the named metric has the given target. */
     static List<Figure> gated(List<Figure> figures, String metric, Gate gate) {
         return figures.stream()
                 .map(figure -> figure.must(figure.metric().equals(metric), gate))

@@ -10,9 +10,12 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Q13: a server of a small fleet refuses calls within a millisecond while the others have room: all calls for 20 s,
- * every third, or what exceeds a quarter of its share. Hardly a caller notices, and it keeps what it accepts. Then the
- * caller's quota is spent: all servers refuse, no share changes, and hardly a call is sent twice.
+ * Scenario Q13, in which one server of a small fleet rejects calls within 1 ms while the other servers have spare
+ * capacity. The server rejects all calls for 20 s, every third call, or all calls above 25% of its share. Very few
+ * calls may fail, and the server must keep the share that it accepts.
+ *
+ * <p>In the last part, the caller's quota is exhausted and all servers reject calls. The shares must not change, and
+ * very few calls may be retried.
  */
 final class FullServers {
     private static final int PER_SECOND = 300;
@@ -70,7 +73,7 @@ final class FullServers {
         return Figure.of("refused: " + what, run(cluster).failureShare()).must(HARDLY_ANY);
     }
 
-    /** The requests of the first server since {@code from}, beside an equal share. */
+    /** Returns the first server's share of requests since {@code from}, relative to an equal share. */
     private static Figure share(String what, Cluster cluster, Duration from) {
         List<Server> servers = cluster.servers();
         long all = servers.stream()
@@ -85,7 +88,7 @@ final class FullServers {
         return () -> ++calls[0] % 3 == 0;
     }
 
-    /** What comes in above {@code perSecond}. */
+    /** Returns a condition that is true for the requests that exceed {@code perSecond}. */
     private static BooleanSupplier above(int perSecond, Cluster cluster) {
         long[] second = {0};
         int[] calls = {0};

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
 /**
- * The range that a figure must be in.
+ * The target range of a metric.
  *
  * @param least the lowest value that passes
  * @param most the highest value that passes
@@ -19,12 +19,12 @@ public record Gate(double least, double most) {
         return new Gate(Double.NEGATIVE_INFINITY, most);
     }
 
-    /** Between the two, both included. */
+    /** Returns the range from {@code least} to {@code most}, inclusive. */
     public static Gate between(double least, double most) {
         return new Gate(least, most);
     }
 
-    /** At most {@code share} of {@code value} away from it. */
+    /** Returns the range around {@code value} with the relative tolerance {@code share}. */
     public static Gate within(double share, double value) {
         return between(value * (1 - share), value * (1 + share));
     }

@@ -8,33 +8,36 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The gossip backend's own protocol on a virtual network. Its "strategies" are sizes of fleets, and shares of slow
- * members.
+ * Scenarios that run the real gossip protocol on a virtual network. In these scenarios, the strategy names select the
+ * fleet size or the fraction of slow members.
  */
 public final class GossipingFleet {
     private static final int SECONDS = 30;
     private static final int SLOW_FLEETS = 20;
-    /** What memberlist's timing gives at any size, in protocol periods. */
+    /**
+     * The time until the first suspicion with memberlist's timing, in protocol periods. This time does not depend on
+     * the fleet size.
+     */
     private static final double SUSPECTED = 1.7;
-    /** 6, and a fifth more: one of a hundred samples decides. */
+    /** The limit is 6 periods plus a 20% margin, because the p99 depends on 1 sample in 100. */
     private static final double LATE = 7.2;
 
     private static final double BYTES_OF_100 = 76;
 
     private GossipingFleet() {}
 
-    /** In the order in which they are played. */
+    /** Returns the gossip scenarios in execution order. */
     public static List<Scenario> all() {
         return List.of(
                 new Scenario(
                         "G1",
-                        "killed members are noticed",
+                        "detection of killed members",
                         List.of("10-members", "100-members", "1000-members", "5000-members", "10000-members"),
                         true,
                         GossipingFleet::kill),
                 new Scenario(
                         "G2",
-                        "members are slow: false alarms with and without Lifeguard",
+                        "slow members: false alarms with and without Lifeguard",
                         List.of("1%-slow", "3%-slow", "5%-slow", "10%-slow"),
                         true,
                         GossipingFleet::slowDown));
@@ -55,9 +58,9 @@ public final class GossipingFleet {
                                 .must(Gate.within(0.2, SUSPECTED)),
                         Figure.of("first suspicion p99, periods", at(0.99, suspected))
                                 .must(Gate.atMost(LATE)),
-                        Figure.of("all know p50, periods later", at(0.5, known))
+                        Figure.of("known to all members p50, periods later", at(0.5, known))
                                 .must(Gate.within(0.2, 4 * Math.max(1, Math.log10(members)))),
-                        Figure.of("bytes per member and second", killed.bytes())
+                        Figure.of("bytes per member per second", killed.bytes())
                                 .must(members >= 100, Gate.within(0.1, BYTES_OF_100)),
                         Figure.of("bytes/s of state exchange", killed.exchanged())),
                 List.of(
@@ -90,7 +93,7 @@ public final class GossipingFleet {
         return sorted[(int) (share * (sorted.length - 1))];
     }
 
-    /** The share of values up to each whole number. */
+    /** Returns the cumulative distribution of the values at each integer. */
     private static List<Double> shares(double[] sorted, int most) {
         List<Double> shares = new ArrayList<>();
         IntStream.rangeClosed(0, most)

@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * H2: half the servers run at half speed, unknown to the clients. At load 0.9 equal shares overload the slow half: its
- * queues grow for as long as it lasts.
+ * Scenario H2, in which half of the servers run at half speed, and the clients do not know which servers are slow. At
+ * 90% load, equal shares overload the slow servers, whose queues then grow without limit.
  */
 final class MixedFleet {
     private static final double LOAD = 0.9;
@@ -45,7 +45,7 @@ final class MixedFleet {
         return cluster.traffic(LOAD * capacity, LENGTH).run();
     }
 
-    /** Of a fair share: 1 is as many as everyone. */
+    /** Returns each server's share of calls, where 1 is an equal share. */
     private static List<Double> shares(Cluster cluster) {
         double all =
                 cluster.servers().stream().mapToLong(s -> s.received().total()).sum();

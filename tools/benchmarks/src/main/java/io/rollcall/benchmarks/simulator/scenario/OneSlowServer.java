@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * O3: one of 50 servers is ten times slower than the rest, at load 0.6. A strategy that does not notice sends it one
- * call in 50.
+ * Scenario O3, in which one of 50 servers is 10 times slower than the rest, at 60% load. A strategy that ignores
+ * latency sends 2% of the calls to that server.
  */
 final class OneSlowServer {
     private static final double LOAD = 0.6;

@@ -10,9 +10,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * R10: every server responds to half its requests with an error for 20 seconds, and every client tries three times.
- * Without a budget the load would grow by three quarters; with one it grows by the budget, and the growth ends with the
- * errors.
+ * Scenario R10, in which every server fails 50% of its requests for 20 s, and clients make up to three attempts.
+ * Without a retry budget, the load would grow by 75%. With a budget, the load may only grow by the budget, and must
+ * return to normal when the errors stop.
  */
 final class RetryStorm {
     private static final double LOAD = 0.6;
@@ -24,7 +24,10 @@ final class RetryStorm {
     private static final Duration LENGTH = Duration.ofSeconds(60);
     private static final int WINDOW = 10;
     private static final int SOON = 5;
-    /** A budget saved before the storm must not be spent at once: 1.2, plus random variation within one second. */
+    /**
+     * Clients must not spend their accumulated retry budget in one burst. The limit is 1.2, plus a margin for random
+     * variation within one second.
+     */
     private static final double WORST_SECOND = 1.25;
 
     private static final double NORMAL = 0.001;
@@ -50,12 +53,12 @@ final class RetryStorm {
                 (double) seen.attempted().between(from, to) / seen.began().between(from, to);
         return new Report(
                 List.of(
-                        Figure.of("offered load, of the original", offered).must(offeredAtMost()),
+                        Figure.of("offered load, vs. the original load", offered).must(offeredAtMost()),
                         Figure.of("offered load, worst second", worstSecond(seen))
                                 .must(Gate.atMost(WORST_SECOND)),
-                        Figure.of("recovered after s", recovered(seen)).must(Gate.atMost(SOON)),
+                        Figure.of("seconds to recover", recovered(seen)).must(Gate.atMost(SOON)),
                         Figure.of(
-                                        "ejected, though all fail alike",
+                                        "ejections while all servers fail equally",
                                         cluster.ejections().ofOthersThan(List.of()))
                                 .must(Gate.atMost(0)),
                         Figure.of(
@@ -67,8 +70,8 @@ final class RetryStorm {
     }
 
     /**
-     * One, the budget, and random variation: each client's budget is a share of its own calls of the last ten seconds,
-     * whose number varies, and the maximum over the storm counts.
+     * Allows the original load, plus the retry budget, plus a margin. The margin is needed because each client's budget
+     * depends on its number of calls in the last 10 s, which varies.
      */
     private static Gate offeredAtMost() {
         double callsInWindow = LOAD * Fleets.capacity(SERVERS) / CLIENTS * WINDOW;
@@ -88,7 +91,7 @@ final class RetryStorm {
         }
     }
 
-    /** Seconds from the end of the storm to the first second with hardly an error and no more requests than calls. */
+    /** Returns the seconds from the end of the storm until errors and retries have practically stopped. */
     private static double recovered(Recording seen) {
         int second = TO;
         while (second < LENGTH.toSeconds() && !isWell(seen, second)) {

@@ -4,27 +4,27 @@ import io.rollcall.benchmarks.simulator.engine.Cluster;
 import java.util.List;
 
 /**
- * Something that happens to a fleet, played once for each strategy. Threadsafe: each play has a world of its own.
+ * A simulation that runs once for each strategy. This record is thread-safe, because each run has its own cluster.
  *
- * @param name a letter and a number: {@code H2}
- * @param title in a few words
- * @param strategies those that are compared by default
- * @param onlyThese whether no other strategy can be played here
- * @param script what happens
+ * @param name the id of the scenario, such as {@code H2}
+ * @param title a short description
+ * @param strategies the strategies to compare by default
+ * @param onlyThese whether the scenario supports only the listed strategies
+ * @param script the code that runs the scenario
  */
 public record Scenario(String name, String title, List<String> strategies, boolean onlyThese, Script script) {
-    /** What happens in a scenario. */
+    /** The code that runs a scenario. */
     public interface Script {
-        /** Plays it, and returns what was measured. The same seed gives the same figures. */
+        /** Runs the scenario and returns its metrics. The same seed always gives the same metrics. */
         Report play(String strategy, long seed);
     }
 
-    /** Any strategy can be played, the oracle only if it is among the compared. */
+    /** Creates a scenario that supports every strategy. The oracle is only supported if it is in {@code strategies}. */
     public Scenario(String name, String title, List<String> strategies, Script script) {
         this(name, title, strategies, false, script);
     }
 
-    /** Whether {@code strategy} can be played here. */
+    /** Returns whether this scenario supports {@code strategy}. */
     public boolean plays(String strategy) {
         return strategies.contains(strategy) || !onlyThese && !strategy.equals(Cluster.ORACLE);
     }

@@ -5,7 +5,7 @@ import io.rollcall.benchmarks.simulator.matrix.FaultMatrix;
 import io.rollcall.loadbalancer.strategy.Strategies;
 import java.util.List;
 
-/** All scenarios. */
+/** The list of load-balancing scenarios. */
 public final class Scenarios {
     private static final List<String> USUAL = List.of("round-robin", "least-request", "peak-ewma");
     private static final List<String> WITH_ORACLE =
@@ -13,7 +13,7 @@ public final class Scenarios {
 
     private Scenarios() {}
 
-    /** In the order in which they are played. */
+    /** Returns all scenarios in execution order. */
     public static List<Scenario> all() {
         return List.of(
                 new Scenario(
@@ -33,7 +33,7 @@ public final class Scenarios {
                         ComingAndGoing::play),
                 new Scenario(
                         "Z17",
-                        "equal zones, 3 to 30 servers at load 0.7: p99 beside no zones",
+                        "equal zones, 3 to 30 servers at load 0.7: p99 compared with no zones",
                         USUAL,
                         EqualZones::play),
                 new Scenario(
@@ -53,7 +53,7 @@ public final class Scenarios {
                         SmallFleet::play),
                 new Scenario(
                         "Q13",
-                        "full servers and quotas: one of three refuses calls, then all do",
+                        "overloaded servers and quotas: one of three servers rejects calls, then all servers do",
                         List.copyOf(Strategies.names()),
                         FullServers::play),
                 new Scenario(
@@ -68,7 +68,7 @@ public final class Scenarios {
                         ColdNewcomer::play),
                 new Scenario(
                         "B16",
-                        "burst: twice the load for 30 s, which is more than the servers can carry",
+                        "burst: twice the load for 30 s, which exceeds the servers' capacity",
                         List.of("round-robin", "least-request", "peak-ewma", Burst.WITHOUT_SHEDDING),
                         true,
                         Burst::play),

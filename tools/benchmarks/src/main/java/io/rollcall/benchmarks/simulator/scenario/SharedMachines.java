@@ -12,26 +12,28 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * P14: the setting of Prequal's authors. Each server is allotted a part of a machine, and is faster while the machine's
- * other tenants leave some of it idle, which changes every few seconds. Demand exceeds what is allotted: there is room
- * for it, but not everywhere. Calls time out after 5 s.
+ * Scenario P14, which reproduces the setup of the Prequal paper. Each server is allocated part of a machine, and runs
+ * faster while other tenants leave the machine idle. The idle capacity changes every few seconds. Demand exceeds the
+ * allocation, so calls must go to machines with idle capacity. Calls time out after 5 s.
  */
 final class SharedMachines {
     private static final Duration LENGTH = Duration.ofSeconds(60);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration CHANGE = Duration.ofSeconds(5);
-    /** The part of the time in which a machine has no idle processors, and how much faster the others are. */
+    /** The fraction of time in which a machine has no idle CPUs. */
     private static final double CROWDED = 0.25;
 
+    /** The speedup of a server whose machine has idle CPUs. */
     private static final double FASTER = 3;
+
     private static final double[] DEMANDS = {0.75, 1.03, 1.5, 1.74};
-    /** Those that use what servers report. */
+    /** The strategies that use the servers' load reports. */
     private static final List<String> INFORMED = List.of("least-request", "peak-ewma");
 
     private static final double OF_ROUND_ROBIN = 0.2;
     private static final Gate NONE = Gate.atMost(0);
 
-    /** What all strategies are compared with. */
+    /** The cached round-robin results, which are the baseline for all strategies. */
     private static final Map<Setting, Double> ROUND_ROBIN = new ConcurrentHashMap<>();
 
     private SharedMachines() {}
@@ -57,7 +59,7 @@ final class SharedMachines {
             if (demand > 1) {
                 double beside =
                         tail / ROUND_ROBIN.computeIfAbsent(new Setting(seed, demand), Setting::tailOfRoundRobin);
-                figures.add(Figure.of("p99.9 beside round-robin's" + at, beside)
+                figures.add(Figure.of("p99.9 vs. round-robin" + at, beside)
                         .must(informed, Gate.atMost(OF_ROUND_ROBIN)));
             }
         }
@@ -73,7 +75,7 @@ final class SharedMachines {
         return cluster.traffic(demand * Fleets.capacity(Fleets.SERVERS), LENGTH).run();
     }
 
-    /** Decides in advance when the server's machine is crowded. */
+    /** Schedules the periods in which the server's machine has no idle CPUs. */
     private static void lend(Server server, Cluster cluster, SplittableRandom random) {
         Duration at = Duration.ZERO;
         while (at.compareTo(LENGTH) < 0) {

@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * L1: the experiment that linkerd's authors published (Beyond round robin, 2016). One client, as their proxy was, sends
- * 1,000 requests a second to 11 servers; for half a minute one of them takes two seconds. How many get a response
- * within one?
+ * Scenario L1, which reproduces linkerd's experiment from "Beyond Round Robin" (2016). One client sends 1,000 requests
+ * per second to 11 servers. For 30 s, one server takes 2 s to respond. The scenario measures how many requests get a
+ * response within 1 s.
  */
 final class SlowForAWhile {
     private static final int SERVERS = 11;
@@ -38,12 +38,15 @@ final class SlowForAWhile {
         List<Figure> figures = new ArrayList<>();
         figures.add(Figure.of("responses within 1 s", seen.shareWithin(LIMIT))
                 .must(strategy.equals("peak-ewma"), Gate.atLeast(ANSWERED)));
-        figures.add(Figure.of("drained after s", drained(share)));
+        figures.add(Figure.of("seconds to drain the slow server", drained(share)));
         figures.addAll(Fleets.latencies(seen));
         return new Report(figures, List.of(new Report.Curve("share of the slow server", "seconds", share)));
     }
 
-    /** Seconds until the slow server got less than a tenth of its fair share; the whole time if it never did. */
+    /**
+     * Returns the seconds until the slow server gets less than 10% of its fair share. Returns the full duration if that
+     * never happens.
+     */
     private static double drained(List<Double> share) {
         int from = (int) SLOW_FROM.toSeconds();
         for (int second = from; second < NORMAL_FROM.toSeconds(); second++) {

@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * T12: in a fleet of two to five, one server fails two of three calls, but never five in a row. Then all do, and nobody
- * is ejected.
+ * Scenario T12, in which one of two to five servers fails 67% of its calls, but never five consecutive calls. In the
+ * second part, all servers fail at that rate, and no server may be ejected.
  */
 final class SmallFleet {
     private static final int PER_SECOND = 120;
-    private static final int MOST_FAILED = 550;
+    private static final int MAX_FAILED_CALLS = 550;
     private static final ServiceTime TIME = ServiceTime.logNormal(Duration.ofMillis(5), 0.4);
     private static final Duration LENGTH = Duration.ofSeconds(60);
 
@@ -27,12 +27,12 @@ final class SmallFleet {
             Cluster one = cluster(strategy, seed, servers, 1);
             Recording seen = one.traffic(PER_SECOND, LENGTH).run();
             figures.add(Figure.of("failed calls, one of " + servers, seen.failureShare() * seen.calls())
-                    .must(Gate.atMost(MOST_FAILED)));
+                    .must(Gate.atMost(MAX_FAILED_CALLS)));
             Cluster all = cluster(strategy, seed, servers, servers);
             all.traffic(PER_SECOND, LENGTH).run();
             long ejected = one.ejections().ofOthersThan(one.servers().subList(0, 1))
                     + all.ejections().ofOthersThan(List.of());
-            figures.add(Figure.of("ejected for nothing, of " + servers, ejected).must(Gate.atMost(0)));
+            figures.add(Figure.of("unnecessary ejections, fleet of " + servers, ejected).must(Gate.atMost(0)));
         }
         return Report.of(figures);
     }

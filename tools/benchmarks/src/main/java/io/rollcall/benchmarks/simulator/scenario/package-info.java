@@ -1,4 +1,7 @@
-/** The scenarios, one to a file: what is set up, what is measured, and what must hold. */
+/**
+ * The simulation scenarios. Each class defines the setup, metrics and targets of one scenario. Start with {@code
+ * Scenarios}.
+ */
 @NullMarked
 package io.rollcall.benchmarks.simulator.scenario;
 
