@@ -28,7 +28,8 @@ public class RollcallDiscovery implements ServiceDiscoveryProvider<RollcallConfi
 
     private static ServiceInstance toStork(Selection selection) {
         var instance = selection.instance();
-        return new DefaultServiceInstance(instance.id().hashCode(), instance.host(), instance.port(), instance.secure()) {
+        long id = instance.id().hashCode();
+        return new DefaultServiceInstance(id, instance.host(), instance.port(), instance.secure()) {
             @Override
             public boolean gatherStatistics() {
                 return true;
