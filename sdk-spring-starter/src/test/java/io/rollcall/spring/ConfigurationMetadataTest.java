@@ -1,7 +1,26 @@
 package io.rollcall.spring;
 
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
+import io.rollcall.RollcallBuilder;
+import io.rollcall.loadbalancer.policy.Bulkhead;
+import io.rollcall.loadbalancer.policy.Hedging;
+import io.rollcall.loadbalancer.policy.InstancesPerCaller;
+import io.rollcall.loadbalancer.policy.Locality;
+import io.rollcall.loadbalancer.policy.OutlierDetection;
+import io.rollcall.loadbalancer.policy.RetryPolicy;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.loadbalancer.policy.SlowStart;
+import io.rollcall.loadbalancer.strategy.MaglevOptions;
+import io.rollcall.loadbalancer.strategy.PeakEwmaOptions;
+import io.rollcall.loadbalancer.strategy.RingHashOptions;
+import io.rollcall.loadbalancer.strategy.Strategies;
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.registry.security.Tls;
+import io.rollcall.rules.RuleWatcher;
+import io.rollcall.server.LoadShedder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -10,6 +29,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -21,8 +43,16 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
-/** What editors show of {@code rollcall.*}. */
+/** Checks the configuration metadata that IDEs show for {@code rollcall.*}, and compares it with the reference page. */
 class ConfigurationMetadataTest {
+    private static final Pattern DESCRIBED_DEFAULT = Pattern.compile("Default: (\\S+)\\.(?: |$)");
+    private static final Pattern LITERAL = Pattern.compile("true|false|[\\d/]\\S*|x-\\S+");
+    private static final List<Class<?>> BUILDERS = List.of(
+            RollcallBuilder.class, Tls.Builder.class, ServiceInstance.class, ServiceInstance.Builder.class, ServicePolicy.Builder.class,
+            Bulkhead.class, RetryPolicy.class, RetryPolicy.Builder.class, Hedging.class, InstancesPerCaller.class, SlowStart.class,
+            SlowStart.Builder.class, OutlierDetection.Builder.class, Locality.Builder.class, Strategies.class, PeakEwmaOptions.class,
+            RingHashOptions.class, MaglevOptions.class, RuleWatcher.class, LoadShedder.class, CircuitBreakerConfig.Builder.class);
+
     private static JsonNode metadata;
 
     @BeforeAll
@@ -66,16 +96,42 @@ class ConfigurationMetadataTest {
                 .allSatisfy(hint -> assertThat(names).contains(name(hint).replaceFirst("\\.(keys|values)$", "")));
     }
 
-    /** That of the table in docs/integrations/spring.md: the keys of services are those of the defaults. */
     @Test
-    void everyPropertyIsInTheDocumentation() throws IOException {
-        String documentation = Files.readString(Path.of("../docs/integrations/spring.md"));
-        String table = documentation.substring(documentation.indexOf("## All properties"));
-        assertThat(properties())
-                .extracting(property ->
-                        name(property).substring("rollcall.".length()).replaceFirst("^defaults\\.", "services.<name>."))
-                .filteredOn(key -> !key.equals("services"))
-                .allSatisfy(key -> assertThat(table).containsAnyOf("| `" + key + "` |", "| `" + key + ".<key>` |"));
+    void referenceHasOneRowForEachProperty() throws IOException {
+        assertThat(reference())
+                .extracting(Row::key)
+                .doesNotHaveDuplicates()
+                .hasSameElementsAs(documentedProperties().map(Row::keyOf).toList());
+    }
+
+    /** Defaults that are described in words, such as "no limit", may be worded differently in the two places. */
+    @Test
+    void referenceHasTheDefaultsOfTheMetadata() throws IOException {
+        Map<String, String> documented = reference().stream().collect(toMap(Row::key, Row::literalDefault));
+
+        assertThat(documentedProperties())
+                .allSatisfy(property -> assertThat(documented).containsEntry(Row.keyOf(property), literalDefault(property)));
+    }
+
+    @Test
+    void referenceHasTheDefaultStrategyOfTheLoadBalancer() throws IOException {
+        assertThat(reference())
+                .filteredOn(row -> row.key().equals("services.<name>.strategy.name"))
+                .extracting(Row::defaultValue)
+                .containsExactly(ServicePolicy.defaults().strategy().name());
+    }
+
+    @Test
+    void referenceNamesBuilderMethodsThatExist() throws IOException {
+        List<String> methods = BUILDERS.stream()
+                .flatMap(type -> Stream.of(type.getMethods())
+                        .map(method -> type.getCanonicalName().replace(type.getPackageName() + ".", "") + "." + method.getName()))
+                .toList();
+
+        assertThat(reference().stream().flatMap(row -> Stream.of(row.methods().split(", "))))
+                .filteredOn(method -> !method.equals("–"))
+                .isNotEmpty()
+                .allSatisfy(method -> assertThat(methods).contains(method));
     }
 
     @Test
@@ -105,6 +161,31 @@ class ConfigurationMetadataTest {
                 });
     }
 
+    private static List<Row> reference() throws IOException {
+        return Files.readAllLines(Path.of("../docs/reference/configuration.md")).stream()
+                .filter(line -> line.startsWith("| `"))
+                .map(line -> line.replace("`", "").split(" ?\\| "))
+                .map(cells -> new Row(cells[1].replace(".<key>", ""), cells[2], cells[3]))
+                .toList();
+    }
+
+    private static Stream<JsonNode> documentedProperties() {
+        return properties().stream().filter(property -> !name(property).equals("rollcall.services"));
+    }
+
+    private static String literalDefault(JsonNode property) {
+        if (property.has("defaultValue")) {
+            return literal(property.path("defaultValue").toString().replaceAll("[\"\\[\\] ]", ""));
+        }
+        Matcher described = DESCRIBED_DEFAULT.matcher(property.path("description").asString());
+        return described.find() ? literal(described.group(1)) : "";
+    }
+
+    /** Returns the value if it is a boolean, number, duration, path or header name, and otherwise an empty string. */
+    private static String literal(String value) {
+        return LITERAL.matcher(value).matches() ? value : "";
+    }
+
     private static List<JsonNode> properties() {
         return StreamSupport.stream(metadata.path("properties").spliterator(), false)
                 .filter(property -> name(property).startsWith("rollcall.") && !property.has("deprecation"))
@@ -113,5 +194,17 @@ class ConfigurationMetadataTest {
 
     private static String name(JsonNode entry) {
         return entry.path("name").asString();
+    }
+
+    /** A table row of docs/reference/configuration.md. */
+    private record Row(String key, String methods, String defaultValue) {
+        /** The page lists the keys of {@code rollcall.defaults} under {@code services.<name>}. */
+        static String keyOf(JsonNode property) {
+            return name(property).substring("rollcall.".length()).replaceFirst("^defaults\\.", "services.<name>.");
+        }
+
+        String literalDefault() {
+            return literal(defaultValue);
+        }
     }
 }
