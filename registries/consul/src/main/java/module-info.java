@@ -1,4 +1,7 @@
-/** Consul as Rollcall's registry. No public API; the SDK loads it by a URL's scheme. */
+/**
+ * The Consul backend for Rollcall. This module has no public API. The SDK loads it based on the scheme of the registry
+ * URL.
+ */
 module io.rollcall.consul {
     requires io.rollcall.registry;
     requires okhttp3;

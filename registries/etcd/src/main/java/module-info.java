@@ -1,4 +1,7 @@
-/** etcd as Rollcall's registry. No public API; the SDK loads it by a URL's scheme. */
+/**
+ * The etcd backend for Rollcall. This module has no public API. The SDK loads it based on the scheme of the registry
+ * URL.
+ */
 module io.rollcall.etcd {
     requires io.rollcall.registry;
     requires okhttp3;

@@ -1,4 +1,7 @@
-/** Eureka as Rollcall's registry. No public API; the SDK loads it by a URL's scheme. */
+/**
+ * The Eureka backend for Rollcall. This module has no public API. The SDK loads it based on the scheme of the registry
+ * URL.
+ */
 module io.rollcall.eureka {
     requires io.rollcall.registry;
     requires okhttp3;

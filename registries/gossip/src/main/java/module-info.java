@@ -1,4 +1,7 @@
-/** A fleet as its own registry, by gossip. No public API; the SDK loads it by a URL's scheme. */
+/**
+ * The gossip backend for Rollcall. This module has no public API. The SDK loads it based on the scheme of the registry
+ * URL.
+ */
 module io.rollcall.gossip {
     requires io.rollcall.registry;
     requires org.slf4j;

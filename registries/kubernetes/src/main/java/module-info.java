@@ -1,4 +1,7 @@
-/** Kubernetes as Rollcall's registry. No public API; the SDK loads it by a URL's scheme. */
+/**
+ * The Kubernetes backend for Rollcall. This module has no public API. The SDK loads it based on the scheme of the
+ * registry URL.
+ */
 module io.rollcall.kubernetes {
     requires io.rollcall.registry;
     requires okhttp3;

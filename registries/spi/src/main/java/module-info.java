@@ -1,4 +1,7 @@
-/** The SPI for backends of other registries, with helpers. The SDK finds backends by a URL's scheme. */
+/**
+ * The service provider interface and helper classes for registry backends. The SDK selects a backend by the scheme of
+ * the registry URL.
+ */
 module io.rollcall.registry {
     requires transitive io.rollcall.loadbalancer;
     requires transitive org.jspecify;

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds the ACL token to requests. A request whose token the agent refuses is repeated once, immediately, if the token
- * has been rotated meanwhile. Threadsafe.
+ * An interceptor that adds the ACL token to requests. If the agent rejects the token and the token has since been
+ * rotated, the request is retried once. This class is thread-safe.
  */
 final class AclToken implements Interceptor {
     static final String HEADER = "X-Consul-Token";
@@ -27,13 +27,14 @@ final class AclToken implements Interceptor {
     }
 
     /**
-     * Whether a response refuses the token as unknown or unauthorized. Some versions of Consul use other status codes.
+     * Returns whether a response rejects the token as unknown or unauthorized. The body is also checked, because some
+     * Consul versions use other status codes.
      */
     static boolean isRefusal(int status, String text) {
         return status == 401 || status == 403 || text.contains("Permission denied") || text.contains("ACL not found");
     }
 
-    /** The current token, or null for the anonymous one. */
+    /** Returns the current token, or null to use the anonymous token. */
     @Nullable
     String current() {
         return RegistryFailures.authorized(credentials::token);
@@ -59,14 +60,14 @@ final class AclToken implements Interceptor {
         return chain.proceed(renewed);
     }
 
-    /** If the token source fails, there is no other token, and the refusal is the result. */
+    /** Returns the request with a rotated token, or null if the token is unchanged or the token source fails. */
     private @Nullable Request renewed(Request refused) {
         String used = refused.header(HEADER);
         try {
             boolean isAnother = credentials.renewedAfter(used == null ? null : "Bearer " + used);
             return isAnother ? addTo(refused.newBuilder()).build() : null;
         } catch (RuntimeException e) {
-            LOG.debug("No other token is available", e);
+            LOG.debug("Failed to refresh the ACL token", e);
             return null;
         }
     }

@@ -28,19 +28,19 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The HTTP client of one agent. It limits the size of responses and the time of calls, follows no redirect (the API has
- * none, and the token would be sent along), and turns every failure into a {@link RegistryException}.
+ * The HTTP client for one Consul agent. It limits response sizes and call durations, and converts every failure to a
+ * {@link RegistryException}. It does not follow redirects, because the redirect target would receive the token.
  *
- * <p><b>Concurrency.</b> Threadsafe. A call runs on the caller's thread; a blocking query occupies one of the
- * dispatcher's threads.
+ * <p><b>Concurrency.</b> This class is thread-safe. A regular call runs on the calling thread. Each blocking query
+ * occupies one dispatcher thread.
  */
 final class Agent extends EndpointClient {
     private static final MediaType JSON = MediaType.get("application/json");
 
     private static final RegistryFailures.Advice ADVICE = new RegistryFailures.Advice(
-            "Check that the Consul agent runs and can be reached from here. If it closes connections,"
+            "Check that the Consul agent is running and reachable. If the agent closes connections,"
                     + " check its limits.http_max_conns_per_client.",
-            "Check the registry's URL: it is not the HTTP API of a Consul agent.",
+            "Check the registry's URL. The server is not the HTTP API of a Consul agent.",
             "Check the ACL token and its policy (service write, and service and node read).");
 
     final QueryLimit queryLimit;
@@ -50,17 +50,18 @@ final class Agent extends EndpointClient {
     private final OkHttpClient queryClient;
 
     /**
-     * A client for the agent at {@code url}.
+     * Creates a client for the agent at {@code url}.
      *
-     * @param context with the credentials that {@link ConsulUrl#credentials} has chosen
-     * @param watches bounds the blocking queries
+     * @param context the context, with the credentials selected by {@link ConsulUrl#credentials}
+     * @param watches the limits for blocking queries
      */
     Agent(ConsulUrl url, BackendContext context, WatchConfig watches) {
         super(url.toString(), ADVICE, context, url.path().build());
         this.token = new AclToken(context.credentials());
         this.queryLimit = new QueryLimit(url.toString(), watches.queries(), context.clock());
         int queries = watches.maxQueries();
-        // The dispatcher bounds their number; a bound here would refuse a call while a thread is about to end.
+        // The dispatcher already limits the number of threads. A pool limit could reject a call just before a thread
+        // becomes free.
         this.queryThreads =
                 new ThreadPoolExecutor(0, Integer.MAX_VALUE, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
                     Thread thread = new Thread(task, "rollcall-watch " + url);
@@ -97,10 +98,10 @@ final class Agent extends EndpointClient {
     }
 
     /**
-     * Executes {@code request} and returns its successful response.
+     * Executes {@code request} and returns the response, or throws if the response is an error.
      *
-     * @param operation for messages, such as {@code registering order-service/o-1}
-     * @param missing the kind of failure that a 404 is
+     * @param operation a description for error messages, such as {@code registering order-service/o-1}
+     * @param missing the failure kind for a 404 response
      */
     AgentResponse call(String operation, Request request, Kind missing) {
         AgentResponse response = execute(operation, request);
@@ -110,7 +111,7 @@ final class Agent extends EndpointClient {
         return response;
     }
 
-    /** Executes {@code request} and returns its response, whatever its status. */
+    /** Executes {@code request} and returns the response, regardless of its status. */
     AgentResponse execute(String operation, Request request) {
         try (Response response = newCall(callClient, operation, request).execute()) {
             return AgentResponse.of(response);
@@ -119,7 +120,7 @@ final class Agent extends EndpointClient {
         }
     }
 
-    /** A call that may block for as long as a blocking query may. */
+    /** Creates a call with the longer timeout that a blocking query needs. */
     Call query(String operation, Request request) {
         return newCall(queryClient, operation, request);
     }
@@ -134,15 +135,15 @@ final class Agent extends EndpointClient {
         try {
             queryThreads.execute(task);
         } catch (RejectedExecutionException | OutOfMemoryError e) {
-            task.run(); // This client is closed, or the JVM cannot create a thread. The task reports that.
+            task.run(); // The client is closed or the JVM is out of threads. The task reports the failure.
         }
     }
 
     /**
-     * An unsuccessful response. Consul reports errors as text, and is not strict about the status: an unknown check, a
-     * refused token and a missing leader may all be a 500.
+     * Returns the exception for an error response. The body is also checked, because Consul may return 500 for an
+     * unknown check, a rejected token or a missing leader.
      *
-     * @param missing the kind of failure that a 404 is: an unknown instance, or a wrong URL
+     * @param missing the failure kind for a 404 response, which can mean an unknown instance or a wrong URL
      */
     RegistryException refused(String operation, AgentResponse response, Kind missing) {
         String text = Untrusted.line(new String(response.body(), StandardCharsets.UTF_8));
@@ -163,7 +164,7 @@ final class Agent extends EndpointClient {
         return AclToken.isRefusal(status, text) ? Kind.UNAUTHORIZED : RegistryFailures.kindOf(status, missing);
     }
 
-    /** The token of requests made now, or null if there is none. */
+    /** Returns the current ACL token, or null if there is no token. */
     @Nullable
     String token() {
         return token.current();

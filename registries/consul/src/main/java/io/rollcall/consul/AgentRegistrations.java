@@ -17,21 +17,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers, renews and removes instances at the agent. Each operation first reads what is registered, so that an older
- * generation yields to a newer one.
+ * Registers, renews and deregisters instances at a Consul agent. Each operation first reads the current registration,
+ * so that an older generation does not overwrite a newer generation.
  *
- * <p>An agent has no conditional write, so a newer generation may register between the read and the write. The older
- * request then replaces or removes it, and its own next renewal finds that and registers it again. The check covers one
- * agent: two generations may be registered at two agents; readers take the newer one, and the older one finds out with
- * its next {@link #isListed}.
+ * <p>The agent has no conditional write, so a newer generation may register between the read and the write. The older
+ * process then overwrites or removes the newer registration. The newer process detects the loss at its next renewal and
+ * registers again.
  *
- * <p>An agent forwards a change to the servers before it responds, so a write can be read back. While the servers have
- * no leader that takes it some seconds, and it forwards the change later.
+ * <p>The generation check covers only one agent. If two generations are registered at different agents, callers use the
+ * newer generation. The older process detects the conflict at its next call to {@link #isListed}.
  *
- * <p>An agent stores the token of a registration, and uses it to forward later changes and the removal. So an instance
- * is registered again when the token has changed: otherwise its removal would fail once the old token is deleted.
+ * <p>The agent forwards a change to the Consul servers before it responds, so a write is immediately readable. If the
+ * servers have no leader, the agent responds after a few seconds and forwards the change later.
  *
- * <p>Threadsafe. {@code tokens} has an entry for each instance of this process.
+ * <p>The agent stores the token of a registration, and reuses that token to forward updates and the deregistration. An
+ * instance is therefore registered again after a token rotation. Otherwise, deregistration would fail once the old
+ * token is deleted.
+ *
+ * <p>This class is thread-safe.
  */
 final class AgentRegistrations {
     private static final Logger LOG = LoggerFactory.getLogger(AgentRegistrations.class);
@@ -40,7 +43,7 @@ final class AgentRegistrations {
     private final ConsulUrl url;
     private final Agent agent;
     private final Catalog catalog;
-    /** The token that each instance was registered with, by its id at the agent; empty for none. */
+    /** The token that each instance was registered with, by Consul service id. An empty string means no token. */
     private final Map<String, String> tokens = new ConcurrentHashMap<>();
 
     AgentRegistrations(ConsulUrl url, Agent agent, Catalog catalog) {
@@ -52,7 +55,8 @@ final class AgentRegistrations {
     Lease register(ServiceInstance instance) {
         String operation = "registering " + named(instance);
         Optional<AgentService> before = existing(operation, instance);
-        // Consul lists an expired lease for a minute or more, but its generation no longer protects it.
+        // Consul keeps an expired registration for at least a minute. Any generation may replace an expired
+        // registration.
         before.filter(registered -> !registered.checks().expired())
                 .ifPresent(registered -> requireNotNewer(operation, instance, registered));
         write(operation, instance, before);
@@ -63,7 +67,7 @@ final class AgentRegistrations {
         String operation = "renewing " + named(instance);
         Optional<AgentService> before = existing(operation, instance);
         AgentService registered = before.orElseThrow(
-                () -> agent.failures().failed(Kind.NOT_FOUND, operation, "it is not registered at the agent"));
+                () -> agent.failures().failed(Kind.NOT_FOUND, operation, "the instance is not registered at the agent"));
         requireNotNewer(operation, instance, registered);
         if (registered.generation() < instance.generation()) {
             throw agent.failures().failed(Kind.NOT_FOUND, operation, "an older generation is registered");
@@ -87,7 +91,7 @@ final class AgentRegistrations {
         tokens.remove(id(instance));
     }
 
-    /** Removes a service or a check from the agent, if it is there. */
+    /** Removes a service or a check from the agent. Does nothing if the service or check does not exist. */
     private void remove(String operation, String kind, String id) {
         HttpUrl to = url.path("v1", "agent", kind, "deregister", id).build();
         try {
@@ -99,7 +103,7 @@ final class AgentRegistrations {
         }
     }
 
-    /** The registration at the agent under the instance's id. */
+    /** Returns the agent's current registration for the id of {@code instance}. */
     private Optional<AgentService> existing(String operation, ServiceInstance instance) {
         HttpUrl from =
                 url.path("v1", "agent", "health", "service", "id", id(instance)).build();
@@ -108,7 +112,8 @@ final class AgentRegistrations {
             return Optional.empty();
         }
         try {
-            // The status is 429 or 503 if a check warns or is critical.
+            // The agent returns a valid body with status 429 for a warning check, and with status 503 for a critical
+            // check.
             return Optional.of(AgentService.read(Json.object(response.body()), id(instance)));
         } catch (UnreadableException | IllegalArgumentException e) {
             throw response.isSuccess()
@@ -124,8 +129,8 @@ final class AgentRegistrations {
     }
 
     /**
-     * Registers the instance. What others have added to it stays: maintenance mode and checks. Only the checks of
-     * another tool's service, which the instance replaces, are removed with it.
+     * Registers the instance, keeping any maintenance mode and checks that operators have added. If the instance
+     * replaces a third-party registration, the checks of that registration are removed.
      */
     private void write(String operation, ServiceInstance instance, Optional<AgentService> before) {
         if (ServiceDefinition.acceptsTraffic(instance)
@@ -151,8 +156,7 @@ final class AgentRegistrations {
     }
 
     /**
-     * Renews the lease. The check's output never changes, so a renewal reaches the servers only if it revives the
-     * lease.
+     * Renews the lease. The check output is constant, so the agent contacts the servers only if the lease had expired.
      */
     private Lease renewLease(String operation, ServiceInstance instance, Optional<AgentService> before) {
         HttpUrl to = url.path("v1", "agent", "check", "update", ServiceDefinition.leaseCheck(id(instance)))
@@ -165,10 +169,10 @@ final class AgentRegistrations {
     }
 
     /**
-     * Whether the catalog lists the instance; also true while that is unknown, because a missing response, or a list
-     * that the token may not read, does not mean a loss.
+     * Returns whether the catalog lists the instance. Also returns true if the result is unknown, because the request
+     * failed temporarily or ACLs filtered the list.
      *
-     * @throws RegistryException CONFLICT if a newer generation is listed
+     * @throws RegistryException of kind CONFLICT if a newer generation is listed
      */
     boolean isListed(ServiceInstance instance) {
         String operation = "looking for " + named(instance);
@@ -189,12 +193,12 @@ final class AgentRegistrations {
             if (e instanceof RegistryException refused && !refused.kind().isTransient()) {
                 throw refused;
             }
-            LOG.debug("It is unknown whether {} is listed", named(instance), e);
+            LOG.debug("Failed to check whether {} is listed", named(instance), e);
             return true;
         }
     }
 
-    /** In the agent's own datacenter, whichever one is discovered. */
+    /** Returns a query for the instance in the agent's local datacenter, even if discovery uses another datacenter. */
     private HttpUrl.Builder listing(ServiceInstance instance) {
         return url.path("v1", "health", "service", instance.service())
                 .addQueryParameter("filter", "Service.ID == \"" + id(instance) + "\"");

@@ -8,12 +8,12 @@ import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A complete response.
+ * A fully read response from a Consul agent.
  *
  * @param status the HTTP status
- * @param index the index of the data, from {@code X-Consul-Index}, at least 1; 0 if there is none
- * @param filtered whether entries were left out because the token may not read them; known from Consul 1.11 on
- * @param body at most 32 MiB
+ * @param index the value of {@code X-Consul-Index}, which is at least 1, or 0 if the header is missing
+ * @param filtered whether ACLs removed entries from the result. Consul reports this since version 1.11
+ * @param body the body, at most 32 MiB
  */
 record AgentResponse(int status, long index, boolean filtered, byte[] body) {
     private static final int MAX_DIGITS = 18;
@@ -24,7 +24,10 @@ record AgentResponse(int status, long index, boolean filtered, byte[] body) {
         return new AgentResponse(response.code(), index(response.header("X-Consul-Index", "")), filtered, body);
     }
 
-    /** A query with index 0 would not block, so 0 counts as 1, as Consul advises. */
+    /**
+     * Parses the index. An index of 0 is treated as 1, as Consul recommends, because a query with index 0 does not
+     * block.
+     */
     private static long index(@Nullable String digits) {
         boolean isNumber = digits != null && digits.length() <= MAX_DIGITS && digits.matches("[0-9]+");
         return isNumber ? Math.max(1, Long.parseLong(digits)) : 0;
@@ -40,13 +43,13 @@ record AgentResponse(int status, long index, boolean filtered, byte[] body) {
     }
 
     /**
-     * The index of a list.
+     * Returns the index of a list response.
      *
-     * @throws UnreadableException if there is none
+     * @throws UnreadableException if the response has no index
      */
     long listIndex() throws UnreadableException {
         if (index < 1) {
-            throw new UnreadableException("it has no X-Consul-Index (expected: a number from 1 on)");
+            throw new UnreadableException("the response has no X-Consul-Index (expected: a positive number)");
         }
         return index;
     }

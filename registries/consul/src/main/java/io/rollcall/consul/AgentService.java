@@ -6,22 +6,24 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A service as it is registered at an agent.
+ * A service registration as stored by a Consul agent.
  *
- * @param generation less than any other if another tool registered it
- * @param status as the instance reported it last; empty if another tool registered it
- * @param hasStatusCheck whether the status keeps clients away that only know Consul
+ * @param generation the generation, or {@link Long#MIN_VALUE} for a third-party registration
+ * @param status the status that the instance last reported, or an empty string for a third-party registration
+ * @param hasStatusCheck whether the registration has the critical check that hides it from plain Consul clients
  */
 record AgentService(long generation, String status, Checks checks, boolean hasStatusCheck) {
 
     /**
-     * @param json as {@code /v1/agent/health/service/id} returns it
-     * @throws IllegalArgumentException if the generation is no number
+     * Parses a registration.
+     *
+     * @param json the response of {@code /v1/agent/health/service/id}
+     * @throws IllegalArgumentException if the generation is not a number
      */
     static AgentService read(JsonNode json, String consulId) throws UnreadableException {
         JsonNode service = json.path("Service");
         if (!service.isObject()) {
-            throw new UnreadableException("it has no Service");
+            throw new UnreadableException("the response has no Service field");
         }
         JsonNode checks = json.path("Checks");
         return new AgentService(
@@ -35,7 +37,10 @@ record AgentService(long generation, String status, Checks checks, boolean hasSt
         return status.isEmpty();
     }
 
-    /** What others have set at Consul for an instance of this SDK, or null: it outranks what the instance reports. */
+    /**
+     * Returns the status that Consul's checks or maintenance mode impose on a Rollcall instance, or null. This status
+     * overrides the reported status.
+     */
     @Nullable
     InstanceStatus operatorStatus() {
         if (isForeign()) {

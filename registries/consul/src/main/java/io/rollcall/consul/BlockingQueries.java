@@ -17,18 +17,21 @@ import okhttp3.Call;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch: for each service a query that blocks at the agent until the service changes, and is repeated with the new
- * index. Consul has no query for several services, and a blocking one takes a thread and a connection; so their number
- * is {@linkplain QueryLimit limited}. If not all services fit, those in use get the blocking queries, further services
- * in use are polled, and idle ones are {@linkplain WatchListener#paused paused}. That choice is renewed every second.
+ * A watch that runs one blocking query per service. A blocking query waits at the agent until the service changes, and
+ * is then repeated with the new index.
  *
- * <p>The watch ends when the agent fails: it does not reconnect, and a new watch begins with complete lists, so nothing
- * is lost in between. A response that cannot be used, or a refusal of a single service, affects that service only,
- * which is queried again later.
+ * <p>Consul cannot query several services together, and each blocking query needs a thread and a connection. The number
+ * of blocking queries is therefore {@linkplain QueryLimit limited}. If there are more services than the limit, the
+ * services in use get the blocking queries. The remaining services in use are polled, and idle services are {@linkplain
+ * WatchListener#paused paused}. This assignment is updated every second.
  *
- * <p><b>Concurrency.</b> A query is repeated only after its response was handled, on the thread of that response or,
- * after a pause, on another one, so its state needs no lock. This object's monitor guards which queries exist. It is
- * taken before the monitor of {@code events}, so {@link #close()}, which the listener may call, does not take it.
+ * <p>The watch ends when the agent fails, and does not reconnect. No change is lost, because a new watch starts with
+ * complete lists. An invalid or rejected response for one service affects only that service, and the query is retried
+ * later.
+ *
+ * <p><b>Concurrency.</b> A query is repeated only after its response has been handled, so the state of a query needs no
+ * lock. This object's monitor guards the set of queries, and is acquired before the monitor of {@code events}. {@link
+ * #close()} does not acquire this object's monitor, because the listener may call that method.
  */
 final class BlockingQueries implements Watch {
     private static final Duration POLL_SPACING = Duration.ofMillis(20);
@@ -56,14 +59,14 @@ final class BlockingQueries implements Watch {
         this.events = new WatchEvents(listener);
     }
 
-    /** Starts the queries of {@code names}, in random order. */
+    /** Starts the queries for the given services in random order. */
     synchronized Watch open(Set<String> names) {
         names.stream().sorted().forEach(name -> services.add(randomness.below(services.size() + 1), name));
         assign();
         return this;
     }
 
-    /** Applies the limit, which may have been lowered. */
+    /** Reassigns the queries if the limit has dropped below the number of blocking queries. */
     synchronized void checkLimit() {
         if (blockingQueries > agent.queryLimit.get()) {
             assign();
@@ -83,12 +86,12 @@ final class BlockingQueries implements Watch {
         int limit = agent.queryLimit.get();
         boolean allFit = services.size() <= limit;
         List<String> watched = new ArrayList<>(services);
-        watched.sort(Comparator.comparing(service -> !hasBlockingQuery(service))); // Running queries are kept.
+        watched.sort(Comparator.comparing(service -> !hasBlockingQuery(service))); // Keep the running queries.
         if (!allFit) {
             String first = watched.get(0);
             watched.removeIf(service -> !events.isInUse(service));
             if (watched.isEmpty()) {
-                watched.add(first); // One query shows whether the agent is up.
+                watched.add(first); // Keep one query to detect whether the agent is up.
             }
         }
         blockingQueries = Math.min(watched.size(), limit);
@@ -144,24 +147,24 @@ final class BlockingQueries implements Watch {
         }
     }
 
-    /** Returns whether a blocking query has had a response, and has not failed since. */
+    /** Returns whether at least one blocking query has received a response and has not failed since. */
     synchronized boolean isAgentUp() {
         return queries.values().stream().anyMatch(ServiceQuery::isEstablished);
     }
 
-    /** Returns the period of polling, in nanoseconds. */
+    /** Returns the polling interval in nanoseconds. */
     long pollNanos() {
         return pollNanos;
     }
 
-    /** Starts {@code query} after a pause. */
+    /** Starts {@code query} after a delay. */
     void later(long nanos, ServiceQuery query) {
         if (!events.isOver()) {
             agent.later(nanos, query::start);
         }
     }
 
-    /** Sends {@code request}, whose response {@code query} handles, unless the watch is over. */
+    /** Sends {@code request} and passes the response to {@code query}. Does nothing if the watch has ended. */
     void send(ServiceQuery query, Catalog.Query request) {
         Duration wait =
                 config.longPoll().multipliedBy(80 + randomness.below(21)).dividedBy(100);
@@ -181,7 +184,7 @@ final class BlockingQueries implements Watch {
     void answered(String service) {
         refusals.answered(service);
         events.alive();
-        checkLimit(); // A fetch or a heartbeat may have been rejected.
+        checkLimit(); // A rejected fetch or heartbeat may have lowered the limit.
     }
 
     void failed(Throwable cause) {

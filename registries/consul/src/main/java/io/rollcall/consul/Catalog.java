@@ -20,8 +20,8 @@ import okhttp3.HttpUrl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The URLs of queries to Consul's catalog, and the meaning of their responses. An entry that is not a valid instance is
- * left out and reported, and logged once for each kind of fault. Threadsafe.
+ * Builds queries for Consul's catalog and parses the responses. Invalid entries are dropped and reported, and each kind
+ * of error is logged once. This class is thread-safe.
  */
 final class Catalog {
     private final ConsulUrl url;
@@ -29,7 +29,11 @@ final class Catalog {
     private final RefusedEntries refusedEntries;
     private final Incarnations incarnations = new Incarnations();
 
-    /** @param refusedEntries receives the number of illegal entries of each list that has some */
+    /**
+     * Creates a catalog client.
+     *
+     * @param refusedEntries the callback that receives the number of invalid entries in a list
+     */
     Catalog(ConsulUrl url, RegistryFailures failures, ObjIntConsumer<String> refusedEntries) {
         this.url = url;
         this.failures = failures;
@@ -37,30 +41,35 @@ final class Catalog {
     }
 
     /**
-     * A query for a service. It is created before it is sent, because its response is interpreted relative to the index
-     * known at that time.
+     * A query for one service. The query records the state at the time of sending, which is needed to interpret the
+     * response.
      *
-     * @param index the known index; the query waits for another one; 0 for the current list
-     * @param before the known incarnation and index
+     * @param index the last known index, which makes the query block until the index changes, or 0 to return
+     *     immediately
+     * @param before the incarnation and the highest index known when the query was created
      */
     record Query(String service, long index, boolean consistent, Incarnations.Mark before) {}
 
-    /** A query for the current list. */
+    /** Returns a non-blocking query for the current instance list. */
     Query query(String service, @Nullable ServiceView known) {
         return new Query(service, 0, false, incarnations.of(service, known));
     }
 
-    /** A blocking query for the list once its index is no longer {@code index}. */
+    /** Returns a query that blocks until the index of the service differs from {@code index}. */
     Query queryAfter(String service, long index) {
         return new Query(service, index, false, incarnations.of(service));
     }
 
-    /** A query that settles whether an index has really fallen. */
+    /** Returns a consistent query, which confirms whether the index has really decreased. */
     Query consistentQuery(String service) {
         return new Query(service, 0, true, incarnations.of(service));
     }
 
-    /** @param wait how long the agent may block */
+    /**
+     * Returns the URL for {@code query}.
+     *
+     * @param wait the maximum time that the agent may block
+     */
     HttpUrl urlOf(Query query, Duration wait) {
         HttpUrl.Builder to = url.path("v1", "health", "service", query.service);
         addReadOptions(to, query.consistent);
@@ -89,9 +98,9 @@ final class Catalog {
     }
 
     /**
-     * The service as in {@code response}, or empty if a {@link #consistentQuery} has to be sent.
+     * Returns the view in {@code response}, or empty if the caller must send a {@link #consistentQuery} first.
      *
-     * @throws RegistryException if the list is empty because the token may not read it
+     * @throws RegistryException if the list is empty because the token lacks read permission
      */
     Optional<ServiceView> view(String operation, Query query, AgentResponse response) throws UnreadableException {
         long index = response.listIndex();
@@ -108,18 +117,19 @@ final class Catalog {
                         .build());
     }
 
-    /** The instances in {@code response}, as {@code /v1/health/service} lists them, whatever its index. */
+    /** Parses the instances in a response of {@code /v1/health/service}, ignoring the index. */
     ServiceView listed(String service, AgentResponse response) throws UnreadableException {
         RefusedEntries.Entries<CatalogEntry> read = refusedEntries.read(
                 service,
                 Json.array(response.body()),
                 entry -> CatalogEntry.read(service, entry),
                 CatalogEntry::consulId);
-        // If all foreign instances have Consul's default, no weight was chosen: they have the weight of any other.
+        // If all third-party instances have Consul's default weight of 1, they get Rollcall's default weight.
         boolean weighted = read.legal().stream().anyMatch(entry -> entry.isForeign() && entry.foreignWeight() != 1);
         Map<String, CatalogEntry> byId = new LinkedHashMap<>();
         read.legal().forEach(entry -> byId.merge(entry.instance().id(), entry, CatalogEntry.PREFERRED));
-        // Discovery decides what older entries at the same address mean, so they are not merged here.
+        // Older entries with the same address are kept, because the discovery layer decides whether they are replicas
+        // or duplicates.
         List<CatalogEntry> replicas = read.legal().stream()
                 .filter(entry -> !entry.suspect()
                         && entry.mayBeReplicaOf(
@@ -140,12 +150,12 @@ final class Catalog {
     }
 
     /**
-     * The names of all services.
+     * Parses the names of all services.
      *
-     * @throws RegistryException if there are none because the token may not read them
+     * @throws RegistryException if the list is empty because the token lacks read permission
      */
     List<String> names(String operation, AgentResponse response) throws UnreadableException {
-        response.listIndex(); // Any object would be a list of names.
+        response.listIndex(); // Requires the index header, because any JSON object would otherwise parse as a list of names.
         List<String> names =
                 refusedEntries.legalNames(Json.object(response.body()).propertyNames());
         if (names.isEmpty() && response.filtered()) {

@@ -14,18 +14,18 @@ import java.util.function.UnaryOperator;
 import tools.jackson.databind.JsonNode;
 
 /**
- * One entry of Consul's list of a service: an instance that was registered by this SDK or by another tool. The checks
- * of both are read as Consul's DNS does: a critical one takes the instance out, a warning does not.
+ * An instance in Consul's catalog, registered by Rollcall or by a third-party tool. Checks are interpreted as in
+ * Consul's DNS interface: a critical check excludes the instance, but a warning does not.
  *
- * @param instance without the weight that Consul has for a foreign one
- * @param foreignWeight Consul's weight of a foreign instance, which may be its default; -1 for an instance of this SDK
- * @param suspect whether it is DOWN only because its lease has expired
- * @param modifiedAt rises with each change of the service's registration
+ * @param instance the instance, without Consul's weight
+ * @param foreignWeight Consul's weight for a third-party instance, or -1 for a Rollcall instance
+ * @param suspect whether the instance is DOWN only because its lease has expired
+ * @param modifiedAt Consul's modify index, which increases with each change of the registration
  */
 record CatalogEntry(ServiceInstance instance, int foreignWeight, boolean suspect, long modifiedAt) {
     /**
-     * Which of several entries of an instance counts: it may be registered at one agent while its old lease at another
-     * agent has not expired.
+     * Selects one of several entries with the same id. An instance may register at a new agent before its lease at the
+     * old agent has expired.
      */
     static final BinaryOperator<CatalogEntry> PREFERRED =
             BinaryOperator.maxBy(Comparator.comparing((CatalogEntry entry) -> entry.instance.generation())
@@ -36,13 +36,16 @@ record CatalogEntry(ServiceInstance instance, int foreignWeight, boolean suspect
     private static final int NOT_FOREIGN = -1;
 
     /**
-     * @throws IllegalArgumentException if it is not a valid instance; the message begins with the field that is wrong
+     * Parses an entry.
+     *
+     * @throws IllegalArgumentException if the instance is invalid. The message starts with the name of the invalid
+     *     field
      */
     static CatalogEntry read(String service, JsonNode json) {
         JsonNode registered = json.path("Service");
         String name = registered.path("Service").stringValue("");
         if (!name.equalsIgnoreCase(service)) {
-            throw new IllegalArgumentException("Service: another service (expected: the list's)");
+            throw new IllegalArgumentException("Service: another service (expected: the requested service)");
         }
         String address = registered.path("Address").stringValue("");
         ServiceInstance.Builder builder = ServiceInstance.named(service)
@@ -62,7 +65,7 @@ record CatalogEntry(ServiceInstance instance, int foreignWeight, boolean suspect
         return new CatalogEntry(instance, NOT_FOREIGN, checks.suspects(reported), modifiedAt);
     }
 
-    /** Since Consul 1.22, a service may have a list of named ports instead of one port. */
+    /** Returns the main port. Since Consul 1.22, a service may have a list of named ports instead of a single port. */
     private static int port(JsonNode registered) {
         int port = registered.path("Port").intValue(0);
         for (JsonNode named : registered.path("Ports")) {
@@ -73,7 +76,7 @@ record CatalogEntry(ServiceInstance instance, int foreignWeight, boolean suspect
         return port;
     }
 
-    /** Consul's id of an entry, valid or not. */
+    /** Returns Consul's id for an entry, even if the entry is invalid. */
     static String consulId(JsonNode json) {
         return json.path("Service").path("ID").stringValue("");
     }
@@ -82,7 +85,7 @@ record CatalogEntry(ServiceInstance instance, int foreignWeight, boolean suspect
         String prefix = ServiceDefinition.id(service, "");
         String id = registered.path("ID").stringValue("");
         if (!id.startsWith(prefix)) {
-            throw new IllegalArgumentException("ID: without its service (expected: " + prefix + "…)");
+            throw new IllegalArgumentException("ID: no service prefix (expected: " + prefix + "…)");
         }
         JsonNode meta = registered.path("Meta");
         builder.id(id.substring(prefix.length()))
@@ -97,11 +100,11 @@ record CatalogEntry(ServiceInstance instance, int foreignWeight, boolean suspect
         try {
             return Long.parseLong(meta.path(key).stringValue("0"));
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException(key + ": no number (expected: an integer)", e);
+            throw new IllegalArgumentException(key + ": not a number (expected: an integer)", e);
         }
     }
 
-    /** The generation of a service at an agent; less than any other if it was not registered by this SDK. */
+    /** Returns the generation of an agent's service, or {@link Long#MIN_VALUE} for a third-party registration. */
     static long generation(JsonNode agentService) {
         JsonNode meta = agentService.path("Meta");
         return meta.has(ServiceDefinition.STATUS) ? number(meta, ServiceDefinition.GENERATION) : Long.MIN_VALUE;
@@ -113,21 +116,24 @@ record CatalogEntry(ServiceInstance instance, int foreignWeight, boolean suspect
         builder.id(foreignId(registered.path("ID").stringValue(""), node)).status(checks.status(InstanceStatus.UP));
         Map<String, String> entries =
                 metadata(registered, key -> key.startsWith(MetaKey.OWN_PREFIX), UnaryOperator.identity());
-        // Whether calls are encrypted must not depend on how many entries there are.
+        // Read the secure flag before the metadata is truncated, so that a long metadata list cannot disable TLS.
         builder.secure("true".equals(entries.get("secure")));
-        // Consul's weight, if it is used, is one more entry.
+        // This leaves room for Consul's weight, which may be added as another entry.
         ForeignInstance.addMetadata(entries, builder);
         return builder;
     }
 
-    /** Consul's ids are free text and unique per agent only, so the node is part of the id. */
+    /**
+     * Returns the id for a third-party instance. The id includes the node name, because Consul ids are unique only per
+     * agent.
+     */
     private static String foreignId(String consulId, String node) {
         String whole = consulId + "." + node;
         boolean isUnique = node.indexOf('.') < 0 && ForeignInstance.id(whole).equals(whole);
         return isUnique ? whole : ForeignInstance.id(consulId + '\0' + node);
     }
 
-    /** Meta without {@code own} entries of this backend, and the tags. */
+    /** Returns the metadata from Consul's Meta and Tags fields, without the keys that match {@code own}. */
     private static Map<String, String> metadata(
             JsonNode registered, Predicate<String> own, UnaryOperator<String> decode) {
         Map<String, String> entries = new LinkedHashMap<>();
@@ -139,7 +145,10 @@ record CatalogEntry(ServiceInstance instance, int foreignWeight, boolean suspect
         return entries;
     }
 
-    /** {@code zone=eu-1a} is an entry of that key; {@code blue} is {@code tag.blue=true}. Meta has precedence. */
+    /**
+     * Converts a tag to metadata. The tag {@code zone=eu-1a} sets the key {@code zone}, and the tag {@code blue}
+     * becomes {@code tag.blue=true}. Existing Meta entries take precedence.
+     */
     private static void addTag(Map<String, String> entries, String tag) {
         int equals = tag.indexOf('=');
         if (equals > 0) {
@@ -155,7 +164,10 @@ record CatalogEntry(ServiceInstance instance, int foreignWeight, boolean suspect
         return Math.max(0, Math.min(MAX_WEIGHT, weight));
     }
 
-    /** The instance, with Consul's weight if {@code weighted} and it has none of its own. */
+    /**
+     * Returns the instance. If {@code weighted} is true, a third-party instance without weight metadata gets Consul's
+     * weight.
+     */
     ServiceInstance weighted(boolean weighted) {
         if (!weighted || !isForeign() || instance.metadata(Metadata.WEIGHT) != null) {
             return instance;
@@ -164,15 +176,15 @@ record CatalogEntry(ServiceInstance instance, int foreignWeight, boolean suspect
     }
 
     /**
-     * Returns whether this entry may belong to a replica of {@code newer}, which has the same id at another agent.
-     * Processes that register one address have the same default id.
+     * Returns whether this entry may be a replica of {@code newer}, which has the same id at another agent. Processes
+     * that register the same address get the same default id.
      */
     boolean mayBeReplicaOf(CatalogEntry newer) {
         return instance.generation() < newer.instance.generation()
                 && instance.authority().equals(newer.instance.authority());
     }
 
-    /** Returns this entry with its generation appended to its id. */
+    /** Returns a copy of this entry with the generation appended to the id. */
     CatalogEntry withDistinctId() {
         String id = ForeignInstance.id(instance.id() + "." + instance.generation());
         return new CatalogEntry(instance.toBuilder().id(id).build(), foreignWeight, suspect, modifiedAt);

@@ -4,19 +4,23 @@ import io.rollcall.model.InstanceStatus;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The summary of the checks of an instance and of its node.
+ * A summary of the Consul checks of an instance and its node.
  *
- * @param fails one other than the lease is critical: a check of the instance fails, or its node is lost. A lost node
- *     counts, because other nodes have also tried to reach it
- * @param expired the lease is critical: no heartbeat has reached the agent for a TTL
- * @param warns one is in state warning
- * @param maintained the instance or its node is in maintenance mode
+ * @param fails whether a check other than the lease check is critical. This includes an unreachable node, because other
+ *     nodes have confirmed that failure
+ * @param expired whether the lease check is critical, which means that the agent received no heartbeat within the TTL
+ * @param warns whether any check is in the warning state
+ * @param maintained whether the instance or its node is in maintenance mode
  */
 record Checks(boolean fails, boolean expired, boolean warns, boolean maintained) {
     private static final String NODE_MAINTENANCE = "_node_maintenance";
     private static final String SERVICE_MAINTENANCE = "_service_maintenance:";
 
-    /** @param consulId the id at Consul; its status check is ignored, since the status is in the metadata */
+    /**
+     * Summarizes the checks. Rollcall's status check is ignored, because the status is also in the metadata.
+     *
+     * @param consulId the Consul service id of the instance
+     */
     static Checks of(JsonNode checks, String consulId) {
         boolean fails = false;
         boolean expired = false;
@@ -37,7 +41,7 @@ record Checks(boolean fails, boolean expired, boolean warns, boolean maintained)
         return new Checks(fails, expired, warns, maintained);
     }
 
-    /** The status of an instance that reports {@code own}. */
+    /** Returns the effective status of an instance that reports the status {@code own}. */
     InstanceStatus status(InstanceStatus own) {
         if (fails || expired) {
             return InstanceStatus.DOWN;
@@ -45,7 +49,7 @@ record Checks(boolean fails, boolean expired, boolean warns, boolean maintained)
         return maintained && own == InstanceStatus.UP ? InstanceStatus.DRAINING : own;
     }
 
-    /** Whether an instance that reports {@code own} would be UP if its lease had not expired. */
+    /** Returns whether an instance that reports the status {@code own} is DOWN only because its lease has expired. */
     boolean suspects(InstanceStatus own) {
         return expired && !fails && !maintained && own == InstanceStatus.UP;
     }

@@ -18,13 +18,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One Consul agent as a registry's endpoint: registrations go to it, and the catalog is read through it.
+ * The backend for one Consul agent. Instances are registered at the agent, and the catalog is read through the agent.
  *
- * <p>A response that cannot be parsed (not JSON, truncated, without an index) is {@link Kind#UNAVAILABLE}, and so is an
- * agent whose servers have no leader: never an empty list.
+ * <p>An unparsable response fails with {@link Kind#UNAVAILABLE}, and is never treated as an empty list. A request also
+ * fails with that kind if the Consul servers have no leader.
  *
- * <p><b>Concurrency.</b> Calls run on the callers' threads. Watches take a thread for each blocking query; idle threads
- * end.
+ * <p><b>Concurrency.</b> Requests run on the calling thread. Watches use one thread per blocking query, and idle
+ * threads exit.
  */
 final class ConsulRegistry implements RegistryBackend {
     private final ConsulUrl url;
@@ -34,7 +34,11 @@ final class ConsulRegistry implements RegistryBackend {
     private final Catalog catalog;
     private final AgentRegistrations registrations;
 
-    /** @throws IllegalArgumentException if the context's credentials do not fit Consul or the URL */
+    /**
+     * Creates the backend.
+     *
+     * @throws IllegalArgumentException if Consul does not support the credentials, or if the URL also has a token
+     */
     ConsulRegistry(ConsulUrl url, BackendContext context, WatchConfig watchConfig) {
         this.url = url;
         this.context = context.withCredentials(url.credentials(context.credentials()));
@@ -105,13 +109,13 @@ final class ConsulRegistry implements RegistryBackend {
         }
     }
 
-    /** @throws RegistryException never: a failure ends the watch */
+    /** Starts a watch. Failures are reported to the listener and are never thrown. */
     @Override
     public Watch watch(Set<String> services, WatchListener listener) {
         return new BlockingQueries(agent, catalog, watchConfig, context.clock(), listener).open(services);
     }
 
-    /** Returns how many blocking queries a watch may have now. */
+    /** Returns the current limit on blocking queries per watch. */
     int queryLimit() {
         return agent.queryLimit.get();
     }

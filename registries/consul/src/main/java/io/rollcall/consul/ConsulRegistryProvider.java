@@ -7,14 +7,14 @@ import java.net.URI;
 import java.util.Set;
 
 /**
- * Provides {@code consul://host:8500}, and {@code consuls://host:8501} over TLS. Found through the
- * {@link java.util.ServiceLoader}; an application only names the URL. Threadsafe.
+ * The backend provider for {@code consul://host:8500} and, with TLS, {@code consuls://host:8501}. The SDK loads this
+ * class through {@link java.util.ServiceLoader}, so applications only configure the URL. This class is thread-safe.
  *
  * @since 0.1
  */
 public final class ConsulRegistryProvider implements RegistryBackendProvider {
 
-    /** For the service loader. */
+    /** Creates the provider. {@link java.util.ServiceLoader} calls this constructor. */
     public ConsulRegistryProvider() {}
 
     @Override
@@ -23,10 +23,10 @@ public final class ConsulRegistryProvider implements RegistryBackendProvider {
     }
 
     /**
-     * A backend for one agent.
+     * Creates a backend for one Consul agent.
      *
-     * @throws IllegalArgumentException if the URL has an unknown query parameter or an illegal value; if the
-     *     credentials are a user and a password, or a token while the URL has one too
+     * @throws IllegalArgumentException if the URL has an unknown query parameter or an invalid value, if the
+     *     credentials are a user name and password, or if both the URL and the context have a token
      */
     @Override
     public RegistryBackend create(URI endpoint, BackendContext context) {

@@ -16,18 +16,17 @@ import okhttp3.HttpUrl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A parsed registry URL: the agent's address and the options.
+ * A parsed Consul URL, with the agent's address and the options.
  *
  * <pre>consul://10.0.0.5:8500?dc=dc1&amp;consistency=stale&amp;tag=blue&amp;ttl=30s&amp;token=…</pre>
+ * The token never appears in messages or in {@code toString()}.
  *
- * The token is in no message and not in {@code toString()}.
- *
- * @param datacenter the datacenter whose services are discovered, or empty for the agent's own
- * @param tags tags that are added to each registration
- * @param queryTags tags that an instance must have to be discovered
+ * @param datacenter the datacenter to discover services in, or an empty string for the agent's datacenter
+ * @param tags the tags to add to each registration
+ * @param queryTags the tags that an instance must have to be discovered
  * @param ttl the TTL of a registration
- * @param queries the most services of a watch with a blocking query
- * @param token null if the URL has none
+ * @param queries the maximum number of blocking queries per watch
+ * @param token the ACL token, or null if the URL has no token
  */
 record ConsulUrl(
         RegistryUrl url,
@@ -40,17 +39,21 @@ record ConsulUrl(
         @Nullable String token) {
     static final RegistryUrl.Form FORM = new RegistryUrl.Form(
             "Consul", "consul", 8500, 8501, Set.of("consistency", "dc", "queries", "query-tag", "tag", "token", "ttl"));
-    /** What is legal in a header. */
+    /** Matches tokens that are valid in an HTTP header. */
     private static final String TOKEN = "[\\x21-\\x7e]{1,4096}";
 
-    /** Consul's consistency modes of reads. */
+    /** Consul's consistency modes for reads. */
     enum Consistency {
         DEFAULT,
         STALE,
         CONSISTENT
     }
 
-    /** @throws IllegalArgumentException if a part of it is unknown or illegal; the message has names, but no values */
+    /**
+     * Parses a Consul URL.
+     *
+     * @throws IllegalArgumentException if the URL is invalid. The message includes parameter names but no values
+     */
     static ConsulUrl of(URI uri) {
         RegistryUrl url = RegistryUrl.parse(uri, FORM);
         if (url.hasUserInfo()) {
@@ -69,7 +72,7 @@ record ConsulUrl(
 
     private static IllegalArgumentException basicRefused(String url) {
         return new IllegalArgumentException("registry: " + url + " with a user and a password (expected: an ACL token,"
-                + " the only credentials of Consul: token(…) or tokenFile(…) of the builder, or ?token=… in the URL)");
+                + " which is all that Consul supports; use token(…) or tokenFile(…) on the builder, or ?token=… in the URL)");
     }
 
     private static Consistency consistency(RegistryUrl url) {
@@ -77,7 +80,7 @@ record ConsulUrl(
         return value == null ? Consistency.DEFAULT : Consistency.valueOf(value.toUpperCase(Locale.ROOT));
     }
 
-    /** A URL of the agent's API: the base's own path, if it has one, and then these segments. */
+    /** Returns a URL of the agent's API, with {@code segments} appended to the base path. */
     HttpUrl.Builder path(String... segments) {
         HttpUrl.Builder to = HttpUrl.get(url.base().toString()).newBuilder();
         for (String segment : segments) {
@@ -87,9 +90,9 @@ record ConsulUrl(
     }
 
     /**
-     * The credentials to use: the URL's token, or else {@code given}.
+     * Returns credentials for the URL's token, or {@code given} if the URL has no token.
      *
-     * @throws IllegalArgumentException if there are both, or {@code given} is a user and a password
+     * @throws IllegalArgumentException if there are two tokens, or if {@code given} is a user name and password
      */
     Credentials credentials(Credentials given) {
         if (given.isBasic()) {
@@ -101,12 +104,12 @@ record ConsulUrl(
         }
         if (given != Credentials.none()) {
             throw new IllegalArgumentException("registry: " + this
-                    + " with two tokens (expected: one, either ?token=… in the URL or that of the builder)");
+                    + " with two tokens (expected: one, either ?token=… in the URL or a token on the builder)");
         }
         return Credentials.token(() -> own);
     }
 
-    /** Scheme, host, port, path, and which datacenter and tags are discovered; without the token. */
+    /** Returns the address, the datacenter and the query tags. The token is omitted. */
     @Override
     public String toString() {
         StringJoiner discovered = new StringJoiner("&", "?", "").setEmptyValue("");

@@ -4,18 +4,19 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Encodes metadata keys for Consul, which accepts {@code A-Za-z0-9_-} only and reserves the prefix {@code consul-}.
- * Keys that Consul accepts are unchanged. Any other character is replaced by {@code _x}, its code point in hexadecimal
- * and {@code _}: {@code port.grpc} is {@code port_x2E_grpc}. A {@code _x} in the key itself becomes {@code _x5F_x}, so
- * that the encoding is reversible.
+ * Encodes metadata keys for Consul, which accepts only {@code A-Za-z0-9_-} and reserves the prefix {@code consul-}.
+ * Valid keys are unchanged. Any other character becomes {@code _x}, its hexadecimal code point and {@code _}. For
+ * example, {@code port.grpc} becomes {@code port_x2E_grpc}. A literal {@code _x} becomes {@code _x5F_x}, so the
+ * encoding is reversible.
  *
- * <p>Keys that Spring Boot Admin reads have a dash instead of the dot, as it expects in Consul.
+ * <p>In the keys that Spring Boot Admin reads, the dot becomes a dash, because Spring Boot Admin expects that form in
+ * Consul.
  */
 final class MetaKey {
-    /** The prefix of the backend's own keys. */
+    /** The prefix of the keys that this backend uses internally. */
     static final String OWN_PREFIX = "rollcall-";
 
-    /** Whether calls are encrypted, for Spring Cloud's client. */
+    /** The key that tells Spring Cloud clients to use TLS. */
     static final String SECURE = "secure";
 
     private static final String CONSULS_PREFIX = "consul-";
@@ -31,7 +32,7 @@ final class MetaKey {
 
     private MetaKey() {}
 
-    /** Whether an entry is this backend's own, rather than metadata. */
+    /** Returns whether a key is internal to this backend and is not instance metadata. */
     static boolean isOwn(String encoded) {
         return encoded.startsWith(OWN_PREFIX) || encoded.equals(SECURE);
     }

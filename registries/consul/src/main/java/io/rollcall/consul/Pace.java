@@ -4,12 +4,17 @@ import io.rollcall.time.Backoff;
 import java.time.Duration;
 
 /**
- * The pause before a service is queried again. A response after a long wait is followed by the next query at once.
- * Responses that come quickly are spaced: changes by 20 ms, so that a busy service costs at most 50 responses a second;
- * responses without a change by a pause that doubles up to 1 s, so that a watch does not spin. Failures of this service
- * alone are followed by a pause of 1 s that doubles up to 30 s.
+ * Computes the delay before a service is queried again.
  *
- * <p>Not threadsafe: one per query.
+ * <ul>
+ *   <li>If the last query blocked for a long time, the next query starts immediately.
+ *   <li>After a change, queries start at least 20 ms apart. A busy service therefore causes at most 50 responses per
+ *       second.
+ *   <li>After a fast response without a change, the delay doubles up to 1 second, which prevents a busy loop.
+ *   <li>After a failure of this service, the delay starts at 1 second and doubles up to 30 seconds.
+ * </ul>
+ *
+ * <p>This class is not thread-safe. Each query has a separate instance.
  */
 final class Pace {
     private static final Backoff GAP = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(1));
@@ -18,14 +23,14 @@ final class Pace {
     private int unchanged;
     private int failures;
 
-    /** Nanoseconds to wait after a response with a change that took {@code tookNanos}. */
+    /** Returns the delay in nanoseconds after a response that contained a change and took {@code tookNanos}. */
     long afterChange(long tookNanos) {
         unchanged = 0;
         failures = 0;
         return Math.max(0, GAP.first().toNanos() - tookNanos);
     }
 
-    /** The same after one without a change. */
+    /** Returns the delay in nanoseconds after a response that contained no change and took {@code tookNanos}. */
     long afterNoChange(long tookNanos) {
         failures = 0;
         if (tookNanos >= GAP.max().toNanos()) {
@@ -36,12 +41,12 @@ final class Pace {
         return Math.max(0, pause - tookNanos);
     }
 
-    /** The same after a failure. */
+    /** Returns the delay in nanoseconds after a failure. */
     long afterFailure() {
         return AFTER_FAILURE.ceilingNanos(++failures);
     }
 
-    /** Whether the last response was a failure. */
+    /** Returns whether the last query failed. */
     boolean isAfterFailure() {
         return failures > 0;
     }

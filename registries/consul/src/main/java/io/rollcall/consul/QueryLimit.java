@@ -6,19 +6,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How many blocking queries a watch may have. All processes on a host share the connections that the agent allows their
- * address. So the limit is halved when the agent rejects a connection, and rises by one every 30 s (additive increase,
- * multiplicative decrease).
+ * An adaptive limit on the number of blocking queries per watch. The agent limits connections per client address, so
+ * all processes on a host share one quota. The limit is halved when the agent rejects a connection, and grows by one
+ * every 30 seconds (additive increase, multiplicative decrease).
  *
- * <p>Threadsafe: guarded by this object's monitor.
+ * <p>This class is thread-safe. All state is guarded by this object's monitor.
  */
 final class QueryLimit {
     static final String ADVICE = "Raise limits.http_max_conns_per_client in the agent's configuration, or lower the"
-            + " option queries of the processes on this host.";
+            + " queries option of the processes on this host.";
 
     private static final Logger LOG = LoggerFactory.getLogger(QueryLimit.class);
     private static final long INCREASE_NANOS = Duration.ofSeconds(30).toNanos();
-    /** Rejections within this time count once, because the agent may still count the queries that were cancelled. */
+    /**
+     * Rejections within this period halve the limit only once, because the agent may still be counting canceled
+     * queries.
+     */
     private static final long BURST_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final String endpoint;
@@ -40,12 +43,15 @@ final class QueryLimit {
         return (int) Math.min(max, lowered + (time.nanoTime() - loweredNanos) / INCREASE_NANOS);
     }
 
-    /** Notes how many blocking queries run now. Halving a limit that is not reached would free no connection. */
+    /**
+     * Records the number of running blocking queries. A rejection halves this number, because halving an unreached
+     * limit would free no connection.
+     */
     synchronized void running(int queries) {
         running = queries;
     }
 
-    /** Halves the limit, because the agent has rejected a connection. */
+    /** Halves the limit after the agent has rejected a connection. */
     synchronized void rejected() {
         if (time.nanoTime() - loweredNanos < BURST_NANOS) {
             return;
@@ -55,7 +61,7 @@ final class QueryLimit {
         loweredNanos = time.nanoTime();
         if (lowered < before) {
             LOG.warn(
-                    "{}: Consul rejected a connection, because this host has too many. Rollcall lowers its blocking"
+                    "{}: Consul rejected a connection, because this host has too many connections. Rollcall lowers its blocking"
                             + " queries to {} for now, and polls the other services. Next: {}",
                     endpoint,
                     lowered,

@@ -4,19 +4,23 @@ import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
 
 /**
- * Distinguishes the refusal of one service's query from an agent that refuses all queries, because it has no servers,
- * is behind a broken proxy, or is not an agent. Such an agent refuses two services in a row. A refused token concerns
- * all services. A wrong query concerns only its own service, if the agent has answered others.
+ * Decides whether a rejected query affects one service or the whole agent. An agent rejects all queries if it has no
+ * servers, is behind a broken proxy, or is not a Consul agent at all. Consecutive rejections for two different services
+ * indicate such a failure. A rejected token always affects all services. An invalid query affects only its own service,
+ * provided that the agent has responded to other queries.
  *
- * <p>Threadsafe: guarded by this object's monitor.
+ * <p>This class is thread-safe. All state is guarded by this object's monitor.
  */
 final class Refusals {
     private boolean onlyService = true;
     private boolean answered;
-    /** The service that was refused last; empty since another one was answered. */
+    /**
+     * The service of the last rejected query. A successful response for another service resets this field to an empty
+     * string.
+     */
     private String last = "";
 
-    /** Notes how many services are queried. Call it before the first query. */
+    /** Records the number of queried services. Call this method before the first query. */
     synchronized void among(int services) {
         onlyService = services == 1;
     }
@@ -28,7 +32,7 @@ final class Refusals {
         }
     }
 
-    /** The agent refused a query for {@code service}. Returns whether this only concerns this service. */
+    /** Records a rejected query, and returns whether the rejection affects only {@code service}. */
     synchronized boolean concernsOnly(String service, RegistryException refusal) {
         boolean first = !onlyService && (last.isEmpty() || last.equals(service));
         boolean wrongQuery = answered && refusal.kind() == Kind.INVALID;

@@ -11,11 +11,12 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The definition of an instance as it is registered at an agent.
+ * Builds the Consul service definition for an instance.
  *
- * <p>The lease is a TTL check that passes while it is renewed, whatever the instance's status, and removes the service
- * after it has been critical for a minute. An instance that accepts no traffic has a second check, which is critical
- * and removes nothing: so clients that only know Consul leave the instance out, too.
+ * <p>The lease is a TTL check, which passes as long as it is renewed, regardless of the instance status. Consul removes
+ * the service after that check has been critical for one minute, or for one TTL if the TTL is longer. An instance that
+ * accepts no traffic gets a second check that is always critical. The second check hides the instance from plain Consul
+ * clients, but does not cause its removal.
  */
 final class ServiceDefinition {
     static final String STATUS = MetaKey.OWN_PREFIX + "status";
@@ -24,7 +25,7 @@ final class ServiceDefinition {
 
     private static final String LEASE_CHECK = "rollcall-lease:";
     private static final String STATUS_CHECK = "rollcall-status:";
-    /** The shortest time after which Consul removes a service whose check is critical. */
+    /** The minimum value that Consul allows for {@code DeregisterCriticalServiceAfter}. */
     private static final Duration MIN_REMOVAL = Duration.ofMinutes(1);
 
     private static final String NEVER = "87600h";
@@ -32,7 +33,10 @@ final class ServiceDefinition {
 
     private ServiceDefinition() {}
 
-    /** Consul's id of an instance: unique at an agent, where two services may have instances of the same id. */
+    /**
+     * Returns the Consul service id for an instance. The id includes the service name, because it must be unique per
+     * agent.
+     */
     static String id(String service, String instance) {
         return service + ":" + instance;
     }
@@ -45,7 +49,7 @@ final class ServiceDefinition {
         return STATUS_CHECK + consulId;
     }
 
-    /** Whether the instance has no status check. */
+    /** Returns whether the instance accepts traffic, in which case it needs no status check. */
     static boolean acceptsTraffic(ServiceInstance instance) {
         return instance.status() == InstanceStatus.UP && instance.weight() != 0;
     }
@@ -67,7 +71,7 @@ final class ServiceDefinition {
         }
         instance.metadata().forEach((key, value) -> meta.put(MetaKey.encode(key), value));
         if (instance.metadata(Metadata.WEIGHT) != null) {
-            // Consul refuses 0, which the status check represents.
+            // Consul rejects a weight of 0, so the status check represents that weight instead.
             int weight = Math.max(1, instance.weight());
             json.putObject("Weights").put("Passing", weight).put("Warning", weight);
         }

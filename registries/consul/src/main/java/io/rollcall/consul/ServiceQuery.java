@@ -18,14 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One service of a watch: a query is sent, its response is handled, and the next one is sent.
+ * The query loop for one service of a watch. It sends a query, handles the response and sends the next query.
  *
- * <p><b>Concurrency.</b> There is one call at a time; passing the next one to OkHttp or to another thread publishes the
- * fields.
+ * <p><b>Concurrency.</b> Only one call runs at a time. Handing the next call to OkHttp or to another thread safely
+ * publishes the fields.
  */
 final class ServiceQuery implements Callback {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceQuery.class);
-    /** A rejected query fails within this time. A query that has blocked for longer had a connection. */
+    /** The time within which the agent rejects a connection. A query that fails later had an established connection. */
     private static final Duration REJECTION_TIME = Duration.ofSeconds(2);
 
     private final BlockingQueries watch;
@@ -40,7 +40,11 @@ final class ServiceQuery implements Callback {
     private volatile boolean stopped;
     private volatile boolean established;
 
-    /** @param polled whether the service is polled instead of having a blocking query */
+    /**
+     * Creates a query loop.
+     *
+     * @param polled true to poll the service, or false to use a blocking query
+     */
     ServiceQuery(BlockingQueries watch, String service, boolean polled) {
         this.watch = watch;
         this.service = service;
@@ -48,7 +52,9 @@ final class ServiceQuery implements Callback {
         this.polled = polled;
     }
 
-    /** Sends the next query. Never throws: after a pause nothing would notice. */
+    /**
+     * Sends the next query. This method never throws, because a scheduled task has no caller to handle the exception.
+     */
     void start() {
         try {
             Catalog.Query next = next();
@@ -76,7 +82,7 @@ final class ServiceQuery implements Callback {
         return polled;
     }
 
-    /** Sends no further query, and ignores the failure of the current one. */
+    /** Stops sending queries, and ignores any failure of the current query. */
     void stop() {
         stopped = true;
     }
@@ -85,7 +91,7 @@ final class ServiceQuery implements Callback {
         return stopped;
     }
 
-    /** Returns whether this is a blocking query that the agent has responded to. */
+    /** Returns whether this is a blocking query that has received a response. */
     boolean isEstablished() {
         return established;
     }
@@ -105,8 +111,9 @@ final class ServiceQuery implements Callback {
     }
 
     /**
-     * Consul 1.8 rejects a connection by closing it, and so does a proxy whose agent is down. Only the other queries
-     * show the difference, once they have had time to get a response or to fail.
+     * Decides whether a closed connection was a rejection or an agent failure. Consul 1.8 rejects a connection by
+     * closing it, and a proxy does the same if the agent is down. After a delay, the state of the other queries shows
+     * which case applies.
      */
     private void checkRejection(IOException e) {
         if (stopped) {
@@ -120,7 +127,7 @@ final class ServiceQuery implements Callback {
         }
     }
 
-    /** Further failures only concern this service, unless the agent refuses others too. */
+    /** Handles a response. A failure affects only this service, unless the agent also rejects other queries. */
     @Override
     public void onResponse(Call call, Response response) {
         watch.ended(this);
@@ -139,9 +146,12 @@ final class ServiceQuery implements Callback {
         }
     }
 
-    /** The agent is up, so the other queries continue. Fetching this service instead would be rejected, too. */
+    /**
+     * Retries later after a rejected connection. No failure is reported, because the agent would also reject the
+     * resulting fetch.
+     */
     private void rejected(Exception e) {
-        LOG.debug("{} is retried later.", operation, e);
+        LOG.debug("{} was rejected; retrying later", operation, e);
         watch.checkLimit();
         repeatAfter(pace.afterFailure());
     }
@@ -154,7 +164,7 @@ final class ServiceQuery implements Callback {
         }
     }
 
-    /** Returns the pause before the next query, in nanoseconds. */
+    /** Handles a successful response, and returns the delay before the next query in nanoseconds. */
     private long handle(AgentResponse response) throws UnreadableException {
         Catalog.Query sent = Objects.requireNonNull(query);
         long took = watch.time.nanoTime() - sentAt;
@@ -181,7 +191,7 @@ final class ServiceQuery implements Callback {
         return changed ? pace.afterChange(took) : pace.afterNoChange(took);
     }
 
-    /** A list that is hidden shows nevertheless that the agent works. */
+    /** Parses the response. A list that ACLs have hidden still proves that the agent is up. */
     private Optional<ServiceView> view(Catalog.Query sent, AgentResponse response) throws UnreadableException {
         try {
             return watch.catalog.view(operation, sent, response);
@@ -191,7 +201,7 @@ final class ServiceQuery implements Callback {
         }
     }
 
-    /** The others are still watched. The next query is for the whole list. */
+    /** Reports a failure of this service only, and schedules a query for the complete list. */
     private void slowDown(Throwable e) {
         if (stopped) {
             return;
@@ -201,7 +211,7 @@ final class ServiceQuery implements Callback {
                 ? known
                 : watch.agent.failures().broken(operation, e);
         if (!pace.isAfterFailure() && !(e instanceof RegistryException || e instanceof IOException)) {
-            LOG.warn("{} failed and is repeated later; the others are still watched.", operation, e);
+            LOG.warn("{} failed; retrying later. Other services are still watched.", operation, e);
         }
         watch.events.serviceFailed(service, cause);
         repeatAfter(pace.afterFailure());

@@ -3,23 +3,25 @@ package io.rollcall.consul;
 import java.time.Duration;
 
 /**
- * How services are watched.
+ * The settings for watching services in Consul.
  *
- * @param queries the most services of one watch with a blocking query; each takes a thread here, and at the agent one
- *     of the 200 connections that it allows a client's address by default. Further services are polled while they are
- *     in use
- * @param longPoll how long a query blocks at the agent; the agent adds up to a sixteenth
- * @param pollPeriod the period of polling each of the other services; longer if there are very many
+ * @param queries the maximum number of blocking queries per watch. Each query needs one thread and one of the 200
+ *     connections that the agent allows per client address by default. Additional services are polled while they are in
+ *     use
+ * @param longPoll the time that a query blocks at the agent. The agent adds a jitter of up to 1/16 of this time
+ * @param pollPeriod the polling interval for services without a blocking query. The interval grows if there are many
+ *     such services
  */
 record WatchConfig(int queries, Duration longPoll, Duration pollPeriod) {
     private static final int AGENT_JITTER = 16;
     private static final int CONCURRENT_POLLS = 8;
-    /** Two watches are open for a moment while one takes over from the other. */
+    /** Two watches overlap briefly when a new watch replaces an old watch. */
     private static final int WATCHES = 2;
 
     /**
-     * {@code queries} services with a blocking query, the others polled every 5 s. With what the agent adds, and the
-     * time limit of a request, a query that died in silence is noticed within 30 s.
+     * Returns the default settings with the given query limit and a polling interval of 5 seconds. The long poll is
+     * chosen so that a dead connection is detected within 30 seconds, including the agent's jitter and the request
+     * timeout.
      */
     static WatchConfig of(int queries) {
         return new WatchConfig(queries, Duration.ofSeconds(26), Duration.ofSeconds(5));

@@ -1,4 +1,7 @@
-/** Consul as Rollcall's registry: services with TTL checks, read by blocking queries. */
+/**
+ * The Consul backend. It registers instances as services with TTL checks, and watches services with blocking queries.
+ * Start with {@code ConsulRegistry}, which delegates to {@code AgentRegistrations} and {@code BlockingQueries}.
+ */
 @NullMarked
 package io.rollcall.consul;
 

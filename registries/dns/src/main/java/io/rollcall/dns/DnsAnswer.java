@@ -17,17 +17,17 @@ import org.xbill.DNS.SOARecord;
 import org.xbill.DNS.Section;
 
 /**
- * A name server's answer about a name. Immutable.
+ * The response of a name server for one name. This class is immutable.
  *
- * @param records the records of the requested type; empty if there are none
- * @param alias another name to ask for, if there are none
- * @param added the IPv4 addresses of hosts that the records name, if the server added them. Added IPv6 addresses are
- *     ignored: a cache adds only what it has, so they do not show that the host has no IPv4 address
- * @param ttl in seconds, also of the fact that there are no records
+ * @param records the records of the requested type, which may be empty
+ * @param alias the CNAME target to query next if there are no records, or null
+ * @param added the IPv4 addresses from the additional section, by host. IPv6 addresses in that section are ignored,
+ *     because a cache may have omitted the host's IPv4 address
+ * @param ttl the time to live in seconds, which also applies to an empty result
  */
 record DnsAnswer(List<Record> records, @Nullable Name alias, Map<Name, List<InetAddress>> added, long ttl) {
 
-    /** Reads a successful response. */
+    /** Parses a successful response. */
     static DnsAnswer of(Message response, int type) {
         List<Record> records = new ArrayList<>();
         Name alias = null;
@@ -50,7 +50,7 @@ record DnsAnswer(List<Record> records, @Nullable Name alias, Map<Name, List<Inet
                 records, records.isEmpty() ? alias : null, added, ttl == Long.MAX_VALUE ? none(response) : ttl);
     }
 
-    /** How long the absence of records is valid, by RFC 2308. */
+    /** Returns the TTL of a negative response, as defined in RFC 2308. */
     private static long none(Message response) {
         return response.getSection(Section.AUTHORITY).stream()
                 .filter(SOARecord.class::isInstance)
@@ -64,7 +64,7 @@ record DnsAnswer(List<Record> records, @Nullable Name alias, Map<Name, List<Inet
         return records.stream().flatMap(DnsAnswer::address).toList();
     }
 
-    /** The address that a record has, if it is one of an address. */
+    /** Returns the address of an A or AAAA record, or an empty stream for other records. */
     private static Stream<InetAddress> address(Record record) {
         if (record instanceof ARecord four) {
             return Stream.of(four.getAddress());

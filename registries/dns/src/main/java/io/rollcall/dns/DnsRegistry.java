@@ -16,19 +16,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * DNS as a registry's endpoint.
+ * The backend that discovers instances through DNS.
  *
- * <p><b>Concurrency.</b> Calls wait on the callers' threads for dnsjava's, of which a process has one or two. Each
- * watch has a thread, whatever the number of services.
+ * <p><b>Concurrency.</b> Requests block the calling thread until one of dnsjava's shared I/O threads completes them.
+ * Each watch uses one thread, regardless of the number of services.
  */
 final class DnsRegistry implements RegistryBackend {
-    /** How exactly a watch keeps the times at which its services are due. */
+    /** The interval at which a watch checks whether a lookup is due. */
     private static final Duration TICK = Duration.ofSeconds(1);
 
     private static final RegistryFailures.Advice ADVICE = new RegistryFailures.Advice(
-            "Check that the name server runs and can be reached from here.",
-            "Check the registry's URL: this name server does not serve that domain.",
-            "DNS knows no credentials.");
+            "Check that the name server is running and reachable.",
+            "Check the registry's URL. The name server does not serve this domain.",
+            "DNS does not support credentials.");
 
     private final DnsUrl url;
     private final BackendContext context;
@@ -67,7 +67,7 @@ final class DnsRegistry implements RegistryBackend {
     @Override
     public List<String> services() {
         throw failures.failed(
-                Kind.INVALID, "listing services", "DNS has no list of names", "Ask for a service by its name.");
+                Kind.INVALID, "listing services", "DNS has no list of names", "Look up a service by its name.");
     }
 
     @Override

@@ -7,13 +7,14 @@ import java.net.URI;
 import java.util.Set;
 
 /**
- * Provides {@code dns:} with the name servers of this machine, and {@code dns://10.0.0.2:53} with one of your choice.
- * Found through the {@link java.util.ServiceLoader}; an application only names the URL. Threadsafe.
+ * The backend provider for DNS. Use {@code dns:} for the system's name servers, or {@code dns://10.0.0.2:53} for a
+ * specific name server. The SDK loads this class through {@link java.util.ServiceLoader}, so applications only
+ * configure the URL. This class is thread-safe.
  *
  * @since 0.1
  */
 public final class DnsRegistryProvider implements RegistryBackendProvider {
-    /** For the service loader. */
+    /** Creates the provider. {@link java.util.ServiceLoader} calls this constructor. */
     public DnsRegistryProvider() {}
 
     @Override
@@ -22,9 +23,9 @@ public final class DnsRegistryProvider implements RegistryBackendProvider {
     }
 
     /**
-     * A backend for one name server, or those of this machine.
+     * Creates a backend for the name server in the URL, or for the system's name servers.
      *
-     * @throws IllegalArgumentException if the URL has an unknown query parameter or an illegal value
+     * @throws IllegalArgumentException if the URL has an unknown query parameter or an invalid value
      */
     @Override
     public RegistryBackend create(URI endpoint, BackendContext context) {

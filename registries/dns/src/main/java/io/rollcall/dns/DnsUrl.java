@@ -8,23 +8,28 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A parsed registry URL: a name server, if it is not the machine's own, and how services are named.
+ * A parsed DNS URL, with an optional name server and the naming scheme for services.
  *
  * <pre>dns://10.0.0.2:8600?domain=service.consul</pre>
  *
- * @param domain the domain of services, with {@code *} for the service's name; null if names are complete
- * @param port the port of instances with an address record but no SRV record; 0 to ignore such records
- * @param isTcp whether to always use TCP, and not only for truncated answers
+ * @param domain the domain of the services, in which {@code *} stands for the service name, or null to use service
+ *     names as they are
+ * @param port the port for instances that have an address record but no SRV record, or 0 to ignore such records
+ * @param isTcp true to always use TCP, or false to use TCP only for truncated responses
  * @param poll the minimum time between two queries for a service
  */
 record DnsUrl(RegistryUrl url, @Nullable String domain, int port, boolean isTcp, Duration poll) {
     static final RegistryUrl.Form FORM =
             new RegistryUrl.Form("DNS", "dns", 53, 53, Set.of("domain", "poll", "port", "transport"), false);
 
-    /** Stands for the service's name in a domain. */
+    /** The placeholder for the service name in a domain. */
     private static final String SERVICE = "*";
 
-    /** @throws IllegalArgumentException if a part of it is unknown or illegal */
+    /**
+     * Parses a DNS URL.
+     *
+     * @throws IllegalArgumentException if the URL is invalid
+     */
     static DnsUrl of(URI uri) {
         RegistryUrl url = RegistryUrl.parse(uri, FORM);
         if (!url.base().getPath().equals("/")) {
@@ -39,17 +44,17 @@ record DnsUrl(RegistryUrl url, @Nullable String domain, int port, boolean isTcp,
                 url.duration("poll", Duration.ofSeconds(5), Duration.ofSeconds(1), Duration.ofHours(1)));
     }
 
-    /** Whether to ask the name servers that this machine is configured with. */
+    /** Returns whether the system's name servers are used. */
     boolean isOfMachine() {
         return !url.hasHost();
     }
 
-    /** The name server otherwise. Its host is looked up now. */
+    /** Resolves and returns the address of the name server in the URL. */
     InetSocketAddress server() {
         return new InetSocketAddress(url.host(), url.port());
     }
 
-    /** Whether names of services are to be completed as this machine does it, rather than complete. */
+    /** Returns whether service names are completed with the system's search path. */
     boolean hasSearchPath() {
         return isOfMachine() && domain == null;
     }
@@ -59,7 +64,7 @@ record DnsUrl(RegistryUrl url, @Nullable String domain, int port, boolean isTcp,
         return pattern.replace(SERVICE, service);
     }
 
-    /** With the domain, if there is one: another domain is another registry. */
+    /** Returns the address and any domain. URLs with different domains identify different registries. */
     @Override
     public String toString() {
         return domain == null ? url.toString() : url + "?domain=" + domain;

@@ -13,11 +13,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The services of a watch; each is looked up again when its TTL has passed. If one look-up fails, the other services
- * are not affected; the watch ends when all fail. Not threadsafe: used by the watch's thread.
+ * The poll of a DNS watch, which looks up each service again when its TTL has expired. A failed lookup does not affect
+ * the other services, but the watch ends if all lookups fail. This class is not thread-safe. Only the watch thread uses
+ * it.
  */
 final class DueServices implements PollingWatch.Poll {
-    /** A change is seen after this time at the latest, whatever the TTL: a resolver's cache answers in between. */
+    /**
+     * The maximum interval between lookups, regardless of the TTL. A caching resolver absorbs the additional queries.
+     */
     private static final Duration MOST = Duration.ofSeconds(30);
 
     private final Lookups lookups;
@@ -26,7 +29,11 @@ final class DueServices implements PollingWatch.Poll {
     private final List<Followed> services;
     private final Randomness randomness = Randomness.perThread();
 
-    /** @param least the minimum time between two queries for a service */
+    /**
+     * Creates a poll.
+     *
+     * @param least the minimum time between two queries for a service
+     */
     DueServices(Lookups lookups, Duration least, TimeSource time, Set<String> services) {
         this.lookups = lookups;
         this.leastNanos = least.toNanos();
@@ -79,7 +86,10 @@ final class DueServices implements PollingWatch.Poll {
         }
     }
 
-    /** The TTL within its bounds, and up to a tenth less or more, so that callers do not query at the same time. */
+    /**
+     * Returns the delay before the next lookup in nanoseconds. A jitter of 10% prevents clients from querying at the
+     * same time.
+     */
     private long pause(long ttlSeconds) {
         long nanos = TimeUnit.SECONDS.toNanos(Math.min(ttlSeconds, MOST.toSeconds()));
         return (long) (Math.max(nanos, leastNanos) * (0.9 + 0.2 * randomness.unit()));

@@ -6,30 +6,31 @@ import okhttp3.HttpUrl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An endpoint of a service.
+ * An endpoint of a service, as found in DNS.
  *
- * @param target the host's name in DNS
- * @param address its address, or null if it has none
- * @param priority of an SRV record: the least is the first choice; -1 if there is none
- * @param weight of an SRV record: a share among those of the same priority
+ * @param target the DNS name of the host
+ * @param address the address of the host, or null if the host has no address
+ * @param priority the SRV priority, where lower values are preferred, or -1 if there is no SRV record
+ * @param weight the SRV weight, which is relative to other records with the same priority
  */
 record Endpoint(String target, @Nullable InetAddress address, int port, int priority, int weight) {
 
-    /** An address without an SRV record. */
+    /** Returns an endpoint for an address that has no SRV record. */
     static Endpoint of(String target, InetAddress address, int port) {
         return new Endpoint(target, address, port, -1, 0);
     }
 
-    /** Equal for the same process. */
+    /** Returns a key that is equal for endpoints with the same address and port. */
     String authority() {
         return (address == null ? target : address.getHostAddress()) + " " + port;
     }
 
     /**
-     * The instance.
+     * Converts this endpoint to an instance.
      *
-     * @param weight Rollcall's
-     * @throws IllegalArgumentException if it is not valid; the message begins with the offending field
+     * @param weight the Rollcall weight
+     * @throws IllegalArgumentException if the instance is invalid. The message starts with the name of the invalid
+     *     field
      */
     ServiceInstance instance(String service, int weight) {
         if (address == null) {
@@ -46,7 +47,9 @@ record Endpoint(String target, @Nullable InetAddress address, int port, int prio
         return instance.build();
     }
 
-    /** IPv6 in the short form of RFC 5952, which Java does not write. */
+    /**
+     * Formats an address. IPv6 addresses use the short form of RFC 5952, which {@link InetAddress} does not produce.
+     */
     private static String text(InetAddress address) {
         HttpUrl url = new HttpUrl.Builder()
                 .scheme("http")

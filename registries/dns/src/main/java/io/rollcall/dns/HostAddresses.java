@@ -10,10 +10,10 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.Type;
 
 /**
- * The addresses of hosts: IPv4, or IPv6 for hosts without IPv4, so that a host with both is one endpoint. While a name
- * server does not answer, the last known addresses stay in force (as in RFC 8767).
+ * Resolves host names. IPv6 addresses are used only if a host has no IPv4 address, so a dual-stack host is not listed
+ * twice. If the name server does not respond, the last known addresses are used (RFC 8767).
  *
- * <p>Threadsafe. Keeps 10,000 hosts.
+ * <p>This class is thread-safe. It caches up to 10,000 hosts.
  */
 final class HostAddresses {
     private final Map<Name, List<InetAddress>> last = new RecentlyUsed<>();
@@ -27,8 +27,8 @@ final class HostAddresses {
     }
 
     /**
-     * The addresses of {@code host}; empty if it has none. Fails if the addresses were never known and cannot be looked
-     * up.
+     * Returns the addresses of {@code host}, which may be empty. The future fails if the lookup fails and no addresses
+     * are cached.
      */
     CompletableFuture<List<InetAddress>> of(NameServers.Questions questions, Name host) {
         return ask(questions, host).handle((answer, failure) -> {

@@ -21,9 +21,9 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks services up, several at a time, and converts what it finds to views. If all records of a name disappear at
- * once, this is more often a mistake in the zone than the end of a service. It counts like a restart of the registry,
- * so that callers keep the last known instances for a while. Threadsafe.
+ * Looks up services concurrently and converts the results to views. If all records of a name disappear together, a zone
+ * error is more likely than a shutdown of the service. This case is treated as a registry restart, so callers
+ * temporarily keep the last known instances. This class is thread-safe.
  */
 final class Lookups {
     private final ServiceLookup lookup;
@@ -41,15 +41,15 @@ final class Lookups {
         this.failures = failures;
     }
 
-    /** A look-up under way. */
+    /** A lookup in progress. */
     record Pending(String service, long revision, CompletableFuture<ServiceLookup.Found> found) {}
 
-    /** Asks for {@code service}, and does not wait. */
+    /** Starts a lookup of {@code service} without waiting for the result. */
     Pending start(String service) {
         return new Pending(service, revisions.next(), lookup.find(service));
     }
 
-    /** For how many seconds the result is valid. It has arrived. */
+    /** Returns the TTL of a completed lookup in seconds. */
     long ttl(Pending pending) {
         return await(pending).ttl();
     }
@@ -59,7 +59,7 @@ final class Lookups {
         try {
             return pending.found.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            throw failures.failed(Kind.TIMEOUT, operation, "no answer within " + timeout);
+            throw failures.failed(Kind.TIMEOUT, operation, "no response within " + timeout);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw failures.broken(operation, e);
@@ -69,9 +69,9 @@ final class Lookups {
     }
 
     /**
-     * Waits for the result.
+     * Waits for a lookup and returns its view.
      *
-     * @param before the view that it follows, or null
+     * @param before the previous view, or null
      */
     ServiceView view(Pending pending, @Nullable ServiceView before) {
         String service = pending.service;
@@ -96,7 +96,7 @@ final class Lookups {
                 .build();
     }
 
-    /** One endpoint for each process: the one with the first priority. */
+    /** Removes duplicate endpoints, keeping the record with the best priority for each address and port. */
     private static Iterable<Endpoint> distinct(List<Endpoint> found) {
         Map<String, Endpoint> each = new LinkedHashMap<>();
         found.stream()

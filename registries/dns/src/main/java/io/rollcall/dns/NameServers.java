@@ -29,13 +29,13 @@ import org.xbill.DNS.TextParseException;
 import org.xbill.DNS.Type;
 
 /**
- * Asks one name server, or those of this machine. Every failure is a {@link RegistryException}; a name that does not
- * exist is not a failure.
+ * Sends DNS queries to the configured name server or to the system's name servers. Every failure is a {@link
+ * RegistryException}. A nonexistent name is not a failure.
  *
- * <p>Threadsafe: {@code closed} is written once. Futures are completed on dnsjava's thread, which must not block.
+ * <p>This class is thread-safe. Futures complete on dnsjava's I/O thread, which must not be blocked.
  */
 final class NameServers {
-    /** The number of times that a datagram is sent within the time limit, because it may be lost. */
+    /** The number of times that a UDP query is sent within the timeout, to tolerate packet loss. */
     private static final int TRIES = 3;
 
     private static final int MAX_ALIASES = 8;
@@ -46,7 +46,11 @@ final class NameServers {
     private final RegistryFailures failures;
     private volatile boolean closed;
 
-    /** @param timeout of a look-up, with all of its questions */
+    /**
+     * Creates a client.
+     *
+     * @param timeout the timeout of a lookup, including all of its queries
+     */
     NameServers(DnsUrl url, Duration timeout, TimeSource time, RegistryFailures failures) {
         this.url = url;
         this.timeout = timeout;
@@ -55,9 +59,9 @@ final class NameServers {
     }
 
     /**
-     * Finds out where the name servers are now, and begins a look-up. It may block.
+     * Resolves the addresses of the name servers and starts a lookup. This method may block.
      *
-     * @throws RegistryException UNAVAILABLE if the host in the URL is not known
+     * @throws RegistryException of kind UNAVAILABLE if the host in the URL cannot be resolved
      */
     Questions locate() {
         List<InetSocketAddress> addresses =
@@ -65,7 +69,7 @@ final class NameServers {
         List<Resolver> each = new ArrayList<>();
         for (InetSocketAddress address : addresses) {
             if (address.isUnresolved()) {
-                throw failures.failed(Kind.UNAVAILABLE, "looking up the name server", "its host has no address");
+                throw failures.failed(Kind.UNAVAILABLE, "looking up the name server", "its host name cannot be resolved");
             }
             SimpleResolver one = new NameServer(address);
             one.setTCP(url.isTcp());
@@ -78,15 +82,15 @@ final class NameServers {
         return new Questions(all, time.nanoTime() + timeout.toNanos());
     }
 
-    /** From now on, no queries are sent, not even by look-ups in progress. */
+    /** Stops sending queries, including the remaining queries of lookups in progress. */
     void close() {
         closed = true;
     }
 
     /**
-     * The names under which {@code service} may be found, the most likely first.
+     * Returns the DNS names to try for {@code service}, in order of priority.
      *
-     * @throws RegistryException INVALID if it cannot be a name in DNS
+     * @throws RegistryException of kind INVALID if the service name is not a valid DNS name
      */
     List<Name> namesOf(String service) {
         try {
@@ -104,13 +108,12 @@ final class NameServers {
             return names;
         } catch (TextParseException | NameTooLongException e) {
             throw failures.failed(
-                    Kind.INVALID, "fetching " + service, "it is not a name in DNS", "Check the service's name.", e);
+                    Kind.INVALID, "fetching " + service, "the name is not a valid DNS name", "Check the service's name.", e);
         }
     }
 
     /**
-     * The queries of one look-up. Each may lead to others; after the look-up's time limit, no more are sent.
-     * Threadsafe.
+     * The queries of one lookup. No further query is sent after the lookup has timed out. This class is thread-safe.
      */
     final class Questions {
         private final Resolver resolver;
@@ -121,7 +124,7 @@ final class NameServers {
             this.endNanos = endNanos;
         }
 
-        /** Asks for the records of {@code type}, and follows aliases. */
+        /** Queries the records of {@code type}, following aliases. */
         CompletableFuture<DnsAnswer> ask(Name name, int type) {
             return ask(name, type, 0);
         }
@@ -133,7 +136,7 @@ final class NameServers {
             }
             if (time.nanoTime() - endNanos >= 0) {
                 return CompletableFuture.failedFuture(
-                        failures.failed(Kind.TIMEOUT, operation, "the look-up has taken " + timeout));
+                        failures.failed(Kind.TIMEOUT, operation, "the lookup timed out after " + timeout));
             }
             Message query = Message.newQuery(Record.newRecord(name, type, DClass.IN));
             return CompletableFuture.completedFuture(query)
@@ -151,7 +154,7 @@ final class NameServers {
                         }
                         if (aliases == MAX_ALIASES) {
                             throw failures.failed(
-                                    Kind.UNAVAILABLE, operation, "more than " + MAX_ALIASES + " aliases in a row");
+                                    Kind.UNAVAILABLE, operation, "more than " + MAX_ALIASES + " consecutive aliases");
                         }
                         return ask(alias, type, aliases + 1);
                     });
@@ -159,8 +162,8 @@ final class NameServers {
     }
 
     /**
-     * Treats an error response, such as SERVFAIL or REFUSED, as a failure. dnsjava then asks the next name server, as
-     * glibc does.
+     * A resolver that treats an error response, such as SERVFAIL or REFUSED, as a failure. dnsjava then tries the next
+     * name server, as glibc does.
      */
     private static final class NameServer extends SimpleResolver {
         NameServer(InetSocketAddress address) {
@@ -191,7 +194,7 @@ final class NameServers {
 
     private DnsAnswer read(String operation, Message query, Message response, int type) {
         if (!response.getHeader().getFlag(Flags.QR)) {
-            throw failures.failed(Kind.UNAVAILABLE, operation, "the answer is unreadable");
+            throw failures.failed(Kind.UNAVAILABLE, operation, "the response is unreadable");
         }
         Message relevant = contradictsItself(response) ? null : response.normalize(query);
         if (relevant == null) {
@@ -200,7 +203,9 @@ final class NameServers {
         return DnsAnswer.of(relevant, type);
     }
 
-    /** Whether a name has several other names. dnsjava would log that for each response. */
+    /**
+     * Returns whether a name has more than one CNAME or DNAME record. dnsjava would log this error for every response.
+     */
     private static boolean contradictsItself(Message response) {
         return response.getSectionRRsets(Section.ANSWER).stream()
                 .anyMatch(set -> set.size() > 1 && (set.getType() == Type.CNAME || set.getType() == Type.DNAME));
@@ -212,12 +217,12 @@ final class NameServers {
             cause = cause.getCause();
         }
         if (cause instanceof ErrorResponse error) {
-            // After a failure the name may still exist; a refusal would be repeated.
+            // SERVFAIL may be temporary, but any other error would recur.
             Kind kind = error.code == Rcode.SERVFAIL ? Kind.UNAVAILABLE : Kind.INVALID;
             return failures.failed(kind, operation, Rcode.string(error.code));
         }
         if (url.isOfMachine()) {
-            ResolverConfig.refresh(); // A laptop may be in another network by now.
+            ResolverConfig.refresh(); // The host may have moved to another network.
         }
         return failures.broken(operation, cause);
     }

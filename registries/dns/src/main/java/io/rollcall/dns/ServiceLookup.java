@@ -16,25 +16,32 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Type;
 
-/** Finds the endpoints of a service: by SRV records, or else by addresses if their port is known. Threadsafe. */
+/**
+ * Resolves the endpoints of a service from SRV records. If there are no SRV records and a port is configured, address
+ * records are used instead. This class is thread-safe.
+ */
 final class ServiceLookup {
-    /** The number of hosts that are looked up at the same time. */
+    /** The maximum number of concurrent host lookups. */
     private static final int AT_ONCE = 50;
 
     private final NameServers servers;
     private final HostAddresses hosts = new HostAddresses();
     private final int port;
 
-    /** @param port the port of addresses without an SRV record; 0 to ignore them */
+    /**
+     * Creates a resolver.
+     *
+     * @param port the port for addresses without an SRV record, or 0 to ignore such addresses
+     */
     ServiceLookup(NameServers servers, int port) {
         this.servers = servers;
         this.port = port;
     }
 
     /**
-     * The result of a look-up.
+     * The result of a lookup.
      *
-     * @param ttl in seconds
+     * @param ttl the time to live in seconds
      */
     record Found(List<Endpoint> endpoints, long ttl) {
         boolean hasAddress() {
@@ -42,7 +49,7 @@ final class ServiceLookup {
         }
     }
 
-    /** Looks {@code service} up; a service that does not exist has no endpoints. */
+    /** Looks up {@code service}. The result has no endpoints if the service does not exist. */
     CompletableFuture<Found> find(String service) {
         try {
             return first(servers.locate(), servers.namesOf(service).iterator());
@@ -51,7 +58,7 @@ final class ServiceLookup {
         }
     }
 
-    /** Tries each name of the search path until one has endpoints. */
+    /** Tries the names of the search path in order until a name has endpoints. */
     private CompletableFuture<Found> first(NameServers.Questions questions, Iterator<Name> names) {
         CompletableFuture<Found> result = at(questions, names.next());
         if (!names.hasNext()) {
@@ -59,7 +66,8 @@ final class ServiceLookup {
         }
         return result.handle((found, failure) -> {
                     if (failure != null) {
-                        // The service may exist under the name that failed, so an empty result would be a guess.
+                        // The service may exist under the name that failed, so report the failure instead of an empty
+                        // result.
                         return first(questions, names)
                                 .thenCompose(later ->
                                         later.hasAddress() ? CompletableFuture.completedFuture(later) : result);
@@ -88,7 +96,7 @@ final class ServiceLookup {
     private CompletableFuture<Found> targetsOf(NameServers.Questions questions, DnsAnswer srv) {
         List<SRVRecord> records = new ArrayList<>();
         for (Record record : srv.records()) {
-            // The root as a target means that the service does not exist.
+            // An SRV target of "." means that the service is not available (RFC 2782).
             if (record instanceof SRVRecord target && !target.getTarget().equals(Name.root)) {
                 records.add(target);
             }
@@ -113,7 +121,7 @@ final class ServiceLookup {
                     .toArray(CompletableFuture[]::new)));
         }
         return complete.thenApply(all -> {
-            // If one host cannot be looked up, the others are not affected.
+            // A failed lookup of one host does not affect the other hosts.
             Found found = new Found(endpoints(records, known), srv.ttl());
             if (!found.hasAddress() && !failures.isEmpty()) {
                 throw new CompletionException(failures.element());

@@ -4,9 +4,9 @@ import io.rollcall.model.ServiceInstance;
 import java.util.List;
 
 /**
- * Priorities and weights of SRV records (RFC 2782) as Rollcall's weights. Those of the first priority share the traffic
- * by their weights. The others are only for the case that these cannot be reached: they have weight 1 instead of up to
- * 10,000. A route with a fallback by the metadata {@code priority} does the rest.
+ * Converts the priorities and weights of SRV records (RFC 2782) to Rollcall weights. The records with the best priority
+ * share the traffic in proportion to their weights, scaled up to 10,000. All other records are backups and get weight
+ * 1. For strict failover, use a route with a fallback on the {@code priority} metadata.
  */
 final class Shares {
     private static final int MOST = 10_000;
@@ -29,7 +29,10 @@ final class Shares {
         return endpoint.priority() == first;
     }
 
-    /** Weight 0 is a very small share in DNS, and none in Rollcall. */
+    /**
+     * Returns the Rollcall weight, which is at least 1. Weight 0 means a very small share in DNS, but no traffic in
+     * Rollcall.
+     */
     int weight(Endpoint endpoint) {
         if (equal) {
             return ServiceInstance.DEFAULT_WEIGHT;

@@ -1,4 +1,7 @@
-/** DNS as Rollcall's registry, for discovery. */
+/**
+ * The DNS backend, which supports only discovery. Start with {@code DnsRegistry}. {@code ServiceLookup} resolves a
+ * service, and {@code NameServers} sends the queries.
+ */
 @NullMarked
 package io.rollcall.dns;
 

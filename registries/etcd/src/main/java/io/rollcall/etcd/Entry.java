@@ -15,12 +15,11 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The value of an instance's key. It is what etcd's own naming package for gRPC writes, so that its resolver finds the
- * instance; {@code Metadata} has all fields of the instance, as in Rollcall's own contract:
+ * Reads and writes the etcd value of an instance. The format is that of etcd's gRPC naming package, so etcd's gRPC
+ * resolver can find the instance. {@code Metadata} holds all fields of the instance in Rollcall's wire format:
  *
  * <pre>{"Op":0,"Addr":"10.0.0.1:8443","Metadata":{"serviceName":"order-service","instanceId":"o-1",…}}</pre>
- *
- * Entries of others are read if they are of that form, with any metadata, or just {@code host:port}.
+ * Third-party entries may use this format with any metadata, or may be a plain {@code host:port} string.
  */
 final class Entry {
     private static final Pattern ADDRESS = Pattern.compile("(?:[a-z]+://)?(?:\\[(.+)]|([^:/]+)):([0-9]{1,5})/?");
@@ -34,10 +33,11 @@ final class Entry {
     }
 
     /**
-     * Reads an entry.
+     * Parses an entry.
      *
-     * @param id what its key ends with
-     * @throws IllegalArgumentException if it is not a valid instance; the message begins with the offending field
+     * @param id the last segment of the key
+     * @throws IllegalArgumentException if the instance is invalid. The message starts with the name of the invalid
+     *     field
      */
     static ServiceInstance read(String service, String id, byte[] value) {
         if (value.length == 0 || value[0] != '{') {
@@ -53,7 +53,7 @@ final class Entry {
         if (metadata.path("serviceName").isString()
                 && metadata.path("instanceId").isString()) {
             if (!metadata.path("instanceId").stringValue().equals(id)) {
-                throw new IllegalArgumentException("instanceId: of another instance (expected: that of its key)");
+                throw new IllegalArgumentException("instanceId: differs from the key (expected: the last segment of the key)");
             }
             return InstanceJson.read(service, metadata);
         }
@@ -66,7 +66,7 @@ final class Entry {
         return builder.build();
     }
 
-    /** Whether {@code value} was written by this SDK, and if so the generation of its instance; else the least one. */
+    /** Returns the generation in {@code value}, or {@link Long#MIN_VALUE} for a third-party entry. */
     static long generation(byte[] value) {
         try {
             return Json.object(value).path("Metadata").path("generation").longValue(Long.MIN_VALUE);

@@ -20,13 +20,13 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Registers, renews and removes instances. Each has one key, and all keys of this process belong to one lease: etcd
- * removes them when it ends. A key is written only if nobody has changed it since it was read, so an older generation
- * can never replace or remove a newer one.
+ * Registers, renews and deregisters instances in etcd. Each instance has one key, and all keys of this process share
+ * one lease. etcd deletes the keys when the lease expires. Writes use compare-and-swap, so an older generation can
+ * never replace or remove a newer generation.
  *
- * <p>The lease is found at the key. So any member of a cluster can renew what was registered at another.
+ * <p>A renewal reads the lease id from the key. An instance can therefore be renewed through any member of the cluster.
  *
- * <p>Threadsafe: the lease for new registrations is guarded by this object's monitor.
+ * <p>This class is thread-safe. The lease for new registrations is guarded by this object's monitor.
  */
 final class EtcdRegistrations implements JointHeartbeats.Sender {
     private static final int MAX_ATTEMPTS = 5;
@@ -35,7 +35,7 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
     private final Gateway gateway;
     private final Keys keys;
     private final Duration ttl;
-    /** The lease of this process, which may have ended; 0 before the first registration. */
+    /** The lease id of this process, or 0 before the first registration. The lease may have expired. */
     private long own;
 
     EtcdRegistrations(Gateway gateway, Keys keys, Duration ttl) {
@@ -44,7 +44,7 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
         this.ttl = ttl;
     }
 
-    /** The registration under an instance's id; all fields are 0 or empty if there is none. */
+    /** The current state of an instance's key. All fields are 0 or empty if the key does not exist. */
     private record Registered(long revision, long lease, byte[] value) {
         private static final Registered NOTHING = new Registered(0, 0, new byte[0]);
 
@@ -63,7 +63,7 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
 
     private record Granted(long id, long seconds) {}
 
-    /** The lease of this process, which has just been renewed or granted. */
+    /** Renews and returns the lease of this process. Requests a new lease if there is no valid lease. */
     private synchronized Granted lease(String operation) {
         long seconds = own == 0 ? 0 : renewed(operation, own);
         if (seconds < 1) {
@@ -73,19 +73,22 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
             seconds = Ranges.number(granted, "TTL");
         }
         if (own == 0 || seconds < 1) {
-            throw gateway.unreadable(operation, "it grants no lease");
+            throw gateway.unreadable(operation, "the response contains no lease");
         }
         return new Granted(own, seconds);
     }
 
-    /** Returns the seconds that the lease lasts now. One that has ended is answered with success, but without a TTL. */
+    /**
+     * Renews a lease and returns its TTL in seconds. For an expired lease, etcd responds successfully without a TTL,
+     * and this method returns 0.
+     */
     private long renewed(String operation, long lease) {
         JsonNode renewed =
                 gateway.call(operation, "lease/keepalive", Json.newObject().put("ID", Long.toString(lease)));
         return Ranges.number(renewed.path("result"), "TTL");
     }
 
-    /** Renews the lease of this process, and refuses the instances whose keys do not belong to it any more. */
+    /** Renews the lease of this process, and returns the instances whose keys are no longer attached to that lease. */
     @Override
     public Set<String> send(List<ServiceInstance> instances) {
         String operation = "renewing leases";
@@ -103,12 +106,12 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
                 .collect(Collectors.toSet());
     }
 
-    /** Removes an instance that nobody renews, unless another process has taken it over into a lease of its own. */
+    /** Deletes an abandoned instance, unless another process has attached the key to its own lease. */
     @Override
     public boolean end(ServiceInstance abandoned) {
         try {
             long lease = own();
-            change("ending " + named(abandoned), abandoned, now -> now.lease == lease ? delete(abandoned) : null);
+            change("removing " + named(abandoned), abandoned, now -> now.lease == lease ? delete(abandoned) : null);
             return true;
         } catch (RegistryException e) {
             return !e.kind().isTransient();
@@ -124,10 +127,10 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
         byte[] value = Entry.write(instance);
         Registered registered = registered(operation, instance);
         if (registered.lease == 0 || Entry.generation(registered.value) < instance.generation()) {
-            throw gateway.failures().failed(Kind.NOT_FOUND, operation, "it is not registered");
+            throw gateway.failures().failed(Kind.NOT_FOUND, operation, "the instance is not registered");
         }
         if (renewed(operation, registered.lease) < 1) {
-            throw gateway.failures().failed(Kind.NOT_FOUND, operation, "its lease has ended");
+            throw gateway.failures().failed(Kind.NOT_FOUND, operation, "the lease has expired");
         }
         if (!Arrays.equals(registered.value, value)) {
             change(operation, instance, now -> now.isNothing() ? null : put(instance, now.lease));
@@ -147,7 +150,11 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
         return delete;
     }
 
-    /** @param change returns an operation on the instance's key, or null to leave it as it is */
+    /**
+     * Reads the instance's key and applies a change with compare-and-swap, retrying on conflicts.
+     *
+     * @param change a function that returns the operation to apply, or null to leave the key unchanged
+     */
     private void change(String operation, ServiceInstance instance, Function<Registered, @Nullable ObjectNode> change) {
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             Registered registered = registered(operation, instance);
@@ -182,7 +189,11 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
         return put;
     }
 
-    /** @throws io.rollcall.registry.RegistryException CONFLICT if it is a newer generation */
+    /**
+     * Reads the instance's key.
+     *
+     * @throws io.rollcall.registry.RegistryException of kind CONFLICT if a newer generation is registered
+     */
     private Registered registered(String operation, ServiceInstance instance) {
         JsonNode response = gateway.call(operation, "kv/range", Json.newObject().put("key", keys.of(instance)));
         JsonNode entry = response.path("kvs").path(0);

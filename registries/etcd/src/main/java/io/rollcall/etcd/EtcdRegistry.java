@@ -20,9 +20,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of an etcd cluster as a registry's endpoint.
+ * The backend for one member of an etcd cluster.
  *
- * <p><b>Concurrency.</b> Calls run on the callers' threads. Each watch has a thread, whatever the number of services.
+ * <p><b>Concurrency.</b> Requests run on the calling thread. Each watch uses one thread, regardless of the number of
+ * services.
  */
 final class EtcdRegistry implements RegistryBackend {
     private final EtcdUrl url;
@@ -34,7 +35,11 @@ final class EtcdRegistry implements RegistryBackend {
     private final JointHeartbeats heartbeats;
     private final StreamWatches watches;
 
-    /** @param silence after which a quiet stream of events is replaced */
+    /**
+     * Creates the backend.
+     *
+     * @param silence the time without events after which a watch stream is replaced
+     */
     EtcdRegistry(EtcdUrl url, BackendContext context, Duration silence) {
         this.url = url;
         this.gateway = new Gateway(url, context, silence);
@@ -67,7 +72,7 @@ final class EtcdRegistry implements RegistryBackend {
     @Override
     public void deregister(ServiceInstance instance) {
         registrations.deregister(instance);
-        heartbeats.forget(instance); // Not before: if it fails and nobody repeats it, the lease does not end by itself.
+        heartbeats.forget(instance); // Only after success: the batch must clean up after a failure.
     }
 
     @Override

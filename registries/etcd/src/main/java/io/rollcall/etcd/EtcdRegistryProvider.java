@@ -8,19 +8,19 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * Provides {@code etcd://host:2379}, and {@code etcds://host:2379} over TLS. Found through the
- * {@link java.util.ServiceLoader}; an application only names the URL. Threadsafe.
+ * The backend provider for {@code etcd://host:2379} and, with TLS, {@code etcds://host:2379}. The SDK loads this class
+ * through {@link java.util.ServiceLoader}, so applications only configure the URL. This class is thread-safe.
  *
  * @since 0.1
  */
 public final class EtcdRegistryProvider implements RegistryBackendProvider {
     /**
-     * A stream without events for this long is replaced, so that a change is seen within 30 s if its connection is
-     * dead.
+     * The idle timeout of a watch stream. Replacing idle streams ensures that a dead connection delays a change by at
+     * most 30 seconds.
      */
     private static final Duration SILENCE = Duration.ofSeconds(25);
 
-    /** For the service loader. */
+    /** Creates the provider. {@link java.util.ServiceLoader} calls this constructor. */
     public EtcdRegistryProvider() {}
 
     @Override
@@ -29,9 +29,9 @@ public final class EtcdRegistryProvider implements RegistryBackendProvider {
     }
 
     /**
-     * A backend for one member of a cluster.
+     * Creates a backend for one member of an etcd cluster.
      *
-     * @throws IllegalArgumentException if the URL has an unknown query parameter or an illegal value
+     * @throws IllegalArgumentException if the URL has an unknown query parameter or an invalid value
      */
     @Override
     public RegistryBackend create(URI endpoint, BackendContext context) {

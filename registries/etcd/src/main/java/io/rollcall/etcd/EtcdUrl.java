@@ -8,12 +8,12 @@ import java.util.Set;
 import okhttp3.HttpUrl;
 
 /**
- * A parsed registry URL: a member's address and the options.
+ * A parsed etcd URL, with a member's address and the options.
  *
  * <pre>etcd://10.0.0.5:2379?prefix=/shop/services&amp;ttl=30s</pre>
  *
- * @param prefix what the keys of all services begin with, before a slash
- * @param ttl the TTL of a registration's lease
+ * @param prefix the key prefix of all services, without a trailing slash
+ * @param ttl the TTL of the lease
  */
 record EtcdUrl(RegistryUrl url, String prefix, Duration ttl) {
     static final RegistryUrl.Form FORM = new RegistryUrl.Form("etcd", "etcd", 2379, 2379, Set.of("prefix", "ttl"));
@@ -21,7 +21,11 @@ record EtcdUrl(RegistryUrl url, String prefix, Duration ttl) {
     private static final String DEFAULT_PREFIX = "/rollcall/services";
     private static final String PREFIX = "[\\x21-\\x7e]{0,255}[\\x21-\\x7e&&[^/]]";
 
-    /** @throws IllegalArgumentException if a part of it is unknown or illegal */
+    /**
+     * Parses an etcd URL.
+     *
+     * @throws IllegalArgumentException if the URL is invalid
+     */
     static EtcdUrl of(URI uri) {
         RegistryUrl url = RegistryUrl.parse(uri, FORM);
         String prefix = url.parameter("prefix", PREFIX, "1 to 256 visible ASCII characters, no slash at the end");
@@ -31,7 +35,7 @@ record EtcdUrl(RegistryUrl url, String prefix, Duration ttl) {
                 url.duration("ttl", Duration.ofSeconds(30), Duration.ofSeconds(3), Duration.ofHours(1)));
     }
 
-    /** The gateway's URL for a call such as {@code kv/range}. */
+    /** Returns the gateway URL for an API path such as {@code kv/range}. */
     HttpUrl call(String path) {
         return HttpUrl.get(url.base().toString())
                 .newBuilder()
@@ -40,7 +44,7 @@ record EtcdUrl(RegistryUrl url, String prefix, Duration ttl) {
                 .build();
     }
 
-    /** Scheme, host and port, and the prefix if it is not the default: another prefix is another registry. */
+    /** Returns the address and any non-default prefix. URLs with different prefixes identify different registries. */
     @Override
     public String toString() {
         return prefix.equals(DEFAULT_PREFIX) ? url.toString() : url + "?prefix=" + prefix;

@@ -14,28 +14,32 @@ import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Converts the entries of a service to views. Threadsafe. */
+/** Converts the etcd entries of a service to views. This class is thread-safe. */
 final class EtcdViews {
     private final Keys keys;
     private final RefusedEntries refusedEntries;
     private final Incarnations incarnations = new Incarnations();
     private final InferredDepartures departures = new InferredDepartures();
 
-    /** @param refused receives the number of illegal entries of each list that has some */
+    /**
+     * Creates a converter.
+     *
+     * @param refused the callback that receives the number of invalid entries in a list
+     */
     EtcdViews(Keys keys, String endpoint, ObjIntConsumer<String> refused) {
         this.keys = keys;
         this.refusedEntries = new RefusedEntries(endpoint, refused);
     }
 
     /**
-     * The view of {@code entries}.
+     * Returns the view for {@code entries}.
      *
-     * @param before the view that it follows, or null for the latest one
-     * @param revision up to which the entries are complete
+     * @param before the previous view, or null to use the latest view
+     * @param revision the etcd revision that the entries reflect
      */
     ServiceView view(String service, Collection<KeyValue> entries, long revision, @Nullable ServiceView before) {
         Incarnations.Mark mark = incarnations.of(service, before);
-        // Reads are linearizable, so a revision that fell did fall.
+        // Reads are linearizable, so a lower revision needs no confirmation.
         String incarnation = Objects.requireNonNull(incarnations.incarnation(service, revision, mark, true));
         RefusedEntries.Entries<ServiceInstance> read = refusedEntries.read(
                 service, entries, entry -> entry.instance(service, keys), entry -> keys.idOf(entry.key()));
@@ -49,13 +53,15 @@ final class EtcdViews {
         return departures.complete(view, before);
     }
 
-    /** Equal for equal entries: each change raises the greatest revision, or lowers the number. */
+    /**
+     * Returns a fingerprint of the entries. Every change either raises the highest revision or lowers the entry count.
+     */
     static String validator(Collection<KeyValue> entries) {
         long newest = entries.stream().mapToLong(KeyValue::revision).max().orElse(0);
         return entries.size() + "@" + newest;
     }
 
-    /** Returns whether no entry was written or removed, according to the {@code changes} after the view's revision. */
+    /** Returns whether {@code changes} show that no entry was written or deleted after the view's revision. */
     static boolean isCurrent(ServiceView view, Ranges.Entries changes) {
         String validator = view.validator();
         return changes.revision() >= view.revision()
@@ -64,7 +70,7 @@ final class EtcdViews {
                 && validator.startsWith(changes.count() + "@");
     }
 
-    /** The names of the services that have {@code entries}, sorted. */
+    /** Returns the sorted names of the services that {@code entries} belong to. */
     List<String> services(Iterable<JsonNode> entries) {
         Set<String> names = new HashSet<>();
         entries.forEach(entry -> names.add(keys.serviceOf(new KeyValue(entry).key())));

@@ -20,23 +20,24 @@ import okio.BufferedSource;
 import tools.jackson.databind.JsonNode;
 
 /**
- * One watch: lists the services, and then reads the events of all of them from one stream. etcd sends nothing while
- * nothing changes, so a silent stream may be broken: each stream is replaced after a while, and the next one begins
- * with what followed the last known event.
+ * A watch that lists the services and then reads the events of all services from one stream. etcd sends nothing while
+ * nothing changes, so an idle stream cannot be distinguished from a broken stream. Each stream is therefore replaced
+ * periodically, and the new stream resumes after the last known event.
  *
- * <p>The lists are published only after etcd has confirmed the stream with {@code created}. A proxy that buffers
- * responses holds that message back, so the SDK keeps polling instead of trusting a watch that delivers nothing.
+ * <p>The lists are published only after etcd has confirmed the stream with a {@code created} message. A buffering proxy
+ * holds back that message, so the SDK keeps polling instead of trusting a watch that delivers nothing.
  *
- * <p>The watch ends when etcd fails: it does not reconnect, and a new watch begins with complete lists. A service that
- * etcd refuses to list affects that service only.
+ * <p>The watch ends when etcd fails, and does not reconnect. If etcd rejects the request for one service, only that
+ * service is affected.
  *
- * <p><b>Concurrency.</b> It runs on one thread of its own; {@link #close} cancels its call from any other.
+ * <p><b>Concurrency.</b> The watch runs on a dedicated thread. Any thread may call {@link #close} to cancel the current
+ * call.
  */
 final class EventStream extends HttpStream {
     private static final String OPERATION = "watching";
     /**
-     * The most ranges that are watched. Over HTTP/1.1, etcd reads no further requests of a stream once it has responded
-     * to the first, which were some fifty here.
+     * The maximum number of ranges per stream. Over HTTP/1.1, etcd stops reading watch requests once it has sent its
+     * first response. In tests, etcd read about 50 requests before that.
      */
     private static final int MOST_RANGES = 8;
 
@@ -44,11 +45,14 @@ final class EventStream extends HttpStream {
     private final Keys keys;
     private final Ranges ranges;
     private final List<FollowedService> services;
-    /** Whether this user may not read all that is between the services. */
+    /** Whether the user lacks permission to watch a single range that spans all services. */
     private boolean isFenced;
-    /** The listed views that wait for the next stream's confirmation, by service. */
+    /** The listed views that are held back until etcd confirms the next stream, by service name. */
     private final Map<String, ServiceView> unpublished = new LinkedHashMap<>();
-    /** Whether the services were listed right before the current stream, so that its token was valid. */
+    /**
+     * Whether the services were listed just before the current stream was opened, which proves that the token was
+     * valid.
+     */
     private boolean isAfterList;
 
     EventStream(Gateway gateway, Keys keys, Ranges ranges, EtcdViews views, Set<String> services, WatchEvents events) {
@@ -82,7 +86,7 @@ final class EventStream extends HttpStream {
         }
     }
 
-    /** Brings all services up to date, and returns those that etcd lists. */
+    /** Updates all services, and returns the services that could be listed. */
     private List<FollowedService> list() {
         List<FollowedService> listed = new ArrayList<>();
         for (int from = 0; from < services.size(); from += Ranges.MAX_QUERIES) {
@@ -98,7 +102,7 @@ final class EventStream extends HttpStream {
             }
         }
         if (listed.isEmpty() && !services.isEmpty()) {
-            listTogether(services.subList(0, 1)); // Why none is.
+            listTogether(services.subList(0, 1)); // Throws the reason why no service could be listed.
         }
         return listed;
     }
@@ -117,12 +121,18 @@ final class EventStream extends HttpStream {
         }
     }
 
-    /** What cannot be read may only be too long: a single service, or many together. */
+    /**
+     * Returns whether a failure affects all services. An unreadable response does not, because it may only have been
+     * too large.
+     */
     private static boolean concernsAll(RegistryException e) {
         return e.kind().isTransient() && !(e.getCause() instanceof UnreadableException);
     }
 
-    /** One refusal of a transaction does not tell which service it is for. */
+    /**
+     * Lists one service separately, because a rejected transaction does not identify the service that caused the
+     * rejection.
+     */
     private boolean isListed(FollowedService service) {
         try {
             listTogether(List.of(service));
@@ -136,7 +146,7 @@ final class EventStream extends HttpStream {
         }
     }
 
-    /** Reads a stream until it times out. Returns false if the services have to be listed again. */
+    /** Reads one stream until it times out. Returns false if the services must be listed again. */
     private boolean follow(List<FollowedService> listed) throws IOException {
         List<WatchedRange> ranges = listed.size() > MOST_RANGES && !isFenced
                 ? List.of(new WatchedRange(keys, listed))
@@ -150,7 +160,7 @@ final class EventStream extends HttpStream {
         try (Response response = gateway.stream(OPERATION, "watch", requests.toByteArray(), this::opened)) {
             return read(ranges, response.body().source());
         } catch (InterruptedIOException e) {
-            return false; // No response: the next list shows whether etcd responds at all.
+            return false; // The request timed out. The next list request shows whether etcd is reachable.
         }
     }
 
@@ -162,7 +172,7 @@ final class EventStream extends HttpStream {
                 }
             }
         } catch (InterruptedIOException e) {
-            // It has timed out.
+            // The stream timed out, so the caller opens a new stream.
         }
         return true;
     }
@@ -173,16 +183,16 @@ final class EventStream extends HttpStream {
         }
         JsonNode result = message.path("result");
         if (!result.path("header").isObject()) {
-            throw gateway.unreadable(OPERATION, "it has no header");
+            throw gateway.unreadable(OPERATION, "the response has no header");
         }
         if (Ranges.number(result, "compact_revision") > 0) {
-            return false; // etcd has forgotten the events.
+            return false; // etcd has compacted the requested events.
         }
         if (result.path("canceled").booleanValue(false)) {
             if (!isAfterList) {
-                return false; // The token may be outdated. Listing the services logs in again.
+                return false; // The token may have expired. Listing the services triggers a new login.
             }
-            // Without a leader, or no longer allowed: a new watch begins with lists.
+            // etcd has no leader, or the permission was revoked. A new watch starts by listing the services.
             String reason = Untrusted.line(result.path("cancel_reason").asString(""));
             RegistryException canceled = gateway.canceled(OPERATION, reason);
             if (canceled.kind().isTransient() || ranges.get(0).services().size() == 1) {
@@ -201,7 +211,7 @@ final class EventStream extends HttpStream {
     private boolean receive(WatchedRange range, JsonNode result) {
         if (result.path("created").booleanValue(false)) {
             range.services().forEach(service -> events.confirmed(service.name()));
-            // An emptied etcd would send nothing until its revision is as high again.
+            // If etcd lost its data, it would send no events until it reached the old revision again.
             return Ranges.number(result.path("header"), "revision") >= range.revision();
         }
         range.apply(result.path("events")).forEach(events::changed);

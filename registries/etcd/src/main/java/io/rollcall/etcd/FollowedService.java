@@ -7,12 +7,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** The entries of one service that a watch knows. Not threadsafe: used by the watch's thread. */
+/** The cached entries of one watched service. This class is not thread-safe. Only the watch thread uses it. */
 final class FollowedService {
     private final String name;
     private final EtcdViews views;
     private final Map<String, KeyValue> entries = new LinkedHashMap<>();
-    /** Up to which the entries are complete; 0 before the first list. */
+    /** The etcd revision that the entries reflect, or 0 before the first list. */
     private long revision;
 
     private @Nullable ServiceView view;
@@ -26,12 +26,12 @@ final class FollowedService {
         return name;
     }
 
-    /** What has changed since the entries were complete. */
+    /** Returns a query for the entries that changed after the cached revision. */
     Ranges.Query query() {
         return new Ranges.Query(name, revision);
     }
 
-    /** Whether {@code changes}, the result of {@link #query}, contain no changes. */
+    /** Returns whether the result of {@link #query} contains no changes, and advances the revision in that case. */
     boolean isCurrent(Ranges.Entries changes) {
         boolean current = revision > 0
                 && changes.revision() >= revision
@@ -43,7 +43,7 @@ final class FollowedService {
         return current;
     }
 
-    /** Replaces all entries. */
+    /** Replaces all entries and returns the new view. */
     ServiceView list(Ranges.Entries all) {
         entries.clear();
         all.entries().forEach(entry -> entries.put(entry.key(), entry));
@@ -51,10 +51,10 @@ final class FollowedService {
     }
 
     /**
-     * Applies events.
+     * Applies watch events.
      *
-     * @param now the revision that the watch has reached: nothing older follows
-     * @return the new view, or null if all events are known
+     * @param now the revision that the watch has reached. No older event can follow
+     * @return the new view, or null if all events were already applied
      */
     @Nullable
     ServiceView apply(List<JsonNode> events, long now) {

@@ -22,30 +22,40 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The HTTP client of one member's JSON gateway. It bounds responses, logs in where that is needed, and turns every
- * failure into a {@link RegistryException}.
+ * The HTTP client for the JSON gateway of one etcd member. It limits response sizes, logs in when necessary, and
+ * converts every failure to a {@link RegistryException}.
  */
 final class Gateway extends EndpointClient {
     private static final MediaType JSON = MediaType.get("application/json");
-    /** A member without a leader refuses a watch with it, instead of staying silent. */
+    /** The header that makes a member without a leader reject a watch, instead of accepting it and sending nothing. */
     private static final String REQUIRE_LEADER = "Grpc-Metadata-hasleader";
 
-    /** etcd forgets a token after some minutes without a request, and then refuses it. */
+    /**
+     * Tokens are not renewed proactively. etcd expires a token after a few idle minutes, and the rejection triggers a
+     * new login.
+     */
     private static final Duration TOKEN_TTL = Duration.ofDays(365);
 
-    /** If etcd has forgotten all tokens, logins are spread over a heartbeat's period, and at most over this. */
+    /**
+     * The maximum random delay before a new login after etcd has lost all tokens. The delay never exceeds the heartbeat
+     * interval.
+     */
     private static final Duration SPREAD = Duration.ofSeconds(5);
 
     private static final RegistryFailures.Advice ADVICE = new RegistryFailures.Advice(
-            "Check that etcd runs, has a leader and can be reached from here.",
-            "Check the registry's URL: it is not the client port of etcd 3.4 or newer.",
-            "Check the user and the rights of its roles (readwrite on the prefix).");
+            "Check that etcd is running, has a leader and is reachable.",
+            "Check the registry's URL. It must point to the client port of etcd 3.4 or newer.",
+            "Check the user and the permissions of its roles (readwrite on the prefix).");
 
     private final EtcdUrl url;
     private final LoginToken token;
     private final OkHttpClient streamClient;
 
-    /** @param silence a stream times out after this long without data, and after twice as long in any case */
+    /**
+     * Creates a client.
+     *
+     * @param silence the idle timeout of a stream. The total timeout of a stream is twice as long
+     */
     Gateway(EtcdUrl url, BackendContext context, Duration silence) {
         super(url.toString(), ADVICE, context, url.call(""));
         this.url = url;
@@ -59,10 +69,10 @@ final class Gateway extends EndpointClient {
     }
 
     /**
-     * Calls the gateway.
+     * Calls the gateway and returns the parsed response.
      *
-     * @param operation for messages, such as {@code registering order-service/o-1}
-     * @param path such as {@code kv/range}
+     * @param operation a description for error messages, such as {@code registering order-service/o-1}
+     * @param path the API path, such as {@code kv/range}
      */
     JsonNode call(String operation, String path, ObjectNode body) {
         Request request = request(path, Json.write(body));
@@ -74,7 +84,8 @@ final class Gateway extends EndpointClient {
     }
 
     /**
-     * Opens a stream of JSON objects, one a line. {@code opened} receives the call, which ends it, before it begins.
+     * Opens a stream with one JSON object per line. {@code opened} receives the call before it starts, so that the call
+     * can be canceled.
      */
     Response stream(String operation, String path, byte[] body, Consumer<Call> opened) throws IOException {
         Request request =
@@ -89,7 +100,10 @@ final class Gateway extends EndpointClient {
                 .build();
     }
 
-    /** The successful response; a request whose token was refused is repeated once, with another. */
+    /**
+     * Executes a request and returns the successful response. If etcd rejects the token, the request is retried once
+     * with a new token.
+     */
     private Response execute(OkHttpClient by, String operation, Request request, Consumer<Call> opened)
             throws IOException {
         for (boolean first = true; ; first = false) {
@@ -131,7 +145,10 @@ final class Gateway extends EndpointClient {
         return failures.failed(error.kind(), operation, error.reason());
     }
 
-    /** etcd ended a watch: it has forgotten the events, has no leader, or no longer allows it. */
+    /**
+     * Returns the exception for a watch that etcd canceled, for example because it has no leader or a permission was
+     * revoked.
+     */
     RegistryException canceled(String operation, String reason) {
         return failures.failed(
                 reason.contains("PermissionDenied") ? Kind.UNAUTHORIZED : Kind.UNAVAILABLE,

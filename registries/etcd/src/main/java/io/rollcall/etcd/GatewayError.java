@@ -12,14 +12,14 @@ import okhttp3.Response;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Why etcd refused a request.
+ * An error that etcd returned for a request.
  *
- * @param kind how the SDK reacts
- * @param reason for people, safe to log
+ * @param kind the failure kind, which determines how the SDK reacts
+ * @param reason a human-readable reason that is safe to log
  */
 record GatewayError(Kind kind, String reason) {
 
-    /** The error of an unsuccessful response, which is closed. */
+    /** Parses the error in a response, and closes the response. */
     static GatewayError of(Response response) throws IOException {
         byte[] body;
         try (response) {
@@ -27,11 +27,12 @@ record GatewayError(Kind kind, String reason) {
         }
         try {
             JsonNode json = Json.object(body);
-            // Streaming calls, such as a lease's keep-alive, wrap their error.
+            // Streaming calls, such as the lease keep-alive, nest the error in an "error" object.
             return of(json.path("error").isObject() ? json.path("error") : json);
         } catch (UnreadableException e) {
             String text = Untrusted.line(new String(body, UTF_8));
-            // etcd's own text, if it has users, for a client certificate that names one. Any other is a proxy's.
+            // With authentication enabled, etcd rejects a client certificate that has a common name in plain text. Any
+            // other plain text comes from a proxy.
             Kind kind = text.startsWith("CommonName")
                     ? Kind.UNAUTHORIZED
                     : RegistryFailures.kindOf(response.code(), Kind.INVALID);
@@ -39,7 +40,7 @@ record GatewayError(Kind kind, String reason) {
         }
     }
 
-    /** The error in {@code json}. The number is gRPC's, and the field "error" is left out by newer gateways. */
+    /** Parses a JSON error with a gRPC status code. Newer gateways omit the "error" field, so "message" is used. */
     static GatewayError of(JsonNode json) {
         String message = json.path("message").asString("");
         int code = json.path("code").intValue(json.path("grpc_code").intValue(2));
@@ -47,7 +48,7 @@ record GatewayError(Kind kind, String reason) {
                 kindOf(code, message), Untrusted.line(message.isEmpty() ? "gRPC status " + code : message));
     }
 
-    /** Whether another token may help: the user may lack a permission instead. */
+    /** Returns whether a new token may fix this error. A new token does not fix a missing permission. */
     boolean isOfToken() {
         return kind == Kind.UNAUTHORIZED && !reason.endsWith("permission denied");
     }
@@ -57,12 +58,12 @@ record GatewayError(Kind kind, String reason) {
         return reason.endsWith("authentication is not enabled");
     }
 
-    /** The same where a user and a password were refused, which is an illegal argument to etcd. */
+    /** Returns this error as a login failure. etcd reports a wrong user name or password as an invalid argument. */
     GatewayError ofLogin() {
         return kind == Kind.INVALID ? new GatewayError(Kind.UNAUTHORIZED, reason) : this;
     }
 
-    /** By the numbers of <a href="https://grpc.io/docs/guides/status-codes/">gRPC's status codes</a>. */
+    /** Maps a <a href="https://grpc.io/docs/guides/status-codes/">gRPC status code</a> to a failure kind. */
     private static Kind kindOf(int code, String message) {
         return switch (code) {
             case 4 -> Kind.TIMEOUT;
@@ -74,7 +75,10 @@ record GatewayError(Kind kind, String reason) {
         };
     }
 
-    /** etcd reports a missing token, and a JWT from before the last change of a user or role, as invalid arguments. */
+    /**
+     * Returns whether an invalid-argument error requires a login. etcd uses that status for a missing token, and for a
+     * JWT that predates the last change of a user or role.
+     */
     private static boolean needsLogin(String message) {
         return message.contains("user name is empty") || message.contains("revision of auth store is old");
     }

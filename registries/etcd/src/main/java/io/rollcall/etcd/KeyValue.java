@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * An entry as etcd has it. The instance is parsed only once, however often other instances of its service change; the
- * value is then dropped. Not threadsafe.
+ * A key-value pair from etcd. The value is parsed only once and then discarded, so changes to other instances cause no
+ * repeated parsing. This class is not thread-safe.
  */
 final class KeyValue {
     private final String key;
@@ -20,17 +20,22 @@ final class KeyValue {
         this.value = json.path("value").stringValue("");
     }
 
-    /** The key, in Base64. */
+    /** Returns the Base64-encoded key. */
     String key() {
         return key;
     }
 
-    /** The revision at which it was written, or removed. */
+    /** Returns the revision at which the key was last written or deleted. */
     long revision() {
         return revision;
     }
 
-    /** @throws IllegalArgumentException if it is not a valid instance; the message begins with the offending field */
+    /**
+     * Returns the parsed instance.
+     *
+     * @throws IllegalArgumentException if the instance is invalid. The message starts with the name of the invalid
+     *     field
+     */
     ServiceInstance instance(String service, Keys keys) {
         ServiceInstance known = instance;
         if (known == null) {

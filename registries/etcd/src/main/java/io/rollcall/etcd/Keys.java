@@ -11,48 +11,51 @@ import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Where instances are: {@code <prefix>/<service>/<id>}. Keys and values are in Base64 on the wire.
+ * The key layout, {@code <prefix>/<service>/<id>}. The gateway transfers keys and values in Base64.
  *
- * @param prefix with a slash at the end
+ * @param prefix the key prefix, with a trailing slash
  */
 record Keys(String prefix) {
-    /** The key of one instance. */
+    /** Returns the key of an instance. */
     String of(ServiceInstance instance) {
         return encoded((prefix + instance.service() + "/" + instance.id()).getBytes(UTF_8));
     }
 
-    /** All instances of {@code service}: a range to read or to watch. */
+    /** Returns the key range that covers all instances of {@code service}. */
     ObjectNode rangeOf(String service) {
         return rangeOf(List.of(service));
     }
 
-    /** All instances of {@code services}, and of those between them. */
+    /** Returns one key range that covers {@code services} and all services that sort between them. */
     ObjectNode rangeOf(Collection<String> services) {
-        // A slash follows each name, so keys are in another order than names.
+        // Sort with the trailing slash, because the slash makes keys sort differently from names.
         List<String> starts = services.stream().map(name -> name + "/").sorted().toList();
         return range(prefix + starts.get(0), prefix + starts.get(starts.size() - 1));
     }
 
-    /** All instances of all services. */
+    /** Returns the key range that covers all services. */
     ObjectNode rangeOfAll() {
         return range(prefix, prefix);
     }
 
-    /** It ends before the first key that begins otherwise than {@code last}: with the last byte of that raised. */
+    /**
+     * Returns the range from {@code start} through all keys with the prefix {@code last}. Incrementing the last byte
+     * gives the exclusive end.
+     */
     private static ObjectNode range(String start, String last) {
         byte[] end = last.getBytes(UTF_8);
         end[end.length - 1]++;
         return Json.newObject().put("key", encoded(start.getBytes(UTF_8))).put("range_end", encoded(end));
     }
 
-    /** The name of the service that a key belongs to. */
+    /** Returns the name of the service that a key belongs to. */
     String serviceOf(String key) {
         String rest = rest(key);
         int slash = rest.indexOf('/');
         return slash < 0 ? rest : rest.substring(0, slash);
     }
 
-    /** What a key has behind the service. */
+    /** Returns the instance id, which is the part of the key after the service name. */
     String idOf(String key) {
         String rest = rest(key);
         return rest.substring(rest.indexOf('/') + 1);

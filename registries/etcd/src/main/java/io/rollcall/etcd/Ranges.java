@@ -7,36 +7,33 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/**
- * Reads the entries of services, of several in one request. Reads are linearizable, so a minority of members cannot
- * answer them.
- */
+/** Reads the entries of several services in one request. Reads are linearizable, so they fail if etcd has no quorum. */
 record Ranges(Gateway gateway, Keys keys) {
-    /** etcd allows 128 operations in a transaction by default. */
+    /** The batch size. By default, etcd allows 128 operations per transaction. */
     static final int MAX_QUERIES = 100;
 
     /**
      * A query for the entries of a service.
      *
-     * @param after only entries that changed after this revision; 0 for all
+     * @param after the revision after which entries must have changed to be returned, or 0 for all entries
      */
     record Query(String service, long after) {}
 
     /**
-     * The entries of a service.
+     * The result of a query.
      *
-     * @param revision etcd's at the time
-     * @param count how many the service has, whatever was asked for
-     * @param entries those asked for
+     * @param revision the etcd revision at the time of the read
+     * @param count the total number of entries of the service, including entries that the query filtered out
+     * @param entries the entries that match the query
      */
     record Entries(long revision, long count, List<KeyValue> entries) {}
 
-    /** The entries of one service. */
+    /** Reads all entries of one service. */
     Entries of(String operation, String service) {
         return read(operation, List.of(new Query(service, 0))).get(0);
     }
 
-    /** One result for each query, all of the same moment. */
+    /** Runs the queries in one transaction, and returns one result per query. */
     List<Entries> read(String operation, List<Query> queries) {
         ObjectNode body = Json.newObject();
         ArrayNode operations = body.putArray("success");
@@ -51,7 +48,7 @@ record Ranges(Gateway gateway, Keys keys) {
         long revision = revision(operation, response);
         JsonNode responses = response.path("responses");
         if (responses.size() != queries.size()) {
-            throw gateway.unreadable(operation, "it lacks a range");
+            throw gateway.unreadable(operation, "the response is missing a range");
         }
         List<Entries> all = new ArrayList<>();
         for (JsonNode each : responses) {
@@ -63,7 +60,7 @@ record Ranges(Gateway gateway, Keys keys) {
         return all;
     }
 
-    /** All entries of all services, without their values. */
+    /** Reads the keys of all services, without their values. */
     JsonNode names(String operation) {
         JsonNode response =
                 gateway.call(operation, "kv/range", keys.rangeOfAll().put("keys_only", true));
@@ -71,16 +68,19 @@ record Ranges(Gateway gateway, Keys keys) {
         return response.path("kvs");
     }
 
-    /** etcd leaves out what is empty: only the header tells its answer from any other. */
+    /**
+     * Returns the revision in the response header. etcd omits empty fields, so only the header identifies a response as
+     * etcd's.
+     */
     private long revision(String operation, JsonNode response) {
         long revision = number(response.path("header"), "revision");
         if (revision < 1) {
-            throw gateway.unreadable(operation, "it has no revision");
+            throw gateway.unreadable(operation, "the response has no revision");
         }
         return revision;
     }
 
-    /** A 64-bit number, which the gateway writes as text, and leaves out if it is 0. */
+    /** Reads a 64-bit number. The gateway encodes such numbers as strings, and omits the value 0. */
     static long number(JsonNode json, String field) {
         return json.path(field).asLong(0);
     }

@@ -10,12 +10,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A range of keys that is watched as one. Not threadsafe.
+ * A key range that is covered by one watch request. This class is not thread-safe.
  *
- * @param services those in it that are followed, at least one
+ * @param services the watched services in the range, at least one
  */
 record WatchedRange(Keys keys, List<FollowedService> services) {
-    /** Up to which the entries of all services are complete. */
+    /** Returns the lowest revision among the services in this range. */
     long revision() {
         return services.stream()
                 .mapToLong(service -> service.query().after())
@@ -23,7 +23,7 @@ record WatchedRange(Keys keys, List<FollowedService> services) {
                 .orElseThrow();
     }
 
-    /** A request for events from the next revision on. */
+    /** Returns a request to watch this range, starting at the next revision. */
     ObjectNode request(int watchId) {
         ObjectNode json = Json.newObject();
         json.set(
@@ -34,7 +34,7 @@ record WatchedRange(Keys keys, List<FollowedService> services) {
         return json;
     }
 
-    /** Applies events, which come in the order of their revisions. Returns the views of the services that changed. */
+    /** Applies events, which must be in revision order, and returns the views of the services that changed. */
     List<ServiceView> apply(JsonNode events) {
         Map<String, List<JsonNode>> byService = new HashMap<>();
         long newest = 0;

@@ -1,4 +1,7 @@
-/** etcd as Rollcall's registry: a key with a lease for each instance, read and watched through the JSON gateway. */
+/**
+ * The etcd backend. It stores each instance as a key with a lease, and talks to etcd through the JSON gateway. Start
+ * with {@code EtcdRegistry}, which delegates to {@code EtcdRegistrations} and {@code EventStream}.
+ */
 @NullMarked
 package io.rollcall.etcd;
 

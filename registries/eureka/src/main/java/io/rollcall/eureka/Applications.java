@@ -13,29 +13,29 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * All applications with their instances, as Eureka lists them. For instances of other services, only the data for the
- * hash is kept, because every caller gets the list of the whole fleet. Not threadsafe.
+ * A local copy of Eureka's applications and their instances. Eureka always sends all applications, so for unwatched
+ * services only the fields needed for the hash are kept. This class is not thread-safe.
  */
 final class Applications {
     private static final Set<String> COUNTED = Set.of("status", "vipAddress");
 
-    /** Names of applications, and virtual addresses. */
+    /** The application names and virtual addresses of the watched services. */
     private final Set<String> followed;
-    /** By application, then by id. */
+    /** The instances by application name and instance id. */
     private final Map<String, Map<String, JsonNode>> instances = new HashMap<>();
 
     private Applications(Set<String> followed) {
         this.followed = followed;
     }
 
-    /** The applications of a full list, with those instances complete that have a {@code followed} name. */
+    /** Creates a copy of a full list. Only instances that match a name in {@code followed} keep all their fields. */
     static Applications of(JsonNode list, Set<String> followed) {
         Applications all = new Applications(followed);
         all.apply(list);
         return all;
     }
 
-    /** Applies a list of changes, or a full one. Returns the names, of both kinds, of what it changes. */
+    /** Applies a delta or a full list. Returns the application names and virtual addresses that changed. */
     Set<String> apply(JsonNode list) {
         Set<String> changed = new HashSet<>();
         for (JsonNode application : each(list.path("application"))) {
@@ -62,24 +62,27 @@ final class Applications {
         return instance instanceof ObjectNode object ? object.retain(fields) : instance;
     }
 
-    /** The expected {@link #hash} after applying {@code list}. */
+    /** Returns the {@link #hash} that the server expects after {@code list} is applied. */
     static String hashAfter(JsonNode list) {
         return list.path("apps__hashcode").asString("");
     }
 
-    /** Some servers write a single element without its array. */
+    /** Returns the elements of an array. Some servers send a single element without the enclosing array. */
     static Iterable<JsonNode> each(JsonNode elements) {
         return elements.isObject() ? List.of(elements) : elements;
     }
 
-    /** The instances of an application in a list. */
+    /** Returns the instances of one application in a list. */
     static List<JsonNode> instances(JsonNode application) {
         List<JsonNode> list = new ArrayList<>();
         each(application.path("instance")).forEach(list::add);
         return list;
     }
 
-    /** The instances of the service's application, or else those that have its name as a virtual address. */
+    /**
+     * Returns the instances of the application named {@code service}. If there are none, returns the instances with
+     * that virtual address.
+     */
     Collection<JsonNode> of(String service) {
         Map<String, JsonNode> own = of(instances, InstanceInfo.application(service));
         return !own.isEmpty()
@@ -94,7 +97,7 @@ final class Applications {
         return instances.getOrDefault(application, Map.of());
     }
 
-    /** How many instances there are of each status, in the form of {@code apps__hashcode}: {@code DOWN_1_UP_3_}. */
+    /** Returns the instance count per status in the format of {@code apps__hashcode}, such as {@code DOWN_1_UP_3_}. */
     String hash() {
         Map<String, Integer> counts = new TreeMap<>();
         instances
@@ -108,7 +111,7 @@ final class Applications {
         return hash.toString();
     }
 
-    /** Whether more than half of the instances in {@code before} are missing. */
+    /** Returns whether more than half of the instances in {@code before} are missing. */
     boolean lackMostOf(Applications before) {
         long known = before.instances.values().stream().mapToLong(Map::size).sum();
         long left = before.instances.entrySet().stream()
@@ -119,7 +122,10 @@ final class Applications {
         return known > 0 && left * 2 < known;
     }
 
-    /** The names of the services: Eureka has applications in upper case, and their own names as addresses. */
+    /**
+     * Returns the service names. Eureka converts application names to upper case, so the original spelling is taken
+     * from the virtual address.
+     */
     Iterable<String> services() {
         return instances.entrySet().stream()
                 .filter(entry -> !entry.getValue().isEmpty())

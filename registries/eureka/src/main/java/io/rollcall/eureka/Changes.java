@@ -15,21 +15,25 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The requests of a watch: first a full list, then the changes of the last minutes, for all services at once, like
- * Eureka's own client. If a change was missed, the full list is fetched again: a hash tells, and the time since then.
+ * The poll of a Eureka watch. Like Eureka's own client, it fetches the full list once and then fetches deltas for all
+ * services together. It fetches the full list again if the hash does not match, or if the last update is too old for a
+ * delta.
  *
- * <p>Not threadsafe: used by the watch's thread.
+ * <p>This class is not thread-safe. Only the watch thread uses it.
  */
 final class Changes implements PollingWatch.Poll {
     private static final String OPERATION = "watching";
-    /** Servers keep changes for three minutes, and respond from a cache that is up to 30 s old. */
+    /**
+     * The maximum age of an update that a delta can continue. Servers keep changes for three minutes, and their cache
+     * may be 30 seconds old.
+     */
     private static final long KEPT_NANOS = Duration.ofMinutes(2).toNanos();
 
     private final EurekaServer server;
     private final EurekaUrl url;
     private final Views views;
     private final Set<String> services;
-    /** The services, and what their applications are called. */
+    /** The service names and the corresponding application names. */
     private final Set<String> names;
 
     private final Map<String, ServiceView> published = new HashMap<>();
@@ -68,15 +72,15 @@ final class Changes implements PollingWatch.Poll {
     }
 
     /**
-     * Returns the names of what may have changed.
+     * Updates the local copy, and returns the names that may have changed.
      *
-     * @param areKept whether the server still has all changes since the last time. The hash does not tell: it is the
-     *     same if one instance replaced another
+     * @param areKept whether the server still has all changes since the last update. The hash cannot show this, because
+     *     it stays the same when one instance replaces another
      */
     private Set<String> update(boolean areKept) {
         Applications before = known;
         if (before != null && areKept) {
-            // A server may refuse changes, if they are switched off there.
+            // The server rejects this request if deltas are disabled.
             Optional<JsonNode> delta = server.get(OPERATION, url.path("apps", "delta"), "applications");
             Set<String> changed = delta.map(before::apply).orElse(Set.of());
             if (delta.map(Applications::hashAfter).filter(before.hash()::equals).isPresent()) {

@@ -25,13 +25,14 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * One Eureka server as a registry's endpoint.
+ * The backend for one Eureka server.
  *
- * <p>Eureka has no generations and no conditional writes. Each operation first reads what is registered, so that an
- * older process yields to a newer one; between the read and the write a newer one may come in, and finds out with its
- * next heartbeat.
+ * <p>Eureka has neither generations nor conditional writes. Each operation first reads the current registration, so
+ * that an older process does not overwrite a newer process. A newer process may still register between the read and the
+ * write. That process detects the overwrite at its next heartbeat.
  *
- * <p><b>Concurrency.</b> Calls run on the callers' threads. Each watch has a thread, whatever the number of services.
+ * <p><b>Concurrency.</b> Requests run on the calling thread. Each watch uses one thread, regardless of the number of
+ * services.
  */
 final class EurekaRegistry implements RegistryBackend {
     private static final int HEARTBEATS_PER_TTL = 3;
@@ -41,8 +42,8 @@ final class EurekaRegistry implements RegistryBackend {
     private final Views views;
     private final Polls watches;
     /**
-     * The instances that are written once more by their next heartbeat. A server that loads a list for its cache while
-     * an instance is written may keep the list without it, for three minutes; only a write empties the cache.
+     * The instances that the next heartbeat registers again. If Eureka fills its cache during a write, the cached list
+     * may lack the instance for three minutes. Only another write invalidates the cache.
      */
     private final Set<HttpUrl> unconfirmed = ConcurrentHashMap.newKeySet();
 
@@ -77,7 +78,7 @@ final class EurekaRegistry implements RegistryBackend {
         return new Lease(url.ttl(), url.ttl().dividedBy(HEARTBEATS_PER_TTL), operatorStatus.orElse(null));
     }
 
-    /** Registers an instance. An operator's status override stays in place. */
+    /** Registers an instance, preserving any status override that an operator has set. */
     private void write(String operation, ServiceInstance instance) {
         server.post(
                 operation,
@@ -85,7 +86,9 @@ final class EurekaRegistry implements RegistryBackend {
                 InstanceInfo.write(instance, url.ttl()));
     }
 
-    /** A heartbeat changes no status in Eureka: a new one is registered. */
+    /**
+     * Renews the lease. A Eureka heartbeat cannot change the status, so a status change registers the instance again.
+     */
     @Override
     public Optional<Lease> renew(ServiceInstance instance) {
         String operation = "renewing " + named(instance);
@@ -118,7 +121,11 @@ final class EurekaRegistry implements RegistryBackend {
         }
     }
 
-    /** @throws io.rollcall.registry.RegistryException CONFLICT if it is a newer generation */
+    /**
+     * Returns the current registration of the instance.
+     *
+     * @throws io.rollcall.registry.RegistryException of kind CONFLICT if a newer generation is registered
+     */
     private Optional<JsonNode> registered(String operation, ServiceInstance instance) {
         Optional<JsonNode> registered = server.get(operation, pathOf(instance), "instance");
         long generation = registered.map(InstanceInfo::generation).orElse(-1L);
@@ -140,14 +147,15 @@ final class EurekaRegistry implements RegistryBackend {
     }
 
     /**
-     * For an application without instances, Eureka responds with an empty 404, which any other server could also send.
+     * Fetches the instances of a service. For an application without instances, Eureka returns an empty 404, which any
+     * other server could also send.
      */
     private List<JsonNode> instances(String service) {
         String operation = "fetching " + service;
         Optional<JsonNode> application =
                 server.get(operation, url.path("apps", InstanceInfo.application(service)), "application");
         if (application.isEmpty()) {
-            // These requests only succeed if the server is Eureka.
+            // These requests also verify that the server is a Eureka server.
             List<JsonNode> plain = instances(server.applications(operation, url.path("vips", service)));
             return plain.isEmpty() ? instances(server.applications(operation, url.path("svips", service))) : plain;
         }

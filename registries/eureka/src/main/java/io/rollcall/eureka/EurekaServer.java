@@ -20,12 +20,15 @@ import okhttp3.Response;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The HTTP client of one server. It bounds responses, and turns every failure into a {@link RegistryException}. */
+/**
+ * The HTTP client for one Eureka server. It limits response sizes, and converts every failure to a {@link
+ * RegistryException}.
+ */
 final class EurekaServer extends EndpointClient {
     private static final MediaType JSON = MediaType.get("application/json");
     private static final RegistryFailures.Advice ADVICE = new RegistryFailures.Advice(
-            "Check that the Eureka server runs and can be reached from here.",
-            "Check the registry's URL: it is not a Eureka server's. Its path is /eureka, or the one in the URL.",
+            "Check that the Eureka server is running and reachable.",
+            "Check the registry's URL. It must point to the API of a Eureka server; the default path is /eureka.",
             "Check the user and password for the Eureka server.");
 
     private final RequestAuthorizer authorizer;
@@ -38,18 +41,18 @@ final class EurekaServer extends EndpointClient {
     }
 
     /**
-     * All applications, or those that {@code from} selects. Empty lists have this field, too; other responses do not
-     * count as a list.
+     * Fetches the list of applications at {@code from}. A response without the {@code applications} field is an error,
+     * because even an empty list has that field.
      */
     JsonNode applications(String operation, HttpUrl from) {
         return get(operation, from, "applications")
-                .orElseThrow(() -> unreadable(operation, "there is no list of applications"));
+                .orElseThrow(() -> unreadable(operation, "the response contains no list of applications"));
     }
 
     /**
-     * The object {@code field} of what is at {@code from}.
+     * Fetches {@code from} and returns the object in the given field of the response.
      *
-     * @return empty after a 404, which a proxy may also send
+     * @return the object, or empty for a 404 response, which may also come from a proxy
      */
     Optional<JsonNode> get(String operation, HttpUrl from, String field) {
         Request request = new Request.Builder()
@@ -64,7 +67,7 @@ final class EurekaServer extends EndpointClient {
             JsonNode object = Json.object(Untrusted.bytes(response.body().byteStream(), Untrusted.MAX_BODY))
                     .path(field);
             if (!object.isObject()) {
-                throw new UnreadableException("it has no object \"" + field + "\"");
+                throw new UnreadableException("the response has no object \"" + field + "\"");
             }
             return Optional.of(object);
         } catch (IOException e) {
@@ -103,8 +106,8 @@ final class EurekaServer extends EndpointClient {
         return newCall(authorized, operation, authorizer.on(request)).execute();
     }
 
-    /** The instance is not registered. */
+    /** Returns the exception for an instance that is not registered. */
     RegistryException unknown(String operation) {
-        return failures.failed(Kind.NOT_FOUND, operation, "it is not registered");
+        return failures.failed(Kind.NOT_FOUND, operation, "the instance is not registered");
     }
 }

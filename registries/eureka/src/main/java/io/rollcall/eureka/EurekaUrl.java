@@ -7,20 +7,24 @@ import java.util.Set;
 import okhttp3.HttpUrl;
 
 /**
- * A parsed registry URL: a server's address and the options.
+ * A parsed Eureka URL, with the server's address and the options.
  *
  * <pre>eureka://10.0.0.5:8761/eureka?ttl=30s&amp;poll=5s</pre>
  *
- * @param api the URL of the API: {@code /eureka} unless the URL has another path
+ * @param api the base URL of the API. The default path is {@code /eureka}
  * @param ttl the TTL of a registration
- * @param poll the interval between requests for changes
+ * @param poll the polling interval
  */
 record EurekaUrl(RegistryUrl url, HttpUrl api, Duration ttl, Duration poll) {
     static final RegistryUrl.Form FORM = new RegistryUrl.Form("Eureka", "eureka", 8761, 8761, Set.of("poll", "ttl"));
 
     private static final Duration MOST = Duration.ofHours(1);
 
-    /** @throws IllegalArgumentException if a part of it is unknown or illegal */
+    /**
+     * Parses a Eureka URL.
+     *
+     * @throws IllegalArgumentException if the URL is invalid
+     */
     static EurekaUrl of(URI uri) {
         RegistryUrl url = RegistryUrl.parse(uri, FORM);
         return new EurekaUrl(

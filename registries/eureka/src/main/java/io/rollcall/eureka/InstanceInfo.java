@@ -16,11 +16,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * An instance in Eureka's JSON. Fields that Eureka does not have are metadata with the prefix {@code rollcall.}. The
- * instance's own metadata is stored unchanged, so that Eureka's clients see {@code zone} and other entries.
+ * Converts an instance to and from Eureka's JSON format. Fields that Eureka lacks are stored as metadata with the
+ * prefix {@code rollcall.}. Other metadata is stored unchanged, so native Eureka clients can read entries such as
+ * {@code zone}.
  */
 final class InstanceInfo {
-    /** The fields that are read. */
+    /** The JSON fields that this class reads. */
     static final Set<String> FIELDS = Set.of(
             "hostName",
             "instanceId",
@@ -38,16 +39,17 @@ final class InstanceInfo {
     private static final String GENERATION = "rollcall.generation";
     private static final String REGISTERED_AT = "rollcall.registered-at";
     /**
-     * Marks an instance as draining, although its status is DOWN. OUT_OF_SERVICE would need a status override, which
-     * Eureka stores by instance id alone, so it would also take out other applications' instances with the same id.
+     * The metadata key that marks a DOWN instance as draining. OUT_OF_SERVICE is not used, because it requires a status
+     * override. Eureka stores overrides by instance id only, so an override would also affect other applications with
+     * the same id.
      */
     private static final String DRAINING = "rollcall.draining";
-    /** Not shown as metadata. */
+    /** The internal keys, which are not exposed as instance metadata. */
     private static final Set<String> OWN_KEYS = Set.of("@class", GENERATION, REGISTERED_AT, DRAINING);
 
     private InstanceInfo() {}
 
-    /** The name of the application: Eureka has them in upper case. */
+    /** Returns the Eureka application name, which is the service name in upper case. */
     static String application(String service) {
         return service.toUpperCase(Locale.ROOT);
     }
@@ -83,7 +85,7 @@ final class InstanceInfo {
         return envelope;
     }
 
-    /** Links for people, and for Spring Boot Admin, which leaves out applications without them. */
+    /** Adds the home, status and health URLs. Spring Boot Admin ignores applications that lack these URLs. */
     private static void addPages(ObjectNode json, ServiceInstance instance) {
         Map<String, String> metadata = instance.metadata();
         String scheme = instance.secure() ? "https" : "http";
@@ -102,11 +104,12 @@ final class InstanceInfo {
     }
 
     /**
-     * Reads an instance.
+     * Parses an instance.
      *
-     * @param own the addresses of Rollcall's own instances: another client may have registered one by the machine's
-     *     name
-     * @throws IllegalArgumentException if it is not a valid instance; the message begins with the offending field
+     * @param own the IP addresses of Rollcall instances. For these hosts, the IP address is used even if another client
+     *     registered a host name
+     * @throws IllegalArgumentException if the instance is invalid. The message starts with the name of the invalid
+     *     field
      */
     static ServiceInstance read(String service, JsonNode json, Set<String> own) {
         // Spring Cloud calls the secure port if it is enabled, even if the plain port is enabled too.
@@ -136,7 +139,7 @@ final class InstanceInfo {
         return builder.build();
     }
 
-    /** Its virtual addresses: by these, too, Eureka's clients find it. */
+    /** Returns the virtual addresses of an instance, which Eureka clients can use as alternative service names. */
     static Set<String> addresses(JsonNode json) {
         Set<String> addresses = new HashSet<>();
         for (String field : new String[] {"vipAddress", "secureVipAddress"}) {
@@ -145,13 +148,13 @@ final class InstanceInfo {
         return addresses;
     }
 
-    /** Older servers leave the instance's id out; then the host's name is it. */
+    /** Returns the instance id. Older servers omit the id, in which case the host name is used. */
     static String id(JsonNode json) {
         String id = json.path("instanceId").asString("");
         return id.isEmpty() ? json.path("hostName").asString("") : id;
     }
 
-    /** The status in force: the server has applied what an operator has set. */
+    /** Returns the effective status. The server has already applied any override by an operator. */
     static InstanceStatus status(JsonNode json) {
         String name = json.path("status").asString("");
         boolean drains =
@@ -168,7 +171,10 @@ final class InstanceInfo {
         };
     }
 
-    /** Returns the status with which an operator has taken the instance out, if any. An override of UP is none. */
+    /**
+     * Returns the status override with which an operator has taken the instance out of service. An override of UP is
+     * ignored.
+     */
     static Optional<InstanceStatus> operatorStatus(JsonNode json) {
         String set = json.path("overriddenStatus")
                 .asString(json.path("overriddenstatus").asString(""));
@@ -177,7 +183,7 @@ final class InstanceInfo {
         return isNone ? Optional.empty() : Optional.of(status);
     }
 
-    /** The generation, or -1 if the instance was not registered by this SDK. */
+    /** Returns the generation, or -1 for a third-party instance. */
     static long generation(JsonNode json) {
         return json.path("metadata").path(GENERATION).asLong(-1);
     }

@@ -10,9 +10,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Converts lists to views. Threadsafe. */
+/** Converts Eureka instance lists to views. This class is thread-safe. */
 record Views(TimedViews timed, RefusedEntries refusedEntries) {
-    /** The view of {@code list}, which follows {@code before}. */
+    /** Returns the view for {@code list}. {@code before} is the previous view, or null. */
     ServiceView view(String service, Collection<JsonNode> list, long revision, @Nullable ServiceView before) {
         Set<String> own = list.stream()
                 .filter(json -> InstanceInfo.generation(json) >= 0)

@@ -1,4 +1,7 @@
-/** Eureka as Rollcall's registry: leases by heartbeat, and lists that are kept up to date by their changes. */
+/**
+ * The Eureka backend. It renews leases with heartbeats, and polls for deltas to keep instance lists current. Start with
+ * {@code EurekaRegistry}. {@code InstanceInfo} defines how an instance is stored.
+ */
 @NullMarked
 package io.rollcall.eureka;
 

@@ -8,7 +8,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
-/** What an application with Spring Cloud Netflix finds. */
+/** A test endpoint that returns the instances that Spring Cloud Netflix discovers. */
 @RestController
 class FoundInstances {
     private final DiscoveryClient discovery;

@@ -9,10 +9,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance that a member announces, or why it is not one.
+ * An instance that a member has announced, or the reason why the announcement is invalid.
  *
- * @param service the service that it is said to belong to
- * @param member the announcing member
+ * @param service the announced service name
+ * @param member the name of the announcing member
  */
 record Announcement(String service, String member, @Nullable ServiceInstance instance, String problem) {
 
@@ -24,18 +24,18 @@ record Announcement(String service, String member, @Nullable ServiceInstance ins
         }
     }
 
-    /** What tags announce. */
+    /** Returns the instance that a member's tags announce, or an empty list. */
     static List<Announcement> of(Map<String, String> tags, Member member) {
         String service = tags.get(Tags.SERVICE);
         return service == null ? List.of() : List.of(of(service, member, () -> Tags.instance(tags, member)));
     }
 
-    /** An instance as text. */
+    /** Parses an announcement from the JSON form of an instance. */
     static Announcement of(String service, String text, Member member) {
         return of(service, member, () -> InstanceText.read(service, text));
     }
 
-    /** The id, or if there is no instance who announces it. */
+    /** Returns the instance id, or the member name if the announcement is invalid. */
     String id() {
         return instance == null ? member : instance.id();
     }
@@ -44,7 +44,11 @@ record Announcement(String service, String member, @Nullable ServiceInstance ins
         return instance == null ? -1 : instance.generation();
     }
 
-    /** @throws IllegalArgumentException with the problem, if there is one */
+    /**
+     * Returns the announced instance.
+     *
+     * @throws IllegalArgumentException if the announcement is invalid
+     */
     ServiceInstance read() {
         if (!problem.isEmpty()) {
             throw new IllegalArgumentException(problem);

@@ -1,8 +1,9 @@
 package io.rollcall.gossip;
 
 /**
- * How well this member itself does (Lifeguard): 0 is well. Whoever misses answers, or is suspected by others, may be
- * slow, and then takes its time before it suspects anybody. Not threadsafe.
+ * The local health score of Lifeguard, where 0 means healthy. The score rises when this member misses acks or is
+ * suspected by other members. A member with a high score may be slow itself, so it waits longer before it suspects
+ * another member. This class is not thread-safe.
  */
 final class Awareness {
     private static final int WORST = 7;

@@ -10,11 +10,14 @@ import java.util.Objects;
 import java.util.TreeSet;
 
 /**
- * News that is still to be spread, with other messages or alone. What was sent least often goes first, and of that the
- * newest. Not threadsafe.
+ * The queue of updates that still have to be gossiped. The least transmitted updates are sent first, and newer updates
+ * win ties. This class is not thread-safe.
  */
 final class Broadcasts {
-    /** Beyond that, what was sent most often is dropped: exchanges of states make up for it. */
+    /**
+     * The queue size limit. On overflow, the most transmitted update is dropped, and the periodic state exchange
+     * repairs any loss.
+     */
     private static final int MOST = Membership.MOST;
 
     private final TreeSet<News> queue = new TreeSet<>(Comparator.comparingInt(News::sent)
@@ -22,10 +25,10 @@ final class Broadcasts {
     private final Map<String, News> bySubject = new HashMap<>();
     private long numbers;
 
-    @SuppressWarnings("ArrayRecordComponent") // Compared by its number.
+    @SuppressWarnings("ArrayRecordComponent") // The array is never compared.
     private record News(String subject, byte[] message, int sent, long number) {}
 
-    /** Spreads {@code message}, instead of what there was about {@code subject}. */
+    /** Queues {@code message}, replacing any queued update about {@code subject}. */
     void add(String subject, byte[] message) {
         News news = new News(subject, message, 0, numbers++);
         News before = bySubject.put(subject, news);
@@ -38,7 +41,7 @@ final class Broadcasts {
         }
     }
 
-    /** Whether there is still something to tell about {@code subject}. */
+    /** Returns whether an update about {@code subject} is still queued. */
     boolean has(String subject) {
         return bySubject.containsKey(subject);
     }
@@ -48,10 +51,10 @@ final class Broadcasts {
     }
 
     /**
-     * Adds news to the messages of a packet.
+     * Adds queued updates to a packet.
      *
-     * @param room the bytes that are left in it
-     * @param transmissions after which news is forgotten
+     * @param room the number of free bytes in the packet
+     * @param transmissions the number of transmissions after which an update is removed from the queue
      */
     void addTo(List<byte[]> packet, int room, int transmissions) {
         List<News> taken = new ArrayList<>();

@@ -21,14 +21,14 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Instances that do not fit into tags, fetched over TCP from the member that announces them. A member names a new
- * revision with each change. Not threadsafe.
+ * Fetches instances that do not fit into a member's tags from that member over TCP. A member announces a new revision
+ * whenever its instances change. This class is not thread-safe.
  */
 final class Details {
-    /** What a process announces altogether, in bytes. */
+    /** The maximum total size of the instances of one process, in bytes. */
     static final int MOST = 64 << 10;
 
-    /** The first byte of the question and of the answer; Serf's agents use lower ones. */
+    /** The type byte of the request and the response. Serf's own message types have lower values. */
     private static final byte TYPE = 'R';
 
     static final int AT_ONCE = 32;
@@ -37,22 +37,29 @@ final class Details {
 
     private final Wire wire;
     private final BiConsumer<Member, List<Announcement>> found;
-    /** The last one that was asked for, of each member. */
+    /** The last requested revision of each member. */
     private final Map<String, String> revisions = new HashMap<>();
 
-    /** Those that did not answer before come last: they may keep all places for long. */
+    /**
+     * The members to fetch from. Members that failed to respond are queued last, so that they cannot occupy all request
+     * slots.
+     */
     private final Deque<Member> due = new ArrayDeque<>();
 
     private final List<Runnable> waiting = new ArrayList<>();
     private int running;
 
-    /** @param found gets the instances of a member */
+    /**
+     * Creates a fetcher.
+     *
+     * @param found the callback that receives the instances of a member
+     */
     Details(Wire wire, BiConsumer<Member, List<Announcement>> found) {
         this.wire = wire;
         this.found = found;
     }
 
-    /** The answer to members that ask for {@code instances}. */
+    /** Encodes {@code instances} as the response to a details request. */
     static byte[] write(Collection<ServiceInstance> instances) {
         List<String> texts = new ArrayList<>();
         instances.forEach(instance -> {
@@ -64,9 +71,9 @@ final class Details {
     }
 
     /**
-     * Tells what is written from anything else.
+     * Returns a hash of the encoded instances.
      *
-     * @throws IllegalArgumentException if it is too large
+     * @throws IllegalArgumentException if the encoded instances are too large
      */
     static String revision(Collection<ServiceInstance> instances) {
         byte[] written = write(instances);
@@ -81,7 +88,7 @@ final class Details {
         return message.content().length == 1 && message.content()[0] == TYPE;
     }
 
-    /** Fetches the instances of {@code member}, unless that was done for this revision. */
+    /** Fetches the instances of {@code member}, unless this revision has already been requested. */
     void fetch(Member member, String revision) {
         if (!revision.equals(revisions.put(member.name(), revision))) {
             due.addFirst(member);
@@ -89,14 +96,14 @@ final class Details {
         }
     }
 
-    /** The member is gone, or announces its instances in another way. */
+    /** Stops tracking a member that has left or now announces its instance in tags. */
     void forget(Member member) {
         revisions.remove(member.name());
     }
 
     /**
-     * Runs {@code task} when everything that is due now was fetched, or could not be. After a few seconds, what is
-     * known counts: members that answer by UDP alone must not keep this process waiting.
+     * Runs {@code task} when all pending fetches have completed or failed, or after three seconds at the latest. The
+     * timeout prevents members that are reachable only by UDP from blocking this process.
      */
     void whenKnown(Runnable task) {
         waiting.add(task);
@@ -143,7 +150,7 @@ final class Details {
         next();
     }
 
-    /** What a member announces; null if this is no answer, or a damaged one. */
+    /** Parses a details response. Returns null if the response is missing or malformed. */
     private static @Nullable List<Announcement> read(Member member, @Nullable Message answer) {
         if (!(answer instanceof User user) || user.content().length < 2 || user.content().length > MOST) {
             return null;

@@ -17,13 +17,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The instances that members announce, as views of services. If several members announce the same id, the newest
- * generation counts: an older process cannot replace a newer one.
+ * Builds service views from the instances that members announce. If several members announce the same id, the newest
+ * generation wins, so an older process cannot replace a newer process.
  *
- * <p>Not threadsafe: it belongs to the thread of the {@link Wire}, which also calls the listeners of watches.
+ * <p>This class is not thread-safe. It is confined to the {@link Wire} thread, which also calls the watch listeners.
  */
 final class Directory {
-    /** Within the time after which the SDK gives up on a silent watch. */
+    /** The keep-alive interval. The SDK replaces a watch that shows no activity for 35 seconds. */
     private static final Duration SIGN_OF_LIFE = Duration.ofSeconds(10);
 
     private final Wire wire;
@@ -34,7 +34,7 @@ final class Directory {
     private final List<Following> followings = new ArrayList<>();
     private boolean publishes;
 
-    /** A watch, with what it was told last. */
+    /** A watch and the views that were last published to it. */
     private record Following(Set<String> services, WatchEvents events, Map<String, ServiceView> told) {}
 
     Directory(Wire wire, RefusedEntries refusedEntries, TimedViews views) {
@@ -44,7 +44,7 @@ final class Directory {
         this.details = new Details(wire, (member, announced) -> announces(member.name(), announced));
     }
 
-    /** What a member says of itself has changed, or its status. */
+    /** Handles a change of a member's tags or status. */
     void changed(Member member) {
         Map<String, String> tags = member.isHere() ? tags(member) : Map.of();
         String revision = tags.get(Tags.DETAILS);
@@ -60,11 +60,11 @@ final class Directory {
         try {
             return Tags.read(member.said().meta());
         } catch (RuntimeException e) {
-            return Map.of(); // Of something that is not Serf.
+            return Map.of(); // The metadata is not in Serf's format.
         }
     }
 
-    /** The instances of this process. */
+    /** Sets the instances of this process. */
     void own(Member self, Collection<ServiceInstance> instances) {
         announces(
                 self.name(),
@@ -76,18 +76,18 @@ final class Directory {
     private void announces(String member, List<Announcement> announced) {
         List<Announcement> before = announced.isEmpty() ? byMember.remove(member) : byMember.put(member, announced);
         if (!announced.equals(before == null ? List.of() : before) && !publishes) {
-            // Once for all that changes together, as in an exchange of states.
+            // Defer publishing, so that a burst of changes such as a state exchange is published once.
             publishes = true;
             wire.schedule(Duration.ZERO, this::publish);
         }
     }
 
-    /** Runs {@code task} when the instances of all members that are known now are known too. */
+    /** Runs {@code task} when the instances of all currently known members have been fetched. */
     void whenKnown(Runnable task) {
         details.whenKnown(task);
     }
 
-    /** The highest generation that is announced under this id, or -1. */
+    /** Returns the highest announced generation for an instance id, or -1 if the id is unknown. */
     long generation(String service, String id) {
         return byMember.values().stream()
                 .flatMap(List::stream)
@@ -113,7 +113,7 @@ final class Directory {
 
     private static Announcement newer(Announcement one, Announcement other) {
         boolean isOther = one.generation() == other.generation()
-                ? other.member().compareTo(one.member()) > 0 // All members choose the same.
+                ? other.member().compareTo(one.member()) > 0 // Break ties identically on all members.
                 : other.generation() > one.generation();
         return isOther ? other : one;
     }
@@ -125,7 +125,7 @@ final class Directory {
                 .toList());
     }
 
-    /** What a member announces. */
+    /** Returns the names of the services that a member announces. */
     List<String> services(String member) {
         return byMember.getOrDefault(member, List.of()).stream()
                 .map(Announcement::service)
@@ -134,7 +134,7 @@ final class Directory {
                 .toList();
     }
 
-    /** Tells {@code events} of the services from now on, until they are over. */
+    /** Publishes the current state and all later changes of {@code services} until the watch ends. */
     void watch(Set<String> services, WatchEvents events) {
         Following following = new Following(services, events, new HashMap<>());
         followings.add(following);
@@ -146,7 +146,7 @@ final class Directory {
         if (following.events.isOver()) {
             followings.remove(following);
         } else {
-            wire.schedule(SIGN_OF_LIFE, () -> keepAlive(following)); // Whatever the listener does.
+            wire.schedule(SIGN_OF_LIFE, () -> keepAlive(following)); // Schedule first, in case the listener throws.
             following.events.alive();
         }
     }
@@ -167,7 +167,7 @@ final class Directory {
         }
     }
 
-    /** Ends all watches because of {@code cause}. */
+    /** Ends all watches with the given failure. */
     void end(RegistryException cause) {
         followings.forEach(following -> following.events.end(cause));
     }

@@ -9,13 +9,14 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Members that died and are tried again, as Serf does: both halves of a split fleet take the other one for dead, and
- * forget it, and only this brings them together again. Not threadsafe.
+ * Periodically tries to reconnect to dead members, as Serf does. After a network partition, each side considers the
+ * other side dead and evicts its members. Only these reconnect attempts merge the two sides again. This class is not
+ * thread-safe.
  */
 final class Failed {
     static final Duration PERIOD = Duration.ofSeconds(30);
     private static final Duration PATIENCE = Duration.ofHours(24);
-    /** The oldest ones are dropped. */
+    /** The maximum number of dead members that are tracked. The oldest entries are evicted first. */
     private static final int MOST = 10_000;
 
     private final Map<InetSocketAddress, Long> since = new RecentlyUsed<>(MOST);
@@ -31,14 +32,17 @@ final class Failed {
         this.join = join;
     }
 
-    /** Takes over who was forgotten; not who left in order. */
+    /** Tracks an evicted member if it failed. Members that left gracefully are ignored. */
     void add(Member member) {
         if (member.status() == Status.DEAD) {
             since.put(member.address(), member.since());
         }
     }
 
-    /** All members together try about one of few dead ones, and each one of many. */
+    /**
+     * Tries to join one random dead member. The probability is the ratio of dead to live members, which limits the
+     * total number of attempts.
+     */
     void tryOne() {
         long now = wire.nanoTime();
         since.values().removeIf(death -> now - death > PATIENCE.toNanos());

@@ -26,12 +26,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member of a fleet that gossips as memberlist does, and to Serf's agents is one of theirs. It does nothing but by
- * its {@link Wire}, on whose thread it is called.
+ * A cluster member that speaks the memberlist protocol and is compatible with Serf agents. All I/O and timers go
+ * through the {@link Wire}, and this class is confined to the wire's thread.
  */
 final class Gossip {
     private static final Logger LOG = LoggerFactory.getLogger(Gossip.class);
-    /** For news to reach those who pass it on. */
+    /** The maximum number of gossip rounds that a leaving member waits for its leave message to spread. */
     private static final int MOST_ROUNDS_TO_LEAVE = 15;
 
     private final GossipTiming timing;
@@ -43,16 +43,18 @@ final class Gossip {
     private final Prober prober;
     private final SerfLayer serf;
     private final Failed failed;
-    /** Until the next exchange of states, as long as that is less than usual. */
+    /**
+     * The delay before the next state exchange after startup. The delay doubles until it reaches the regular interval.
+     */
     private Duration sooner = Duration.ofSeconds(1);
 
     /**
-     * What a member is made of.
+     * The dependencies of a member.
      *
-     * @param known where it notes all members; usually empty
-     * @param isSeed whether new processes join by this address
-     * @param changed called after what a member says of itself has changed, or its status
-     * @param keysChanged called after {@code serf keys} has changed the keys
+     * @param known the store for all known members, which is usually empty at first
+     * @param isSeed a predicate that tells whether new processes join through an address
+     * @param changed the callback for a change of a member's metadata or status
+     * @param keysChanged the callback that runs after {@code serf keys} has changed the keys
      */
     record Parts(
             Alive self,
@@ -81,13 +83,13 @@ final class Gossip {
         return members;
     }
 
-    /** Announces this member, and begins its work. */
+    /** Announces this member and starts its periodic tasks. */
     void start() {
         serf.announce(false);
         work();
     }
 
-    /** Begins to probe and to tell news. All members begin at another moment. */
+    /** Starts probing and gossiping after a random delay, so that members do not run in lockstep. */
     void work() {
         soon(timing.probe(), prober::run);
         repeat(timing::gossip, this::tell);
@@ -103,7 +105,7 @@ final class Gossip {
         soon(period.get(), () -> wire.repeat(period, task));
     }
 
-    /** Tells a few members the news. */
+    /** Sends the queued updates to a few random members. */
     private void tell() {
         members.forget().forEach(failed::add);
         if (broadcasts.isEmpty()) {
@@ -118,7 +120,7 @@ final class Gossip {
         listeners.forEach(member -> send(member.address(), List.of()));
     }
 
-    /** Sends messages, and news in what room is left. */
+    /** Sends messages in one packet, and piggybacks queued updates in the remaining space. */
     private void send(InetSocketAddress to, List<Small> messages) {
         List<byte[]> encoded = new ArrayList<>();
         int room = packets.room();
@@ -133,7 +135,10 @@ final class Gossip {
         }
     }
 
-    /** A new member exchanges states more often: the one by which it joined may be new itself, and know few. */
+    /**
+     * Returns the delay before the next state exchange. A new member exchanges state more often, because its seed may
+     * also be new and know few members.
+     */
     private Duration untilExchange() {
         Duration usual = timing.exchange(members.size());
         Duration next = sooner;
@@ -155,7 +160,7 @@ final class Gossip {
 
     private boolean merge(@Nullable Message answer) {
         if (answer instanceof Refusal refusal) {
-            LOG.warn("gossip: a member refuses to exchange states: {}", refusal.reason());
+            LOG.warn("gossip: a member rejected the state exchange: {}", refusal.reason());
         }
         if (answer instanceof PushPull state) {
             serf.merge(state.userState());
@@ -165,24 +170,30 @@ final class Gossip {
         return false;
     }
 
-    /** Exchanges states with whoever is at {@code address}. Returns whether it has answered. */
+    /** Exchanges state with the member at {@code address}. The result is true if that member responded. */
     CompletableFuture<Boolean> join(InetSocketAddress address) {
         CompletableFuture<Boolean> answered = new CompletableFuture<>();
         wire.request(address, state(true), answer -> answered.complete(merge(answer)));
         return answered;
     }
 
-    /** Says something new about this member, at once: at most {@link Messages#MAX_META} bytes. */
+    /**
+     * Sets the metadata of this member and gossips it immediately. The metadata may be at most {@link
+     * Messages#MAX_META} bytes.
+     */
     void say(byte[] meta) {
         members.say(meta);
         tell();
     }
 
-    /** Leaves in order, and then runs {@code done}, after about a second among others. */
+    /**
+     * Leaves the cluster gracefully and then runs {@code done}. Leaving takes about one second if there are other
+     * members.
+     */
     void leave(Runnable done) {
         serf.announce(true);
         tell();
-        // Serf's agents have to hear of the intent first, or the member counts as failed.
+        // Serf agents must receive the leave intent first, or they mark this member as failed.
         wire.schedule(timing.gossip(), () -> {
             members.leave();
             farewell(MOST_ROUNDS_TO_LEAVE, done);
@@ -198,7 +209,7 @@ final class Gossip {
         }
     }
 
-    /** A packet has come from anybody. */
+    /** Handles an untrusted UDP packet. */
     void receive(InetSocketAddress from, byte[] packet) {
         guarded(
                 from,
@@ -206,12 +217,15 @@ final class Gossip {
                         .forEach(message -> guarded(from, () -> handle(from, Messages.decode(message)))));
     }
 
-    /** What is damaged in a packet concerns nothing else in it: it may be news that somebody else has passed on. */
+    /**
+     * Runs a parsing step and drops malformed input. One malformed message must not affect the rest of the packet,
+     * because the message may have been forwarded.
+     */
     private static void guarded(InetSocketAddress from, Runnable reading) {
         try {
             reading.run();
         } catch (IllegalArgumentException | BufferUnderflowException e) {
-            LOG.debug("gossip: a packet or message of {} was dropped: {}", from, e.toString());
+            LOG.debug("gossip: dropped a packet or message from {}: {}", from, e.toString());
         }
     }
 
@@ -233,7 +247,7 @@ final class Gossip {
         }
     }
 
-    /** Answers a message that has come over a stream; null if there is no answer. */
+    /** Handles a TCP message and returns the response, or null if the message needs no response. */
     @Nullable
     Message answer(Message request) {
         if (request instanceof PushPull state) {

@@ -31,13 +31,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fleet as its own registry: this process is a member from its first request on.
+ * The backend that uses the gossip cluster itself as the registry. This process joins the cluster at the first request.
  *
- * <p><b>Concurrency.</b> Calls wait for the member's thread. The member and its end are guarded by this object's
- * monitor.
+ * <p><b>Concurrency.</b> Requests block until the member's thread has handled them. {@code member} and {@code closed}
+ * are guarded by this object's monitor.
  */
 final class GossipRegistry implements RegistryBackend {
-    /** Nobody takes an instance away from a process that is a member; heartbeats only compare. */
+    /**
+     * A nominal lease. An instance never expires while its process is a member, and heartbeats only check for a newer
+     * generation.
+     */
     private static final Lease LEASE = new Lease(Duration.ofSeconds(30), Duration.ofSeconds(10));
 
     private static final Duration LEAVING = Duration.ofSeconds(5);
@@ -57,7 +60,7 @@ final class GossipRegistry implements RegistryBackend {
         this.failures = new RegistryFailures(
                 url.toString(),
                 new Advice(
-                        "Check that a seed runs, that UDP and TCP reach its port, and that all have the same key.",
+                        "Check that a seed is running, that its port is reachable by UDP and TCP, and that all members have the same key.",
                         "Check the instance.",
                         "Give all members the same key."),
                 context.credentials());
@@ -69,7 +72,7 @@ final class GossipRegistry implements RegistryBackend {
         }
         CompletableFuture<LocalMember> current = member;
         if (current == null || current.isCompletedExceptionally()) {
-            current = CompletableFuture.supplyAsync(this::start); // Names of seeds may have to be looked up.
+            current = CompletableFuture.supplyAsync(this::start); // Resolving the seeds may block.
             member = current;
         }
         return current;
@@ -79,21 +82,21 @@ final class GossipRegistry implements RegistryBackend {
         try {
             return LocalMember.start(url, context);
         } catch (BindException e) {
-            String next = "End the process that uses it, or give this one another port, or none, in the URL.";
+            String next = "Stop the process that uses the port, or change or remove the port in the URL.";
             throw failures.failed(Kind.UNAVAILABLE, "becoming a member", String.valueOf(e.getMessage()), next, e);
         } catch (IOException e) {
             throw failures.broken("becoming a member", e);
         }
     }
 
-    /** Runs {@code task} on the member's thread, once the member has joined. */
+    /** Runs {@code task} on the member's thread after the member has joined the cluster. */
     private <T> CompletableFuture<T> whenJoined(String operation, Function<LocalMember, T> task) {
         return member(operation)
                 .thenCompose(local -> local.joined()
                         .thenCompose(joined -> joined
                                 ? local.call(() -> task.apply(local))
                                 : CompletableFuture.failedFuture(
-                                        failures.failed(Kind.UNAVAILABLE, operation, "no other member answers"))));
+                                        failures.failed(Kind.UNAVAILABLE, operation, "no other member responds"))));
     }
 
     private <T> T request(String operation, Function<LocalMember, T> task) {
@@ -104,7 +107,11 @@ final class GossipRegistry implements RegistryBackend {
                         cause -> failures.failed(Kind.INVALID, operation, cause));
     }
 
-    /** @param wrapping the exception of a future, with the one that was thrown as its cause */
+    /**
+     * Converts the failure of a future to a {@link RegistryException}.
+     *
+     * @param wrapping the exception of the future, whose cause is the original failure
+     */
     private RegistryException failure(String operation, Throwable wrapping) {
         Throwable thrown = Objects.requireNonNullElse(wrapping.getCause(), wrapping);
         return thrown instanceof RegistryException known ? known : failures.failed(Kind.INVALID, operation, thrown);
@@ -131,7 +138,7 @@ final class GossipRegistry implements RegistryBackend {
         return request(operation, local -> {
             yieldToNewer(operation, local, instance);
             if (local.instance(instance) == null) {
-                throw failures.failed(Kind.NOT_FOUND, operation, "it is not registered");
+                throw failures.failed(Kind.NOT_FOUND, operation, "the instance is not registered");
             }
             local.announce(instance);
             return Optional.empty();
@@ -196,7 +203,7 @@ final class GossipRegistry implements RegistryBackend {
         }
         if (leaving != null) {
             leaving.thenCompose(local -> local.leave(failures.closed("watching")))
-                    .exceptionally(failure -> null) // It never was a member.
+                    .exceptionally(failure -> null) // The member failed to start.
                     .completeOnTimeout(null, LEAVING.toNanos(), TimeUnit.NANOSECONDS)
                     .join();
         }

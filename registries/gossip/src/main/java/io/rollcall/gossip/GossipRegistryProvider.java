@@ -7,14 +7,14 @@ import java.net.URI;
 import java.util.Set;
 
 /**
- * Provides {@code gossip://host:7946}. Found through the {@link java.util.ServiceLoader}; an application only names the
- * URL. Threadsafe.
+ * The backend provider for {@code gossip://host:7946}. The SDK loads this class through {@link
+ * java.util.ServiceLoader}, so applications only configure the URL. This class is thread-safe.
  *
  * @since 0.1
  */
 public final class GossipRegistryProvider implements RegistryBackendProvider {
 
-    /** For the service loader. */
+    /** Creates the provider. {@link java.util.ServiceLoader} calls this constructor. */
     public GossipRegistryProvider() {}
 
     @Override
@@ -23,10 +23,10 @@ public final class GossipRegistryProvider implements RegistryBackendProvider {
     }
 
     /**
-     * A backend that makes this process a member of the fleet with its first request.
+     * Creates a backend that joins the gossip cluster at its first request.
      *
-     * @throws IllegalArgumentException if the URL has an unknown query parameter or an illegal value, the key cannot be
-     *     read, the fleet is on other machines and has no key, or the context has credentials or a TLS configuration
+     * @throws IllegalArgumentException if the URL is invalid, if the key file is unreadable, if the cluster spans other
+     *     hosts and has no key, or if the context has credentials
      */
     @Override
     public RegistryBackend create(URI endpoint, BackendContext context) {

@@ -6,18 +6,21 @@ import static java.time.Duration.ofSeconds;
 import java.time.Duration;
 
 /**
- * How often a member speaks, and how long it waits: memberlist's values.
+ * The intervals and timeouts of the gossip protocol. The profiles use memberlist's defaults.
  *
- * @param probe between two probes
- * @param probeTimeout after which others are asked to probe
- * @param suspicion how many probe intervals a suspect has at least to contradict, for each power of ten of members
- * @param gossip between two rounds of news
- * @param gossipTo how many members hear of news in a round
- * @param exchange between two exchanges of the whole state, up to 32 members
- * @param indirectProbes how many others are asked to probe
- * @param retransmissions how often news is sent, for each power of ten of members
- * @param gossipToDead how long a dead member hears of news, and so may contradict
- * @param lifeguard whether a member considers that it may be slow itself, before it takes others for dead
+ * @param probe the interval between probes
+ * @param probeTimeout the time without an ack after which indirect probes start
+ * @param suspicion the suspicion multiplier. A suspect has at least {@code suspicion * log10(members)} probe intervals
+ *     to refute the suspicion
+ * @param gossip the interval between gossip rounds
+ * @param gossipTo the number of members that receive updates in each round
+ * @param exchange the interval between full state exchanges in a cluster of up to 32 members
+ * @param indirectProbes the number of members that are asked to probe indirectly
+ * @param retransmissions the retransmit multiplier. An update is sent about {@code retransmissions * log10(members)}
+ *     times
+ * @param gossipToDead the time for which a dead member still receives updates, so that it can refute its death
+ * @param lifeguard whether to enable the Lifeguard extensions, which prevent a slow member from declaring healthy
+ *     members dead
  */
 record GossipTiming(
         Duration probe,
@@ -40,22 +43,25 @@ record GossipTiming(
     private static final int MOST_SUSPICION = 6;
     private static final int SMALL_CLUSTER = 32;
 
-    /** The least time that a suspect has to contradict, among {@code members}. */
+    /** Returns the minimum suspicion timeout for the given cluster size. */
     Duration leastSuspicion(int members) {
         return times(probe, suspicion * Math.max(1, Math.log10(members)));
     }
 
-    /** The time that it has as long as nobody else suspects it. */
+    /** Returns the maximum suspicion timeout, which applies until another member confirms the suspicion. */
     Duration mostSuspicion(int members) {
         return leastSuspicion(members).multipliedBy(lifeguard ? MOST_SUSPICION : 1);
     }
 
-    /** How often news is sent among {@code members}. */
+    /** Returns how many times an update is sent for the given cluster size. */
     int transmissions(int members) {
         return retransmissions * (int) Math.ceil(Math.log10(members + 1));
     }
 
-    /** Between two exchanges among {@code members}: each carries all of them. */
+    /**
+     * Returns the state exchange interval. The interval grows with the cluster size, because each exchange carries all
+     * members.
+     */
     Duration exchange(int members) {
         int factor = members <= SMALL_CLUSTER ? 1 : (int) Math.ceil(Math.log(members) / Math.log(2) - 5) + 1;
         return exchange.multipliedBy(factor);

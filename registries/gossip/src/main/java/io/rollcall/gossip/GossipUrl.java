@@ -15,16 +15,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A parsed registry URL: members by which this one joins, and the options.
+ * A parsed gossip URL, with the seed members and the options.
  *
  * <pre>gossip://10.0.0.1:7946,seeds.example?advertise=eth0&amp;keyFile=/etc/rollcall/gossip.key</pre>
  *
- * @param seeds not resolved; without any, those ports of the loopback address that processes here take
- * @param advertise an address of this machine, or the name of an interface; null for the one on the way to a seed
- * @param port to bind; 0 for the first free one of the usual ports, or any
- * @param name of the member; null for one from its address
- * @param keys null without encryption
- * @param peers where to remember other members; null for nowhere
+ * @param seeds the unresolved seed addresses. If the URL has no host, the seeds are the default ports on the loopback
+ *     address
+ * @param advertise the address or interface name to advertise, or null to use the local address of the route to a seed
+ * @param port the port to bind, or 0 to use the first free default port and then any free port
+ * @param name the member name, or null to derive the name from the address
+ * @param keys the key file, or null to disable encryption
+ * @param peers the file in which known members are saved, or null
  */
 record GossipUrl(
         List<InetSocketAddress> seeds,
@@ -35,11 +36,14 @@ record GossipUrl(
         @Nullable Path peers,
         GossipTiming timing) {
     static final int PORT = 7946;
-    /** By these ports processes find each other on one machine without more ado; others join by them. */
+    /**
+     * The number of consecutive default ports. Processes on one host find each other on these ports without
+     * configuration.
+     */
     static final int PORTS = 16;
 
     static final RegistryUrl.Form FORM = new RegistryUrl.Form(
-            "a fleet that gossips",
+            "a gossip cluster",
             "gossip",
             PORT,
             0,
@@ -67,7 +71,12 @@ record GossipUrl(
     private static final Map<String, GossipTiming> PROFILES =
             Map.of("lan", GossipTiming.LAN, "wan", GossipTiming.WAN, "local", GossipTiming.LOCAL);
 
-    /** @throws IllegalArgumentException if a part of it is unknown or illegal, or it would gossip openly unasked */
+    /**
+     * Parses a gossip URL.
+     *
+     * @throws IllegalArgumentException if the URL is invalid, or if it would send unencrypted traffic to other hosts
+     *     without {@code unencrypted=true}
+     */
     static GossipUrl of(URI uri) {
         List<RegistryUrl> urls = RegistryUrl.parseEach(uri, FORM);
         RegistryUrl first = urls.get(0);
@@ -89,13 +98,15 @@ record GossipUrl(
         if (keyFile == null && !url.isLocal() && !"true".equals(first.parameter("unencrypted"))) {
             throw new IllegalArgumentException(
                     "registry: gossip beyond this machine without a key (expected: keyFile=FILE,"
-                            + " with the key that \"serf keygen\" or \"openssl rand -base64 32\" prints; or unencrypted=true, and"
-                            + " everybody who reaches the port can change what the fleet believes)");
+                            + " with a key from \"serf keygen\" or \"openssl rand -base64 32\"; or unencrypted=true, which lets"
+                            + " anyone who can reach the port add and remove instances)");
         }
         return url;
     }
 
-    /** The ports to try, one after the other. At last any: a port that is free for TCP may not be for UDP. */
+    /**
+     * Returns the ports to try, in order. Port 0 is tried several times, because a free TCP port may be in use for UDP.
+     */
     List<Integer> ports() {
         return port != 0
                 ? List.of(port)
@@ -120,7 +131,7 @@ record GossipUrl(
         return host.equals("localhost") || host.equals("::1") || host.startsWith("127.");
     }
 
-    /** Whether nobody outside this machine takes part. */
+    /** Returns whether the cluster is limited to this host. */
     boolean isLocal() {
         return advertise == null
                 ? seeds.stream().allMatch(seed -> isLoopback(seed.getHostString()))
@@ -155,7 +166,7 @@ record GossipUrl(
         return url.duration(name, usual, SHORTEST, LONGEST);
     }
 
-    /** The seeds: what another process with the same URL joins. */
+    /** Returns the seed addresses, which identify the cluster. */
     @Override
     public String toString() {
         return seeds.equals(local("127.0.0.1"))

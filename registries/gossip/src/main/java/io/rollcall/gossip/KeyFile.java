@@ -11,15 +11,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file with a fleet's keys: a key in each line, or the list in JSON that Serf keeps in its {@code -keyring-file}.
- * The first one encrypts.
+ * The file with the encryption keys of the cluster. It contains either one key per line or the JSON array of Serf's
+ * {@code -keyring-file}. The first key is used for encryption.
  */
 record KeyFile(Path path, Keyring keys) {
     private static final Logger LOG = LoggerFactory.getLogger(KeyFile.class);
     private static final Pattern KEY = Pattern.compile("[A-Za-z0-9+/=]+");
     private static final int MAX_BYTES = 16 << 10;
 
-    /** @throws IllegalArgumentException if it cannot be read, or has no keys */
+    /**
+     * Reads a key file.
+     *
+     * @throws IllegalArgumentException if the file is unreadable or contains no keys
+     */
     static KeyFile read(Path path) {
         try {
             if (Files.size(path) > MAX_BYTES) {
@@ -42,15 +46,15 @@ record KeyFile(Path path, Keyring keys) {
         }
     }
 
-    /** Keeps the present keys for the next start, as Serf's agents do. */
+    /** Saves the current keys for the next startup, as Serf agents do. */
     void write() {
         String list =
                 keys.keys().stream().map(key -> '"' + key + '"').collect(Collectors.joining(",\n  ", "[\n  ", "\n]\n"));
         try {
-            Files.writeString(path, list); // In place: it keeps its owner and permissions.
+            Files.writeString(path, list); // Write in place to keep the owner and permissions.
         } catch (IOException e) {
             LOG.warn(
-                    "gossip: the keys of the fleet have changed, and {} cannot be written: {}. Next: put the new key there"
+                    "gossip: the cluster keys have changed, but {} cannot be written: {}. Next: add the new key to that file"
                             + " before this process starts again.",
                     path,
                     e.toString());

@@ -12,31 +12,35 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The keys of a fleet. The first one encrypts, with AES-GCM, and each of them decrypts. Without keys nothing is
- * encrypted.
+ * The encryption keys of a cluster. The first key encrypts with AES-GCM, and any key can decrypt. An empty keyring
+ * disables encryption.
  *
- * <p>memberlist accepts a recorded packet again; here a repeated nonce is refused, as long as it is remembered. Nothing
- * tells a packet that only others have received: the format has no room for a receiver or a time.
+ * <p>Unlike memberlist, this class rejects a replayed packet as long as its nonce is still cached. A packet that was
+ * captured on its way to another member cannot be detected, because the format includes no recipient or timestamp.
  *
- * <p>Threadsafe, but for {@link #decrypt}: one thread receives.
+ * <p>This class is thread-safe, except that only one thread may call {@link #decrypt}.
  */
 final class Keyring {
-    /** Of the encryption. The one before was that of memberlist's first protocol, which Serf does not use. */
+    /** The encryption format version. Version 0 belongs to memberlist's first protocol, which Serf does not use. */
     private static final byte VERSION = 1;
 
     private static final int NONCE = 12;
     private static final int TAG = 16;
-    /** Of the version of the encryption, the nonce and the tag. */
+    /** The number of bytes that encryption adds for the version, the nonce and the authentication tag. */
     static final int OVERHEAD = 1 + NONCE + TAG;
 
     private static final int REMEMBERED = 1 << 16;
 
     private final List<String> keys;
     private final SecureRandom random = new SecureRandom();
-    /** Each nonce replaces the one before with the same last bits. */
+    /** A cache of recent nonces, indexed by their low bits. A collision replaces the older nonce. */
     private final long[] nonces;
 
-    /** @param keys in Base64, 16, 24 or 32 bytes each */
+    /**
+     * Creates a keyring.
+     *
+     * @param keys the Base64-encoded keys, each 16, 24 or 32 bytes long
+     */
     Keyring(List<String> keys) {
         keys.forEach(Keyring::bytes);
         this.keys = new CopyOnWriteArrayList<>(keys);
@@ -56,12 +60,12 @@ final class Keyring {
         return keys.isEmpty();
     }
 
-    /** The keys in Base64, the one that encrypts first. */
+    /** Returns the Base64-encoded keys, starting with the primary key. */
     List<String> keys() {
         return List.copyOf(keys);
     }
 
-    /** Adds a key that decrypts. */
+    /** Adds a key for decryption. */
     void install(String key) {
         bytes(key);
         if (!keys.contains(key)) {
@@ -69,7 +73,7 @@ final class Keyring {
         }
     }
 
-    /** Encrypts with {@code key} from now on. */
+    /** Makes {@code key} the primary key, which is used for encryption. */
     void use(String key) {
         if (!keys.contains(key)) {
             throw new IllegalArgumentException("gossip key: not installed");
@@ -80,12 +84,16 @@ final class Keyring {
 
     void remove(String key) {
         if (keys.get(0).equals(key)) {
-            throw new IllegalArgumentException("gossip key: in use (expected: another one to be in use first)");
+            throw new IllegalArgumentException("gossip key: in use (expected: a key other than the primary key)");
         }
         keys.remove(key);
     }
 
-    /** @param associated data that is authenticated with it */
+    /**
+     * Encrypts data with the primary key.
+     *
+     * @param associated the additional authenticated data
+     */
     byte[] encrypt(byte[] data, byte[] associated) {
         byte[] nonce = new byte[NONCE];
         random.nextBytes(nonce);
@@ -100,7 +108,11 @@ final class Keyring {
         }
     }
 
-    /** @throws IllegalArgumentException if nobody who has a key has encrypted it, or it was received before */
+    /**
+     * Decrypts data with any of the keys.
+     *
+     * @throws IllegalArgumentException if no key can decrypt the data, or if the data is a replay
+     */
     byte[] decrypt(byte[] encrypted, byte[] associated) {
         if (encrypted.length < OVERHEAD || encrypted[0] != VERSION) {
             throw new IllegalArgumentException("packet: not encrypted");
@@ -113,7 +125,7 @@ final class Keyring {
                 refuseRepeated(ByteBuffer.wrap(nonce).getLong());
                 return data;
             } catch (GeneralSecurityException e) {
-                // It may be another key's.
+                // Try the next key.
             }
         }
         throw new IllegalArgumentException("packet: encrypted with none of the " + keys.size() + " keys");

@@ -20,15 +20,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Addresses by which to join: the seeds of the URL, looked up each time, and other members that were there last time.
- * All methods may block.
+ * The addresses through which a member joins the cluster. These are the seeds from the URL, which are resolved on each
+ * attempt, and the members saved by the previous run. All methods may block.
  */
 record KnownPeers(List<InetSocketAddress> seeds, @Nullable Path file, Duration patience) {
     private static final Logger LOG = LoggerFactory.getLogger(KnownPeers.class);
-    /** A name may stand for a whole fleet. */
+    /** The maximum number of addresses. A single host name may resolve to the whole cluster. */
     private static final int MOST = 64;
 
-    /** Names are looked up at the same time: one that cannot be must not keep this process from joining. */
+    /** Returns the addresses. Host names are resolved concurrently, so that one slow lookup cannot prevent joining. */
     List<InetSocketAddress> find() {
         Map<String, CompletableFuture<List<InetAddress>>> lookUps = new HashMap<>();
         return Stream.concat(seeds.stream(), read().stream())
@@ -42,7 +42,9 @@ record KnownPeers(List<InetSocketAddress> seeds, @Nullable Path file, Duration p
                 .toList();
     }
 
-    /** An address takes no time: a process that stood still as it started took itself for lost. */
+    /**
+     * Resolves a host. IP literals bypass the timeout, which a process pause during startup could otherwise trigger.
+     */
     private CompletableFuture<List<InetAddress>> lookUp(String host) {
         return host.matches("[0-9.]+|.*:.*")
                 ? CompletableFuture.completedFuture(addresses(host))
@@ -54,7 +56,7 @@ record KnownPeers(List<InetSocketAddress> seeds, @Nullable Path file, Duration p
         try {
             return List.of(InetAddress.getAllByName(host));
         } catch (UnknownHostException e) {
-            LOG.debug("gossip: no address of {}", host);
+            LOG.debug("gossip: failed to resolve {}", host);
             return List.of();
         }
     }
@@ -75,7 +77,7 @@ record KnownPeers(List<InetSocketAddress> seeds, @Nullable Path file, Duration p
         return peers;
     }
 
-    /** Remembers some members for the next start: an address and a port in each line. */
+    /** Saves member addresses for the next startup, with one address and port per line. */
     void write(List<InetSocketAddress> members) {
         if (file == null || members.isEmpty()) {
             return;

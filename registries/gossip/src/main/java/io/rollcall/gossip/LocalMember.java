@@ -31,14 +31,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This process as a member: its sockets, its instances, and how it joins the others.
+ * The member that represents this process. It owns the sockets and the local instances, and joins the cluster.
  *
- * <p><b>Concurrency.</b> Everything belongs to the thread of the {@link Sockets}; {@link #call}, {@link #joined} and
- * {@link #leave} may be called by any.
+ * <p><b>Concurrency.</b> All state is confined to the {@link Sockets} thread. Any thread may call {@link #call}, {@link
+ * #joined} and {@link #leave}.
  */
 final class LocalMember {
     private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
-    /** A member that is alone tries its seeds this often, and waits so long for their addresses. */
+    /**
+     * The interval between join attempts while this member is alone. This is also the timeout for resolving the seeds.
+     */
     private static final Duration ALONE = Duration.ofSeconds(2);
 
     private static final Duration AMONG_OTHERS = Duration.ofSeconds(15);
@@ -55,7 +57,7 @@ final class LocalMember {
     private LocalMember(GossipUrl url, BackendContext context) throws IOException {
         InetAddress address = address(url);
         InetAddress bound = NetworkInterface.getByInetAddress(address) == null
-                ? new InetSocketAddress(0).getAddress() // Others reach it by another address, as in a container.
+                ? new InetSocketAddress(0).getAddress() // The advertised address is not local, as with NAT.
                 : address;
         KeyFile file = url.keys();
         Keyring keys = file == null ? new Keyring(List.of()) : file.keys();
@@ -77,9 +79,9 @@ final class LocalMember {
     }
 
     /**
-     * Starts a member that joins in the background.
+     * Starts a member that joins the cluster in the background.
      *
-     * @throws IOException if there is no address or port for it
+     * @throws IOException if no address or port is available
      */
     static LocalMember start(GossipUrl url, BackendContext context) throws IOException {
         LocalMember member = new LocalMember(url, context);
@@ -92,7 +94,9 @@ final class LocalMember {
         return member;
     }
 
-    /** The address that others are told: as the URL says, or that of the way to a seed. */
+    /**
+     * Returns the address to advertise. This is the configured address, or the local address of the route to a seed.
+     */
     private static InetAddress address(GossipUrl url) throws IOException {
         String advertised = url.advertise();
         if (advertised != null) {
@@ -108,7 +112,7 @@ final class LocalMember {
         for (InetSocketAddress seed : url.seeds()) {
             try (DatagramSocket probe = new DatagramSocket()) {
                 probe.connect(new InetSocketAddress(InetAddress.getByName(seed.getHostString()), seed.getPort()));
-                return probe.getLocalAddress(); // No packet was sent.
+                return probe.getLocalAddress(); // Connecting a UDP socket sends no packet.
             } catch (IOException | RuntimeException e) {
                 failure.addSuppressed(e);
             }
@@ -116,7 +120,10 @@ final class LocalMember {
         throw failure;
     }
 
-    /** A process that comes back at another port is another member: its old name is refused for a while. */
+    /**
+     * Returns the member name. The default name is unique per process, because members reject a known name at a new
+     * address for some time.
+     */
     private static String name(GossipUrl url, InetSocketAddress self) {
         String given = url.name();
         return given != null
@@ -133,8 +140,8 @@ final class LocalMember {
     }
 
     /**
-     * Joins by the seeds. As long as this member is alone it tries them all; later one of those that are no members, so
-     * that fleets meet that began apart.
+     * Joins the cluster through the seeds. While this member is alone, it tries all seeds. Afterwards, it tries one
+     * seed that is not a member, so that separately started clusters merge.
      */
     private void join() {
         if (isAlone() && joined.isDone() && !joined.join()) {
@@ -153,7 +160,7 @@ final class LocalMember {
 
     private void join(List<InetSocketAddress> found) {
         seeds = found;
-        // A seed may be the first of its fleet; anybody else who finds nobody is lost.
+        // A seed may be the first member of its cluster. Any other member must find at least one peer.
         boolean isSeed = found.contains(gossip.members().self().address());
         List<InetSocketAddress> strangers = new ArrayList<>(found);
         gossip.members().all().stream()
@@ -177,7 +184,7 @@ final class LocalMember {
         CompletableFuture<Boolean> attempt = joined;
         if (success && !attempt.isDone()) {
             LOG.info(
-                    "gossip: {} is a member, among {}",
+                    "gossip: {} joined a cluster of {} members",
                     gossip.members().self().name(),
                     gossip.members().size());
         }
@@ -191,12 +198,15 @@ final class LocalMember {
         CompletableFuture.runAsync(() -> peers.write(others));
     }
 
-    /** Whether this member has found others, or may be the first: completed after each attempt, and then another. */
+    /**
+     * Returns the result of the current join attempt. The result is true if this member found a peer or is itself a
+     * seed.
+     */
     CompletableFuture<Boolean> joined() {
         return joined;
     }
 
-    /** Runs {@code task} on the thread of this member. */
+    /** Runs {@code task} on the member's thread. */
     <T> CompletableFuture<T> call(Supplier<T> task) {
         CompletableFuture<T> result = new CompletableFuture<>();
         sockets.execute(() -> {
@@ -209,12 +219,12 @@ final class LocalMember {
         return result;
     }
 
-    /** All that are known, with this one. */
+    /** Returns all known members, including this member. */
     List<Member> members() {
         return gossip.members().all();
     }
 
-    /** How long {@code member} has had its status. */
+    /** Returns how long {@code member} has had its current status. */
     Duration age(Member member) {
         return Duration.ofNanos(sockets.nanoTime() - member.since());
     }
@@ -223,16 +233,16 @@ final class LocalMember {
         return directory;
     }
 
-    /** The instance of this process with this service and id, or null. */
+    /** Returns the local instance with the same service and id as {@code like}, or null. */
     @Nullable
     ServiceInstance instance(ServiceInstance like) {
         return instances.get(named(like));
     }
 
     /**
-     * Announces {@code instance}, or its change.
+     * Announces a new or changed instance.
      *
-     * @throws IllegalArgumentException if all instances together are too large
+     * @throws IllegalArgumentException if the local instances are too large in total
      */
     void announce(ServiceInstance instance) {
         Map<String, ServiceInstance> next = new LinkedHashMap<>(instances);
@@ -255,7 +265,7 @@ final class LocalMember {
         directory.own(self, next.values());
     }
 
-    /** Ends all watches because of {@code cause}, leaves in order, and then closes the sockets. */
+    /** Ends all watches with the given failure, leaves the cluster gracefully, and closes the sockets. */
     CompletableFuture<Void> leave(RegistryException cause) {
         CompletableFuture<Void> left = new CompletableFuture<>();
         sockets.execute(() -> {

@@ -4,22 +4,22 @@ import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 
 /**
- * LZW as Go's {@code compress/lzw} has it with eight bits per literal, and the least significant bit first: codes begin
- * with 9 bits and grow to 12; 256 clears the table, 257 ends the data.
+ * LZW compression that is compatible with Go's {@code compress/lzw}, using 8-bit literals and LSB-first order. Codes
+ * grow from 9 to 12 bits. Code 256 clears the table, and code 257 ends the data.
  */
 final class Lzw {
     private static final int CLEAR = 256;
     private static final int END = 257;
     private static final int MAX_WIDTH = 12;
     private static final int MAX_CODE = (1 << MAX_WIDTH) - 1;
-    /** Four places for each code. */
+    /** The index mask of the hash table, which has four slots per code. */
     private static final int LAST_PLACE = (4 << MAX_WIDTH) - 1;
 
     private Lzw() {}
 
     static byte[] compress(byte[] data) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(data.length / 2);
-        int[] codes = new int[LAST_PLACE + 1]; // Each after its key: a known text's code, and one more byte.
+        int[] codes = new int[LAST_PLACE + 1]; // Each slot holds a key (prefix code, next byte) and its code.
         long bits = 0;
         int pending = 0;
         int width = 9;
@@ -53,7 +53,7 @@ final class Lzw {
             }
             if (next == END) {
                 bits |= (long) END << pending;
-                pending += width + 7; // The last byte is filled up.
+                pending += width + 7; // Pad the last byte.
             }
             for (; pending >= 8; pending -= 8) {
                 out.write((int) bits);
@@ -64,9 +64,13 @@ final class Lzw {
         return out.toByteArray();
     }
 
-    /** @throws IllegalArgumentException if it is damaged, or longer than {@code maxLength} */
+    /**
+     * Decompresses data.
+     *
+     * @throws IllegalArgumentException if the data is corrupt or expands to more than {@code maxLength} bytes
+     */
     static byte[] decompress(byte[] data, int maxLength) {
-        // A code stands for a text that is in the output already: for each, where it begins and how long it is.
+        // Each code refers to bytes that are already in the output, so the table stores only an offset and a length.
         int[] begins = new int[1 << MAX_WIDTH];
         int[] lengths = new int[1 << MAX_WIDTH];
         byte[] out = new byte[Math.min(maxLength, 3 * data.length)];
@@ -79,7 +83,7 @@ final class Lzw {
         for (int i = 0; ; ) {
             for (; available < width; available += 8) {
                 if (i == data.length) {
-                    throw new IllegalArgumentException("lzw: no end");
+                    throw new IllegalArgumentException("lzw: missing end code");
                 }
                 bits |= (data[i++] & 0xff) << available;
             }
@@ -98,7 +102,7 @@ final class Lzw {
             if (previous > 0 && last < MAX_CODE) {
                 last++;
                 begins[last] = size - previous;
-                lengths[last] = previous + 1; // With the first byte of the text that follows now.
+                lengths[last] = previous + 1; // Include the first byte of the next sequence.
                 width += last + 1 == 1 << width && width < MAX_WIDTH ? 1 : 0;
             }
             if (code > last) {

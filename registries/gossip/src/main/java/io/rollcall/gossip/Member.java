@@ -5,11 +5,11 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of a member at a moment.
+ * An immutable snapshot of the state of a member.
  *
- * @param said what it said last, with the highest incarnation that anybody has named since
- * @param since when the status began
- * @param suspicion null unless it is suspected
+ * @param said the member's latest alive message, updated to the highest incarnation seen
+ * @param since the time of the last status change, in nanoseconds
+ * @param suspicion the current suspicion, or null if the member is not suspected
  */
 record Member(
         Alive said, Status status, long since, @Nullable Suspicion suspicion) {

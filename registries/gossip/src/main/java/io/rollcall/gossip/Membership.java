@@ -18,16 +18,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who is in the fleet, by the rules of SWIM: each member counts its own incarnations, and of two statements about it
- * the one with the higher incarnation is true; with the same one, the worse. Every change is told to others. Not
- * threadsafe.
+ * The member list, maintained according to the SWIM protocol. Each member increments its own incarnation number. Of two
+ * messages about a member, the message with the higher incarnation wins. For equal incarnations, the worse status wins.
+ * Every change is gossiped to other members. This class is not thread-safe.
  */
 final class Membership {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
-    /** So many members are known at most, with this one: about 20 MB of heap. */
+    /** The maximum number of known members, including this member. A full list takes about 20 MB of heap. */
     static final int MOST = 20_000;
 
-    /** A change each second for eight years; incarnations have 32 bits. */
+    /** The largest accepted increase of a 32-bit incarnation. It equals one change per second for eight years. */
     private static final long MOST_SKIPPED = 1 << 28;
 
     private final String name;
@@ -38,14 +38,14 @@ final class Membership {
     private final Awareness awareness;
     private final Consumer<Member> changed;
     private final Roster all;
-    /** The names of those that died or left. */
+    /** The names of the members that died or left. */
     private final Set<String> absent = new HashSet<>();
 
     private boolean leaving;
     private boolean isLearning;
     private boolean hasSurplus;
 
-    /** A member that may know some others already. */
+    /** Creates the member list, starting with the members in {@code parts.known()}. */
     Membership(Gossip.Parts parts, Broadcasts broadcasts, Awareness awareness) {
         this.name = parts.self().node();
         this.timing = parts.timing();
@@ -62,12 +62,15 @@ final class Membership {
         return Objects.requireNonNull(all.named(name));
     }
 
-    /** How many members are here, with this one. Those that have left do not count: they confirm no suspicion. */
+    /**
+     * Returns the number of live members, including this member. Departed members are excluded, because they cannot
+     * confirm a suspicion.
+     */
     int size() {
         return all.size() - absent.size();
     }
 
-    /** All that are known, also those that died or left. */
+    /** Returns all known members, including the members that died or left. */
     List<Member> all() {
         return all;
     }
@@ -77,7 +80,7 @@ final class Membership {
         return all.named(name);
     }
 
-    /** Says something new about this member. */
+    /** Sets the metadata of this member and queues an alive message. */
     void say(byte[] meta) {
         say(self().incarnation() + 1, meta);
     }
@@ -90,7 +93,7 @@ final class Membership {
         broadcast(name, news);
     }
 
-    /** This member no longer contradicts. */
+    /** Announces that this member is leaving. From now on, it does not refute suspicions. */
     void leave() {
         leaving = true;
         accuse(new Accusation(Status.DEAD, self().incarnation(), name, name));
@@ -125,7 +128,7 @@ final class Membership {
         if (member != null) {
             boolean moved = !member.address().equals(news.address());
             if (moved ? member.isHere() : news.incarnation() <= member.incarnation()) {
-                return; // Old, or somebody else with the same name.
+                return; // The message is stale, or comes from another process with the same name.
             }
         }
         long since = member == null || member.status() != Status.ALIVE ? wire.nanoTime() : member.since();
@@ -146,8 +149,8 @@ final class Membership {
         if (!hasSurplus) {
             hasSurplus = true;
             LOG.warn(
-                    "gossip: {} is left out, and others are too, which this process will not call: it knows {} members"
-                            + " (expected: at most that many). Next: make several fleets of this one, or use a registry.",
+                    "gossip: ignoring {} and any further new members, which this process will not call, because it already knows {} members"
+                            + " (the maximum). Next: split the cluster, or use a registry.",
                     news.node(),
                     MOST);
         }
@@ -157,14 +160,17 @@ final class Membership {
         if (!news.address().equals(self().address()) && !leaving) {
             LOG.error(
                     "gossip: {} at {} has the name of this member, at {} (expected: one member for each name)."
-                            + " Next: give each its own, or none.",
+                            + " Next: give each member a unique name, or remove the name option.",
                     news.node(),
                     news.address(),
                     self().address());
         }
     }
 
-    /** Nobody can contradict the highest incarnation, so none that skips many is believed. */
+    /**
+     * Returns whether an incarnation is implausibly high. Such a message is ignored, because the maximum incarnation
+     * could never be refuted.
+     */
     private static boolean skips(long incarnation, Member known) {
         return incarnation - known.incarnation() > MOST_SKIPPED;
     }
@@ -223,9 +229,12 @@ final class Membership {
         changed.accept(member);
     }
 
-    /** Takes over another member's state. What it believes dead is only suspected: it may be cut off itself. */
+    /**
+     * Merges the state of another member. A member that is reported dead is only suspected, because the sender may be
+     * partitioned itself.
+     */
     void merge(List<Known> others) {
-        // Whoever was alone has nothing to tell: the others know each other.
+        // A member that was alone does not gossip what it learns, because the other members already know each other.
         isLearning = size() == 1;
         try {
             others.forEach(this::merge);
@@ -243,17 +252,17 @@ final class Membership {
         }
     }
 
-    /** All that is known, for another member. */
+    /** Returns the state of all known members for a state exchange. */
     List<Known> state() {
         return all.stream()
                 .map(member -> new Known(member.said(), member.status()))
                 .toList();
     }
 
-    /** Forgets who has long been dead, and returns them. */
+    /** Evicts and returns the members that have been absent for longer than {@code gossipToDead}. */
     List<Member> forget() {
         if (absent.isEmpty()) {
-            return List.of(); // Nearly always, and this is asked all the time.
+            return List.of(); // This is the common case on a hot path.
         }
         long before = wire.nanoTime() - timing.gossipToDead().toNanos();
         List<Member> gone = absent.stream()
@@ -267,10 +276,11 @@ final class Membership {
         return gone;
     }
 
-    /** Up to {@code count} random others of those that fit. */
+    /** Returns up to {@code count} random members that match the predicate, excluding this member. */
     List<Member> others(int count, Predicate<Member> fitting) {
         List<Member> chosen = new ArrayList<>(count);
-        // As memberlist does: quick among many members, and it may miss one among few.
+        // Sample randomly, as memberlist does. Sampling is fast in a large cluster, but may miss a member in a small
+        // cluster.
         for (int tries = 3 * all.size(); tries > 0 && chosen.size() < count; tries--) {
             Member member = all.get(randomness.below(all.size()));
             if (!member.name().equals(name) && !chosen.contains(member) && fitting.test(member)) {

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 
-/** The messages of memberlist's protocol, version 5. Arrays in them are not changed. */
-@SuppressWarnings("ArrayRecordComponent") // Only a description needs equality, and has its own.
+/** The messages of memberlist's protocol version 5. The arrays in the messages must not be modified. */
+@SuppressWarnings("ArrayRecordComponent") // Only Alive is compared, by saysTheSameAs.
 final class Messages {
     static final int PING = 0;
     static final int INDIRECT_PING = 1;
@@ -17,20 +17,23 @@ final class Messages {
     static final int USER = 8;
     static final int NACK = 11;
 
-    /** As memberlist limits what a member says about itself. */
+    /** The maximum size of a member's metadata in bytes, as defined by memberlist. */
     static final int MAX_META = 512;
 
     private Messages() {}
 
-    /** Any of them. */
+    /** A protocol message. */
     sealed interface Message {}
 
-    /** A message that fits into a packet. */
+    /** A message that fits into a UDP packet. */
     sealed interface Small extends Message {
         byte[] encode();
     }
 
-    /** Are you there, {@code node}? Answered with {@link Ack} to {@code source}, or to the sender if it has port 0. */
+    /**
+     * A direct probe of {@code node}. The {@link Ack} is sent to {@code source}, or to the packet's sender if the port
+     * of {@code source} is 0.
+     */
     record Ping(long seqNo, String node, InetSocketAddress source, String sourceNode) implements Small {
         @Override
         public byte[] encode() {
@@ -44,7 +47,10 @@ final class Messages {
         }
     }
 
-    /** Ping {@code node} for me, and pass its {@link Ack} on; if there is none in time and I ask so, {@link Nack}. */
+    /**
+     * A request to ping {@code node} and forward its {@link Ack}. If {@code nack} is true, a timeout is reported with a
+     * {@link Nack}.
+     */
     record IndirectPing(
             long seqNo,
             InetSocketAddress target,
@@ -83,7 +89,8 @@ final class Messages {
     }
 
     /**
-     * {@code from} suspects {@code node}, or takes it for dead. A member that says so of itself has left.
+     * A report by {@code from} that {@code node} is suspect or dead. A member that reports itself as dead has left
+     * gracefully.
      *
      * @param status {@link Status#SUSPECT} or {@link Status#DEAD}
      */
@@ -98,10 +105,13 @@ final class Messages {
         }
     }
 
-    /** What a member says about itself. */
+    /** A member's announcement of its address and metadata. */
     record Alive(long incarnation, String node, InetSocketAddress address, byte[] meta, byte[] versions)
             implements Small {
-        /** Those of Serf 4: one member with other ones can make the state exchange of all others fail. */
+        /**
+         * The protocol versions of Serf protocol 4. A single member with other versions can break the state exchange of
+         * all members.
+         */
         static final byte[] VERSIONS = {1, 5, 2, 2, 5, 4};
 
         @Override
@@ -109,7 +119,11 @@ final class Messages {
             return struct(ALIVE, "Node").encode();
         }
 
-        /** @param nameField what the field with the member's name is called */
+        /**
+         * Returns an encoder for this message.
+         *
+         * @param nameField the name of the field that holds the member name
+         */
         Struct.Encoder struct(int type, String nameField) {
             return Struct.message(type)
                     .with("Addr", ip(address))
@@ -120,7 +134,7 @@ final class Messages {
                     .with("Vsn", versions);
         }
 
-        /** The same in another incarnation. */
+        /** Returns a copy of this message with another incarnation. */
         Alive in(long other) {
             return other == incarnation ? this : new Alive(other, node, address, meta, versions);
         }
@@ -132,7 +146,7 @@ final class Messages {
         }
     }
 
-    /** Bytes for the layer above: Serf's. */
+    /** An opaque payload for the Serf layer. */
     record User(byte[] content) implements Small {
         @Override
         public byte[] encode() {
@@ -143,16 +157,16 @@ final class Messages {
         }
     }
 
-    /** All that a member knows, for {@link PushPull}. */
+    /** The state of one member in a {@link PushPull} message. */
     record Known(Alive member, Status status) {}
 
-    /** A member's state: its receiver answers with its own. Only over TCP. */
+    /** A full state exchange over TCP. The receiver responds with its own state. */
     record PushPull(boolean join, List<Known> members, byte[] userState) implements Message {}
 
-    /** Why there is no other answer. Only over TCP. */
+    /** An error response over TCP. */
     record Refusal(String reason) implements Message {}
 
-    /** Reads a message of a packet. */
+    /** Decodes one message from a packet. */
     static Small decode(ByteBuffer in) {
         int type = in.get() & 0xff;
         if (type == USER) {

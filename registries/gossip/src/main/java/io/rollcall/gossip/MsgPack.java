@@ -13,11 +13,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of MessagePack that memberlist and Serf use: its old form, in which text and bytes are the same type.
+ * The subset of MessagePack that memberlist and Serf use. They use the old specification, in which strings and byte
+ * arrays are the same type.
  *
- * <p>Read values are {@code Long}, {@code Boolean}, {@code byte[]}, {@code List}, {@code Map} with text as keys, or
- * null. Input is untrusted: it is read up to a number of values and a depth, and nothing is allocated for what it only
- * announces.
+ * <p>A decoded value is a {@code Long}, {@code Boolean}, {@code byte[]}, {@code List}, {@code Map} with string keys, or
+ * null. The input is untrusted, so the number of values and the nesting depth are limited. Declared lengths are checked
+ * against the input before memory is allocated.
  */
 final class MsgPack {
     private static final int MAX_DEPTH = 8;
@@ -31,10 +32,10 @@ final class MsgPack {
     }
 
     /**
-     * Reads one value, and moves {@code in} behind it.
+     * Reads one value and advances {@code in} past it.
      *
-     * @throws BufferUnderflowException if {@code in} ends before the value
-     * @throws IllegalArgumentException if it is not such a value, or has more than {@code maxValues} within
+     * @throws BufferUnderflowException if the value is truncated
+     * @throws IllegalArgumentException if the value is malformed or contains more than {@code maxValues} values
      */
     static @Nullable Object read(ByteBuffer in, int maxValues) {
         return new MsgPack(in, maxValues).value(0);
@@ -78,7 +79,7 @@ final class MsgPack {
         };
     }
 
-    /** Each of {@code count} things takes at least a byte. */
+    /** Checks a declared length against the remaining input. Each element takes at least one byte. */
     private int available(int count) {
         if (count < 0) {
             throw new IllegalArgumentException("msgpack: longer than 2 GB");
@@ -107,14 +108,14 @@ final class MsgPack {
         Map<String, @Nullable Object> map = new HashMap<>();
         for (int i = available(size); i > 0; i--) {
             if (!(value(depth + 1) instanceof byte[] key)) {
-                throw new IllegalArgumentException("msgpack: a key that is no text");
+                throw new IllegalArgumentException("msgpack: a map key is not a string");
             }
             map.put(new String(key, UTF_8), value(depth + 1));
         }
         return map;
     }
 
-    /** Writes numbers, booleans, text, bytes, collections and maps, within each other. */
+    /** Encodes numbers, booleans, strings, byte arrays, collections and maps, which may be nested. */
     static byte[] write(@Nullable Object value) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         write(value, out);
@@ -159,7 +160,12 @@ final class MsgPack {
         }
     }
 
-    /** @param small the type for fewer than {@code few}; {@code wide} that with a length of 16 bits, before 32 */
+    /**
+     * Writes the type and length of a value.
+     *
+     * @param small the type byte for lengths below {@code few}
+     * @param wide the type byte for a 16-bit length. The next type byte denotes a 32-bit length
+     */
     private static void head(int length, int small, int few, int wide, ByteArrayOutputStream out) {
         if (length < few) {
             out.write(small | length);

@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.zip.CRC32;
 
 /**
- * What one datagram carries. From outside in: encryption, CRC, compression, a compound of several messages, the
- * messages. Each layer is optional, and none is repeated.
+ * Encodes and decodes UDP packets. From the outside in, the layers are encryption, CRC, compression and a compound of
+ * several messages. Each layer is optional and occurs at most once.
  *
- * <p>Threadsafe.
+ * <p>This class is thread-safe.
  */
 record Packets(Keyring keys) {
-    /** The most that memberlist puts into a packet, in bytes. */
+    /** The maximum packet size that memberlist sends, in bytes. */
     static final int MAX_LENGTH = 1_400;
-    /** Of a compound, and for each message within. */
+    /** The header size of a compound in bytes. Each message in the compound adds {@link #MESSAGE_HEAD} bytes. */
     static final int COMPOUND_HEAD = 2;
 
     static final int MESSAGE_HEAD = 2;
@@ -27,12 +27,16 @@ record Packets(Keyring keys) {
     private static final int MAX_UNPACKED = 1 << 16;
     private static final byte[] NO_DATA = new byte[0];
 
-    /** How many bytes are left for {@link #MESSAGE_HEAD} and the message, of each. */
+    /** Returns the number of bytes that are available for messages, including a {@link #MESSAGE_HEAD} per message. */
     int room() {
         return MAX_LENGTH - COMPOUND_HEAD - (keys.isEmpty() ? 0 : Keyring.OVERHEAD);
     }
 
-    /** @param messages encoded ones, at least one */
+    /**
+     * Builds a packet.
+     *
+     * @param messages one or more encoded messages
+     */
     byte[] write(List<byte[]> messages) {
         byte[] packet = messages.size() == 1 ? messages.get(0) : compound(messages);
         return keys.isEmpty() ? packet : keys.encrypt(packet, NO_DATA);
@@ -48,10 +52,10 @@ record Packets(Keyring keys) {
     }
 
     /**
-     * Reads a packet from anybody: the messages in it, which may be damaged.
+     * Splits an untrusted packet into its messages, without validating the messages.
      *
-     * @throws IllegalArgumentException if it is damaged, or not encrypted with one of the keys
-     * @throws BufferUnderflowException if it is damaged
+     * @throws IllegalArgumentException if the packet is corrupt or is not encrypted with one of the keys
+     * @throws BufferUnderflowException if the packet is truncated
      */
     List<ByteBuffer> read(byte[] packet) {
         ByteBuffer in = ByteBuffer.wrap(keys.isEmpty() ? packet : keys.decrypt(packet, NO_DATA));
@@ -87,12 +91,12 @@ record Packets(Keyring keys) {
         return messages;
     }
 
-    /** The next byte, which is read again. */
+    /** Returns the next byte without consuming it. */
     static int peek(ByteBuffer in) {
         return in.duplicate().get();
     }
 
-    /** Reads a compressed message. */
+    /** Reads and decompresses a compressed message. */
     static byte[] decompress(ByteBuffer in, int maxLength) {
         in.get();
         return Lzw.decompress(Struct.read(in).bytes("Buf", maxLength), maxLength);

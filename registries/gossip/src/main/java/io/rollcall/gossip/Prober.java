@@ -19,8 +19,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds members that no longer answer: asks one after the other, each once in a round through all. If there is no
- * answer, others ask too, and it is asked over TCP; then it is suspected. Not threadsafe.
+ * The SWIM failure detector. It pings each member once per round, one member at a time. If a member does not respond,
+ * it is pinged indirectly through other members and over TCP. If those pings also fail, the member is suspected. This
+ * class is not thread-safe.
  */
 final class Prober {
     private final Membership members;
@@ -30,11 +31,11 @@ final class Prober {
     private final BiConsumer<InetSocketAddress, List<Small>> sender;
     private final Predicate<InetSocketAddress> isSeed;
     private final Map<Long, Probe> probes = new HashMap<>();
-    /** What to do with answers to pings for others. */
+    /** The actions that forward acks for indirect pings, by sequence number. */
     private final Map<Long, Runnable> relayed = new HashMap<>();
 
     private final Randomness randomness;
-    /** Who is still to be probed, before all are again, in another order. */
+    /** The members that have not been probed in this round. Each round uses a new random order. */
     private final List<String> round = new ArrayList<>();
 
     private long numbers;
@@ -49,7 +50,11 @@ final class Prober {
         }
     }
 
-    /** @param sender sends messages in one packet */
+    /**
+     * Creates a prober.
+     *
+     * @param sender the function that sends messages in one packet
+     */
     Prober(
             Gossip.Parts parts,
             Membership members,
@@ -64,7 +69,10 @@ final class Prober {
         this.randomness = parts.randomness();
     }
 
-    /** Probes the next member, and decides about it before the one after that, which comes whatever fails here. */
+    /**
+     * Probes the next member, and schedules the evaluation and the following probe. An exception does not stop the
+     * probe cycle.
+     */
     void run() {
         long number = numbers++;
         wire.schedule(timing.probe().multipliedBy(1 + awareness.score()), () -> {
@@ -100,11 +108,12 @@ final class Prober {
     private void probe(long number, Member target) {
         List<Small> messages = new ArrayList<>(List.of(ping(number, target.name())));
         if (isSeed.test(target.address())) {
-            // It may have been started again since, and know nobody: then newcomers would find nobody by it.
+            // The seed may have restarted with an empty member list. Announce this member, so that new members can find
+            // it.
             messages.add(self().said());
         }
         if (target.status() == Status.SUSPECT && timing.lifeguard()) {
-            // It can contradict at once (Lifeguard's buddy system).
+            // Notify the suspect directly, so that it can refute immediately (Lifeguard's buddy system).
             messages.add(suspicionOf(target));
         }
         sender.accept(target.address(), messages);
@@ -130,7 +139,7 @@ final class Prober {
         List<Member> helpers = members.others(
                 timing.indirectProbes(),
                 member -> !member.name().equals(target.name()) && member.status() == Status.ALIVE);
-        probe.missingNacks = Math.max(1, helpers.size()); // Without helpers it counts as much.
+        probe.missingNacks = Math.max(1, helpers.size()); // Having no helpers counts as one missing nack.
         IndirectPing request =
                 new IndirectPing(number, target.address(), target.name(), true, self().address(), self().name());
         helpers.forEach(helper -> sender.accept(helper.address(), List.of(request)));
@@ -141,7 +150,11 @@ final class Prober {
         });
     }
 
-    /** @param probe null if there was nobody to probe */
+    /**
+     * Evaluates a probe.
+     *
+     * @param probe the probe, or null if there was no member to probe
+     */
     private void decide(@Nullable Probe probe) {
         if (probe == null) {
             return;
@@ -150,19 +163,19 @@ final class Prober {
             awareness.improve();
             return;
         }
-        // Helpers that did not even say that they had no answer: then it may be this member that hears nothing.
+        // If the helpers did not even send a nack, this member may have the network problem.
         awareness.worsen(probe.missingNacks);
         members.accuse(suspicionOf(probe.target));
     }
 
-    /** Answers, if it is this member that is meant. */
+    /** Acknowledges a ping that is addressed to this member. */
     void pinged(Ping ping, InetSocketAddress from) {
         if (ping.node().isEmpty() || ping.node().equals(self().name())) {
             sender.accept(ping.source().getPort() == 0 ? from : ping.source(), List.of(new Ack(ping.seqNo())));
         }
     }
 
-    /** Asks a member for another one. */
+    /** Pings a member on behalf of another member. */
     void asked(IndirectPing request, InetSocketAddress from) {
         InetSocketAddress asker = request.source().getPort() == 0 ? from : request.source();
         long number = numbers++;

@@ -9,7 +9,10 @@ import java.util.Objects;
 import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
-/** Members by name, and by places that mean nothing: to choose some at random. Not threadsafe. */
+/**
+ * A collection of members with access by name, and access by index for random selection. The order has no meaning. This
+ * class is not thread-safe.
+ */
 class Roster extends AbstractList<Member> implements RandomAccess {
     private final List<Member> members = new ArrayList<>();
     private final Map<String, Integer> places = new HashMap<>();
@@ -30,7 +33,7 @@ class Roster extends AbstractList<Member> implements RandomAccess {
         return members.size();
     }
 
-    /** Adds a member, or replaces the one with its name. */
+    /** Adds a member, or replaces the member with the same name. */
     void put(Member member) {
         Integer place = places.putIfAbsent(member.name(), size());
         if (place == null) {
@@ -40,7 +43,7 @@ class Roster extends AbstractList<Member> implements RandomAccess {
         }
     }
 
-    /** Removes the member with this name, who is here; the last one takes its place. */
+    /** Removes a member, which must be present. The last member moves to the freed index. */
     void remove(String name) {
         int place = Objects.requireNonNull(places.remove(name));
         Member last = members.remove(size() - 1);

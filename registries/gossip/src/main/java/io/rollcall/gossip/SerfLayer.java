@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What Serf's agents say to each other above memberlist, as far as they expect it of this member: who means to leave,
- * by a logical clock, so that it does not count as failed; and the keys that {@code serf keys} changes. Events and
- * queries for others are passed on. Not threadsafe.
+ * The part of the Serf protocol that Serf agents expect from every member. It tracks join and leave intents with a
+ * Lamport clock, so that a graceful leave is not reported as a failure. It also applies key changes from {@code serf
+ * keys}, and forwards other events and queries. This class is not thread-safe.
  */
 final class SerfLayer {
     private static final Logger LOG = LoggerFactory.getLogger(SerfLayer.class);
@@ -53,7 +53,7 @@ final class SerfLayer {
     private long clock = 1;
     private boolean isLeaving;
 
-    /** What was last said of a member, at a time of the logical clock: that it leaves, or joins. */
+    /** The latest join or leave intent of a member, with its Lamport time. */
     private record Intent(long time, boolean leaves) {}
 
     SerfLayer(
@@ -69,7 +69,7 @@ final class SerfLayer {
         this.keysChanged = keysChanged;
     }
 
-    /** Says that this member joins, or leaves on purpose. */
+    /** Broadcasts a join or leave intent for this member. */
     void announce(boolean leaves) {
         clock++;
         isLeaving = leaves;
@@ -85,7 +85,10 @@ final class SerfLayer {
         broadcasts.add(subject, new User(content).encode());
     }
 
-    /** A time that skips most others is not believed: nobody could say anything later. */
+    /**
+     * Records an intent, and returns whether it is new. An implausibly high time is ignored, because no later intent
+     * could supersede it.
+     */
     private boolean note(String member, long time, boolean leaves) {
         Intent before = intents.get(member);
         if (time - clock > MOST_SKIPPED || (before != null && time <= before.time)) {
@@ -118,11 +121,11 @@ final class SerfLayer {
                     answer(query);
                 }
             }
-            default -> {} // For Serf's agents.
+            default -> {} // Only Serf agents handle other types.
         }
     }
 
-    /** Somebody else has said that this member leaves, with {@code serf force-leave}. */
+    /** Refutes a leave intent that {@code serf force-leave} sent for this member. */
     private void contradict() {
         Intent own = intents.get(name);
         if (!isLeaving && own != null && own.leaves) {
@@ -169,7 +172,7 @@ final class SerfLayer {
 
     private void change(String operation, byte[] payload) {
         if (keys.isEmpty()) {
-            throw new IllegalStateException("this member has no keys (expected: all have, or none)");
+            throw new IllegalStateException("this member has no keys (expected: keys on all members or on none)");
         }
         if (operation.equals("_serf_list-keys")) {
             return;
@@ -185,14 +188,14 @@ final class SerfLayer {
             case "_serf_remove-key" -> keys.remove(key);
             default -> throw new IllegalArgumentException(operation + ": unknown");
         }
-        LOG.info("gossip: {} of the fleet's keys, by a query of Serf", operation.substring("_serf_".length()));
+        LOG.info("gossip: applied {} from a Serf query", operation.substring("_serf_".length()));
         keysChanged.run();
     }
 
     /**
-     * What goes with the exchange of states.
+     * Returns the Serf state for a state exchange.
      *
-     * @param isKnown whether there is a member with this name; what was said of others is forgotten
+     * @param isKnown a predicate that tells whether a member is known. The intents of unknown members are evicted
      */
     byte[] state(Predicate<String> isKnown) {
         intents.keySet().removeIf(isKnown.negate());
@@ -213,7 +216,7 @@ final class SerfLayer {
 
     void merge(byte[] state) {
         if (state.length == 0 || state[0] != STATE) {
-            return; // Of a member without this layer.
+            return; // The sender has no Serf layer.
         }
         ByteBuffer in = ByteBuffer.wrap(state, 1, state.length - 1);
         Struct all = Struct.read(in, MAX_VALUES);

@@ -29,18 +29,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member's real sockets: UDP for packets, and TCP at the same port for streams.
+ * The network sockets of a member. Packets use UDP, and streams use TCP on the same port.
  *
- * <p><b>Concurrency.</b> One thread serves the sockets and runs all tasks when they are due. Any thread may call
- * {@link #execute} and {@link #close}; the rest belongs to that thread.
+ * <p><b>Concurrency.</b> A single event loop thread serves the sockets and runs all tasks. Any thread may call {@link
+ * #execute} and {@link #close}. Only the event loop thread may call the other methods.
  */
 final class Sockets implements Wire, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Sockets.class);
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final int RECEIVE_BUFFER = 1 << 20;
-    /** So many packets are read before timers that are due: else a flood would keep this member from its own work. */
+    /** The maximum number of packets read per event loop iteration, so that a packet flood cannot starve the timers. */
     private static final int PACKETS_AT_ONCE = 1_000;
-    /** Of a large state, and its copy while it grows. */
+    /** The memory limit for all streams. It fits the largest state and one copy of it while the buffer grows. */
     private static final long MOST_BYTES =
             Math.min(2L * Streams.MAX_LENGTH, Runtime.getRuntime().maxMemory() / 8);
 
@@ -70,11 +70,11 @@ final class Sockets implements Wire, AutoCloseable {
     }
 
     /**
-     * Binds the first of some ports that is free.
+     * Binds the first free port in {@code ports}.
      *
-     * @param ports 0 for any
-     * @throws BindException if none is free; it names the last one
-     * @throws IOException if there is no socket for it
+     * @param ports the ports to try, where 0 means any port
+     * @throws BindException if no port is free. The message names the last port
+     * @throws IOException if a socket cannot be created
      */
     static Sockets bind(InetAddress address, List<Integer> ports, Streams streams, TimeSource clock)
             throws IOException {
@@ -95,10 +95,10 @@ final class Sockets implements Wire, AutoCloseable {
     }
 
     /**
-     * Begins to serve.
+     * Starts the event loop.
      *
-     * @param receiver gets each packet with its sender
-     * @param answering answers messages over streams, or returns null
+     * @param receiver the callback that receives each packet and its sender
+     * @param answering the function that returns the response to a TCP message, or null for no response
      */
     void start(BiConsumer<InetSocketAddress, byte[]> receiver, Function<Message, @Nullable Message> answering) {
         repeat(() -> SECOND, exchanges::expire);
@@ -129,13 +129,14 @@ final class Sockets implements Wire, AutoCloseable {
     }
 
     /**
-     * A failure of one task or packet concerns that one, also an Error: without this thread the member would be dead.
+     * Runs a task and logs any failure, including an Error. If the event loop died, the cluster would declare this
+     * member dead.
      */
     private static void guarded(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
-            LOG.warn("gossip: a task failed. Next: report this.", e);
+            LOG.warn("gossip: a task failed. Next: report this as a bug.", e);
         }
     }
 
@@ -151,7 +152,7 @@ final class Sockets implements Wire, AutoCloseable {
                 receiver.accept(from, packet);
             }
         } catch (IOException e) {
-            LOG.debug("gossip: no packet", e); // Of an earlier one that did not arrive.
+            LOG.debug("gossip: failed to receive a packet", e); // An earlier packet may have been undeliverable.
         }
     }
 
@@ -162,9 +163,9 @@ final class Sockets implements Wire, AutoCloseable {
                 exchanges.answer(channel, answering);
             }
         } catch (IOException e) {
-            LOG.debug("gossip: no connection", e);
+            LOG.debug("gossip: failed to accept a connection", e);
             SelectionKey key = connections.keyFor(selector);
-            key.interestOps(0); // This process may have no file descriptor left: it does not try all the time.
+            key.interestOps(0); // Back off, because the process may be out of file descriptors.
             schedule(SECOND, () -> key.interestOps(SelectionKey.OP_ACCEPT));
         }
     }
@@ -180,7 +181,7 @@ final class Sockets implements Wire, AutoCloseable {
                 .execute(task);
     }
 
-    /** Runs {@code task} on the thread of the sockets; never once they are closed. */
+    /** Runs {@code task} on the event loop thread. The task is discarded if the sockets are closed. */
     void execute(Runnable task) {
         tasks.add(task);
         selector.wakeup();
@@ -190,8 +191,8 @@ final class Sockets implements Wire, AutoCloseable {
     public void send(InetSocketAddress to, byte[] packet) {
         try {
             packets.send(ByteBuffer.wrap(packet), to);
-        } catch (IOException | RuntimeException e) { // The latter for an IPv6 address where there is no IPv6.
-            LOG.debug("gossip: {} cannot be reached", to, e); // As if it were lost on the way.
+        } catch (IOException | RuntimeException e) { // An IPv6 target without IPv6 causes a RuntimeException.
+            LOG.debug("gossip: {} cannot be reached", to, e); // Treat this as packet loss.
         }
     }
 
@@ -210,7 +211,7 @@ final class Sockets implements Wire, AutoCloseable {
             try {
                 closeAll();
             } catch (IOException e) {
-                LOG.debug("gossip: closing", e);
+                LOG.debug("gossip: failed to close the sockets", e);
             }
         });
     }

@@ -2,16 +2,16 @@ package io.rollcall.gossip;
 
 import java.util.List;
 
-/** What is known of a member, in the order of memberlist's numbers. */
+/** The status of a member. The order of the constants matches memberlist's numeric values. */
 enum Status {
     ALIVE,
-    /** It did not answer. If it does not contradict in time, it is {@link #DEAD}. */
+    /** The member did not respond to a probe. It becomes {@link #DEAD} unless it refutes the suspicion in time. */
     SUSPECT,
     DEAD,
-    /** It said so itself. */
+    /** The member left gracefully. */
     LEFT;
 
-    /** By their numbers in states. */
+    /** The statuses, indexed by their number in the protocol. */
     static final List<Status> NUMBERED = List.of(values());
 
     boolean isHere() {

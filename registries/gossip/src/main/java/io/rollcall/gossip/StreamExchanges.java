@@ -21,13 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Messages over TCP, each with its answer: this side asks, or it answers.
+ * Manages the inbound and outbound request-response exchanges over TCP.
  *
- * <p>A message is encrypted as a whole, so nobody knows who sends it before all of it is there. Therefore all streams
- * have one limit together, in number and in bytes. A member's message takes milliseconds: without room, the oldest
- * stream that others have opened ends.
+ * <p>A message is encrypted as a whole, so its sender cannot be authenticated until it is complete. All streams
+ * therefore share one limit on connections and one limit on memory. When a limit is reached, the oldest inbound stream
+ * is closed. Legitimate exchanges take only milliseconds, so they are rarely affected.
  *
- * <p>Not threadsafe: it belongs to the thread of the {@link Sockets}.
+ * <p>This class is not thread-safe. It is confined to the {@link Sockets} thread.
  */
 final class StreamExchanges {
     private static final Logger LOG = LoggerFactory.getLogger(StreamExchanges.class);
@@ -40,10 +40,14 @@ final class StreamExchanges {
     private final Streams streams;
     private final TimeSource clock;
     private final long mostBytes;
-    /** The oldest one first. */
+    /** The open exchanges, oldest first. */
     private final Set<Exchange> open = new LinkedHashSet<>();
 
-    /** @param mostBytes that all of them keep in memory together */
+    /**
+     * Creates an instance with no open exchanges.
+     *
+     * @param mostBytes the maximum total size of the buffers of all exchanges
+     */
     StreamExchanges(Selector selector, Streams streams, TimeSource clock, long mostBytes) {
         this.selector = selector;
         this.streams = streams;
@@ -52,10 +56,10 @@ final class StreamExchanges {
     }
 
     /**
-     * Sends {@code message}.
+     * Sends {@code message} over a new connection.
      *
-     * @param answer gets the answer, or null if there is none
-     * @throws IOException if it cannot be sent, and {@code answer} gets nothing
+     * @param answer the callback that receives the response, or null if no response arrives
+     * @throws IOException if the connection cannot be opened. The callback is not called in that case
      */
     void ask(InetSocketAddress to, Message message, Consumer<@Nullable Message> answer) throws IOException {
         SocketChannel channel = SocketChannel.open();
@@ -73,9 +77,9 @@ final class StreamExchanges {
     }
 
     /**
-     * Reads a message from a new connection.
+     * Handles a new inbound connection.
      *
-     * @param answering returns the answer, or null if there is none
+     * @param answering the function that returns the response, or null for no response
      */
     void answer(SocketChannel channel, Function<Message, @Nullable Message> answering) throws IOException {
         Exchange exchange = new Exchange(channel, answering, nobody -> {});
@@ -89,16 +93,16 @@ final class StreamExchanges {
         return open.stream().filter(each -> each.answering != null).findFirst().orElse(absent);
     }
 
-    /** Ends those that have taken too long. */
+    /** Closes the exchanges that have timed out. */
     void expire() {
         long before = clock.nanoTime() - TIMEOUT.toNanos();
         List.copyOf(open).stream().filter(each -> each.begin - before < 0).forEach(each -> each.end(null));
     }
 
-    /** One message and its answer. */
+    /** One request and its response. */
     final class Exchange {
         private final SocketChannel channel;
-        /** Null if this side asks. */
+        /** The request handler, or null for an outbound exchange. */
         private final @Nullable Function<Message, @Nullable Message> answering;
 
         private final Consumer<@Nullable Message> asker;
@@ -120,7 +124,7 @@ final class StreamExchanges {
             this.key = channel.register(selector, first, this);
         }
 
-        /** The socket is ready for what comes next. */
+        /** Performs the I/O operation that the socket is ready for. */
         void proceed() {
             try {
                 if (key.isConnectable()) {
@@ -137,7 +141,7 @@ final class StreamExchanges {
                     read();
                 }
             } catch (IOException | RuntimeException e) {
-                LOG.debug("gossip: a stream ended", e);
+                LOG.debug("gossip: a TCP exchange failed", e);
                 end(null);
             }
         }
@@ -155,9 +159,9 @@ final class StreamExchanges {
                 message = streams.read(ByteBuffer.wrap(in.array(), 0, in.position()));
             } catch (BufferUnderflowException e) {
                 if (count < 0) {
-                    throw new EOFException("in the middle of a message");
+                    throw new EOFException("the connection was closed in the middle of a message");
                 }
-                return; // There is more to come.
+                return; // The message is incomplete, so wait for more data.
             }
             in = NOTHING;
             Message answer = answering == null ? null : answering.apply(message);
@@ -194,9 +198,9 @@ final class StreamExchanges {
         }
 
         /**
-         * Closes the connection, unless it is closed.
+         * Closes the connection if it is still open.
          *
-         * @param answer for this side, if it has asked; null if there is none
+         * @param answer the response to an outbound request, or null if there is no response
          */
         void end(@Nullable Message answer) {
             if (!open.remove(this)) {
@@ -205,7 +209,7 @@ final class StreamExchanges {
             try {
                 channel.close();
             } catch (IOException e) {
-                LOG.debug("gossip: closing a stream", e);
+                LOG.debug("gossip: failed to close a stream", e);
             }
             asker.accept(answer);
         }

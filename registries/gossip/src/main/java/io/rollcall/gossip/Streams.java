@@ -16,19 +16,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Messages over TCP. Each side sends one, which need not say how long it is: who reads it tries again when there is
- * more.
+ * Encodes and decodes TCP messages. Each side sends one message, which may have no length prefix. The reader therefore
+ * retries parsing whenever more data arrives.
  *
- * <p>Threadsafe.
+ * <p>This class is thread-safe.
  */
 record Streams(Keyring keys) {
-    /** As memberlist limits the state of a cluster. */
+    /** The maximum size of a message, which matches memberlist's limit for the cluster state. */
     static final int MAX_LENGTH = 20 << 20;
 
     private static final int PUSH_PULL = 6;
     private static final int ENCRYPTED = 10;
     private static final int REFUSAL = 13;
-    /** Of the encryption: its type, and a length. */
+    /** The size of the encryption header, which holds the message type and the length. */
     private static final int HEAD = 5;
 
     byte[] write(Message message) {
@@ -78,17 +78,17 @@ record Streams(Keyring keys) {
                     .struct(0, "Name")
                     .with("State", Status.NUMBERED.indexOf(known.status()))
                     .encode();
-            out.write(struct, 1, struct.length - 1); // These have no type.
+            out.write(struct, 1, struct.length - 1); // Member entries have no type byte.
         }
         out.writeBytes(state.userState());
         return out.toByteArray();
     }
 
     /**
-     * Reads what has come so far.
+     * Parses the bytes received so far.
      *
-     * @throws BufferUnderflowException if it is the beginning of a message
-     * @throws IllegalArgumentException if it is none, or not encrypted with one of the keys
+     * @throws BufferUnderflowException if the message is incomplete
+     * @throws IllegalArgumentException if the message is malformed or is not encrypted with one of the keys
      */
     Message read(ByteBuffer received) {
         ByteBuffer in = keys.isEmpty() ? received : decrypt(received);

@@ -10,11 +10,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A Go struct as memberlist and Serf write it: its fields by name, of which those without a value may be missing. Wrong
- * types and values out of range are {@link IllegalArgumentException}s.
+ * A Go struct as memberlist and Serf encode it, which is a map of field names to values. Fields with a zero value may
+ * be absent. A wrong type or an out-of-range value causes an {@link IllegalArgumentException}.
  */
 record Struct(Map<?, ?> fields) {
-    /** A struct has few values; only Serf's state of a whole cluster has more. */
+    /** The default limit on values per struct. Only Serf's cluster state needs a higher limit. */
     private static final int MAX_VALUES = 1_000;
 
     static Struct read(ByteBuffer in) {
@@ -23,12 +23,12 @@ record Struct(Map<?, ?> fields) {
 
     static Struct read(ByteBuffer in, int maxValues) {
         if (!(MsgPack.read(in, maxValues) instanceof Map<?, ?> fields)) {
-            throw new IllegalArgumentException("struct: no map");
+            throw new IllegalArgumentException("struct: not a map");
         }
         return new Struct(fields);
     }
 
-    /** A message without fields yet, to be written; {@code type} is the byte before the struct. */
+    /** Returns an encoder for a new message. {@code type} is the byte that precedes the struct. */
     static Encoder message(int type) {
         return new Encoder(type, new LinkedHashMap<>());
     }
@@ -64,7 +64,7 @@ record Struct(Map<?, ?> fields) {
         return bytes;
     }
 
-    /** A name of a member: other text is never read. */
+    /** Returns a string field of at most 255 bytes, such as a member name. */
     String text(String name) {
         return new String(bytes(name, 255), UTF_8);
     }
@@ -73,26 +73,26 @@ record Struct(Map<?, ?> fields) {
         return field(name, Boolean.class, false);
     }
 
-    /** An unsigned number of at most 32 bits, as all are but Serf's times. */
+    /** Returns an unsigned 32-bit field. All numeric fields have this range, except for Serf's Lamport times. */
     long number(String name) {
         long number = field(name, Long.class, 0L);
         if (number < 0 || number >= 1L << 32) {
-            throw new IllegalArgumentException(name + ": " + number + " (expected: 32 bits without a sign)");
+            throw new IllegalArgumentException(name + ": " + number + " (expected: an unsigned 32-bit number)");
         }
         return number;
     }
 
-    /** A logical time of Serf. */
+    /** Returns a Lamport time field. */
     long time(String name) {
         return Math.max(0, field(name, Long.class, 0L));
     }
 
-    /** The address of fields for an IP address and a port. */
+    /** Returns the socket address from an IP address field and a port field. */
     InetSocketAddress address(String ip, String port) {
         try {
             return new InetSocketAddress(InetAddress.getByAddress(bytes(ip, 16)), (int) number(port));
         } catch (UnknownHostException e) {
-            throw new IllegalArgumentException(ip + ": no IP address", e);
+            throw new IllegalArgumentException(ip + ": not an IP address", e);
         }
     }
 }

@@ -5,8 +5,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * How long a suspect has to contradict: the less, the more members suspect it independently of each other (Lifeguard).
- * Not threadsafe.
+ * The suspicion timeout of Lifeguard. The timeout shrinks with each member that independently confirms the suspicion.
+ * This class is not thread-safe.
  */
 final class Suspicion {
     private final Set<String> accusers = new HashSet<>();
@@ -14,7 +14,11 @@ final class Suspicion {
     private final Duration least;
     private final Duration most;
 
-    /** @param members how many there are, with the suspect and this one */
+    /**
+     * Starts a suspicion.
+     *
+     * @param members the cluster size, including the suspect and this member
+     */
     Suspicion(String accuser, GossipTiming timing, int members) {
         accusers.add(accuser);
         int others = timing.suspicion() - 2;
@@ -23,12 +27,12 @@ final class Suspicion {
         this.most = timing.mostSuspicion(members);
     }
 
-    /** Another member suspects it too. Returns whether that is worth telling others. */
+    /** Records a confirmation by another member. Returns true if the confirmation is new and should be gossiped. */
     boolean confirm(String accuser) {
         return accusers.size() <= awaited && accusers.add(accuser);
     }
 
-    /** From its beginning. */
+    /** Returns the current timeout, measured from the start of the suspicion. */
     Duration length() {
         if (awaited == 0) {
             return least;

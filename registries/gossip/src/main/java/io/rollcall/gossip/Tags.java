@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance as the tags of a member of Serf: {@code service=orders port=8080 version=1.4.0}. Any other tag is
- * metadata. Several instances of a process, or one that is too large, are {@linkplain Details fetched from it}. Then
- * the tags only name the services and the {@code details}.
+ * Encodes an instance as the tags of a Serf member, such as {@code service=orders port=8080 version=1.4.0}. Unknown
+ * tags are instance metadata. If a process has several instances or one large instance, they are {@linkplain Details
+ * fetched over TCP}. The tags then hold only the service names and a revision in the tag {@code details}.
  */
 final class Tags {
     static final String SERVICE = "service";
@@ -35,17 +35,19 @@ final class Tags {
     private static final Set<String> FIELDS =
             Set.of(SERVICE, DETAILS, PORT, ID, HOST, SECURE, STATUS, GENERATION, REGISTERED);
 
-    /** The byte before tags; Serf's first version had only a role there. */
+    /**
+     * The magic byte that precedes tags. Without this byte, the metadata is a role from Serf's first protocol version.
+     */
     private static final int PREFIX = 255;
-    /** More are left to {@link Details}: few fit. */
+    /** The maximum number of metadata entries in tags. Larger instances are fetched through {@link Details}. */
     private static final int MOST_METADATA = 32;
 
     private Tags() {}
 
     /**
-     * What a member says of itself.
+     * Encodes the local instances as member metadata.
      *
-     * @throws IllegalArgumentException if the instances are more than {@link Details} may be
+     * @throws IllegalArgumentException if the instances exceed the size limit of {@link Details}
      */
     static byte[] write(Collection<ServiceInstance> instances, InetSocketAddress member) {
         if (instances.isEmpty()) {
@@ -92,13 +94,13 @@ final class Tags {
         return ByteBuffer.allocate(1 + map.length).put((byte) PREFIX).put(map).array();
     }
 
-    /** The tags of any member; none if it has something else instead. */
+    /** Decodes the tags of a member. Returns an empty map if the metadata does not contain tags. */
     static Map<String, String> read(byte[] meta) {
         Map<String, String> tags = new TreeMap<>();
         if (meta.length > 0 && (meta[0] & 0xff) == PREFIX) {
             Struct.read(ByteBuffer.wrap(meta, 1, meta.length - 1)).fields().forEach((key, value) -> {
                 if (value instanceof byte[] text) {
-                    // Most of them are the same in a whole fleet: intern() keeps them once.
+                    // Most tags are identical across the cluster, so interning them saves memory.
                     tags.put(((String) key).intern(), new String(text, UTF_8).intern());
                 }
             });
@@ -107,9 +109,9 @@ final class Tags {
     }
 
     /**
-     * The instance of a member that has a tag {@code service}, and no {@code details}.
+     * Returns the instance of a member that has a {@code service} tag and no {@code details} tag.
      *
-     * @throws IllegalArgumentException if it is not legal
+     * @throws IllegalArgumentException if the instance is invalid
      */
     static ServiceInstance instance(Map<String, String> tags, Member member) {
         ServiceInstance.Builder instance = ServiceInstance.named(tags.getOrDefault(SERVICE, ""))
@@ -141,7 +143,7 @@ final class Tags {
     private static long number(Map<String, String> tags, String name) {
         String value = tags.getOrDefault(name, "0");
         if (!value.matches("[0-9]{1,18}")) {
-            throw new IllegalArgumentException(name + ": no number (expected: digits)");
+            throw new IllegalArgumentException(name + ": not a number (expected: digits)");
         }
         return Long.parseLong(value);
     }

@@ -8,16 +8,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Time, packets and streams, as a member uses them: sockets, or in tests a virtual network. One thread makes all calls
- * and runs all tasks and answers, so that nothing above needs a lock.
+ * The clock, scheduler and transport of a member. Production code uses sockets, and tests use a virtual network. One
+ * thread makes all calls and runs all callbacks, so the protocol code needs no locks.
  */
 interface Wire {
-    /** Monotonic. */
+    /** Returns the monotonic time in nanoseconds. */
     long nanoTime();
 
     void schedule(Duration delay, Runnable task);
 
-    /** Runs {@code task} after each {@code period}, also after a round that failed. */
+    /** Runs {@code task} periodically. The task keeps running even if one run throws an exception. */
     default void repeat(Supplier<Duration> period, Runnable task) {
         schedule(period.get(), () -> {
             repeat(period, task);
@@ -25,9 +25,9 @@ interface Wire {
         });
     }
 
-    /** Sends a packet that may be lost. */
+    /** Sends a packet without a delivery guarantee. */
     void send(InetSocketAddress to, byte[] packet);
 
-    /** Sends a message over a stream. The answer is null if none comes in time. */
+    /** Sends a message over a stream. The callback receives the response, or null after a failure or timeout. */
     void request(InetSocketAddress to, Message message, Consumer<@Nullable Message> answer);
 }

@@ -2,13 +2,13 @@ package io.rollcall.gossip;
 
 import java.util.PriorityQueue;
 
-/** Virtual time in nanoseconds, and what is due in it. Not threadsafe. */
+/** A task scheduler that runs on virtual time, measured in nanoseconds. This class is not thread-safe. */
 public final class Agenda {
     private final PriorityQueue<Entry> entries = new PriorityQueue<>();
     private long now;
     private long numbers;
 
-    /** Begins at 0, with nothing to do. */
+    /** Creates an empty scheduler at time 0. */
     public Agenda() {}
 
     private record Entry(long due, long number, Runnable task) implements Comparable<Entry> {
@@ -19,20 +19,20 @@ public final class Agenda {
         }
     }
 
-    /** Nanoseconds since the beginning. */
+    /** Returns the virtual time in nanoseconds. */
     public long now() {
         return now;
     }
 
     /**
-     * Adds a task that is due in {@code delay} nanoseconds; what is due at the same time runs in the order of these
-     * calls.
+     * Schedules a task after {@code delay} nanoseconds. Tasks that are due at the same time run in the order in which
+     * they were added.
      */
     public void add(long delay, Runnable task) {
         entries.add(new Entry(now + Math.max(0, delay), numbers++, task));
     }
 
-    /** Runs what is due meanwhile, each at its time. */
+    /** Advances the time by {@code duration} nanoseconds, and runs each task when it becomes due. */
     public void pass(long duration) {
         long end = now + duration;
         for (Entry next = entries.peek(); next != null && next.due <= end; next = entries.peek()) {

@@ -14,20 +14,23 @@ import java.util.Objects;
 import java.util.Random;
 
 /**
- * How fleets on a virtual network notice members that are killed, with the profile {@code lan}. Times are in protocol
- * periods, which are seconds.
+ * The results of simulating failure detection with the {@code lan} profile. Times are in protocol periods of one
+ * second.
  *
- * @param suspected for each killed member, when another one first suspected it
- * @param known for each, how much later all others knew it to be dead
- * @param bytes what a member sent in a second while nothing happened, without exchanges of states
- * @param exchanged what it sends in a second on average to exchange its whole state
+ * @param suspected for each killed member, the time until another member first suspected it
+ * @param known for each killed member, the additional time until all other members knew that it was dead
+ * @param bytes the bytes per second that an idle member sent, excluding state exchanges
+ * @param exchanged the average bytes per second that a member sends for state exchanges
  */
 public record KilledMembers(List<Double> suspected, List<Double> known, double bytes, double exchanged) {
     private static final GossipTiming TIMING = GossipTiming.LAN;
     private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final int QUIET_SECONDS = 5;
 
-    /** Kills at least so many members of fleets of one size; at the same time one, or one in a hundred. */
+    /**
+     * Runs simulations until at least {@code kills} members were killed. Each step kills 1% of the members, and at
+     * least one member.
+     */
     public static KilledMembers in(int members, int kills, long seed) {
         KilledMembers all = new KilledMembers(new ArrayList<>(), new ArrayList<>(), 0, exchanged(members));
         Random random = new Random(seed);
@@ -73,7 +76,10 @@ public record KilledMembers(List<Double> suspected, List<Double> known, double b
         return (double) nanos / TIMING.probe().toNanos();
     }
 
-    /** Both sides of an exchange send all that they know, and each member begins one in each interval. */
+    /**
+     * Returns the state exchange traffic. Each member starts one exchange per interval, and both sides send their full
+     * state.
+     */
     private static double exchanged(int members) {
         List<Node> fleet = new VirtualNetwork(0, TIMING).established(members);
         Gossip one = fleet.get(0).gossip;

@@ -6,8 +6,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Begins with the members of another one, which never changes again, and only keeps what is different: in a simulated
- * fleet of 10,000, each member knows 10,000. Not threadsafe.
+ * A roster that stores only its differences from a shared, immutable roster. This saves memory when each of 10,000
+ * simulated members knows all 10,000 members. This class is not thread-safe.
  */
 final class SharedRoster extends Roster {
     private static final int NONE = -1;
@@ -18,7 +18,11 @@ final class SharedRoster extends Roster {
     private final Map<String, Integer> places = new HashMap<>();
     private int size;
 
-    /** @param commonPlaces where the members of {@code common} are */
+    /**
+     * Creates a roster on top of {@code common}.
+     *
+     * @param commonPlaces the index of each member in {@code common}
+     */
     SharedRoster(Roster common, Map<String, Integer> commonPlaces) {
         this.common = common;
         this.commonPlaces = commonPlaces;

@@ -12,18 +12,23 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * What members do to a fleet of 100 whose messages wait for 1 to 32 s, again and again, while their timers go on: as
- * those of a process that gets too little processor time. With the profile {@code lan}.
+ * The results of simulating slow members in a cluster of 100 with the {@code lan} profile. The messages of a slow
+ * member are repeatedly delayed by 1 to 32 seconds while its timers keep running. This models a process that is starved
+ * of CPU time.
  *
- * @param falseAlarms how often a member that was well was taken for dead by others that were
- * @param noticed for each of some killed members, the seconds until another one knew it to be dead
+ * @param falseAlarms the number of times that a healthy member declared another healthy member dead
+ * @param noticed for each killed member, the seconds until another member knew that it was dead
  */
 public record SlowMembers(int falseAlarms, List<Double> noticed) {
     private static final int MEMBERS = 100;
     private static final int KILLS_IN_A_FLEET = 5;
     private static final Duration BETWEEN_KILLS = Duration.ofSeconds(30);
 
-    /** @param slow how many members are slow */
+    /**
+     * Runs the simulation.
+     *
+     * @param slow the number of slow members
+     */
     public static SlowMembers in(int fleets, int slow, boolean lifeguard, long seed) {
         Random random = new Random(seed);
         int falseAlarms = 0;
@@ -47,7 +52,7 @@ public record SlowMembers(int falseAlarms, List<Double> noticed) {
         return new SlowMembers(falseAlarms, noticed);
     }
 
-    /** Plain SWIM, to compare. */
+    /** Returns the timing of plain SWIM, as a baseline. */
     private static GossipTiming withoutLifeguard(GossipTiming timing) {
         return new GossipTiming(
                 timing.probe(),

@@ -21,13 +21,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A network on virtual time, on which members run the protocol itself: each packet is encoded and parsed. Not
- * threadsafe.
+ * A simulated network that runs the real protocol code on virtual time. Every packet is encoded and parsed. This class
+ * is not thread-safe.
  */
 final class VirtualNetwork {
     private static final Duration LATENCY = Duration.ofMillis(1);
     private static final Duration STREAM_TIMEOUT = Duration.ofSeconds(10);
-    /** The states that larger fleets exchange are not encoded: each takes a megabyte. */
+    /** The largest cluster whose state exchanges are encoded. The state of a larger cluster can take a megabyte. */
     private static final int MOST_ENCODED = 200;
 
     private final Agenda time = new Agenda();
@@ -46,9 +46,9 @@ final class VirtualNetwork {
     }
 
     /**
-     * What a member has noticed of another one.
+     * A status change that one member observed for another member.
      *
-     * @param time in nanoseconds since the beginning
+     * @param time the virtual time in nanoseconds
      */
     record Change(String member, long incarnation, Status status, long time) {
         @Override
@@ -57,7 +57,7 @@ final class VirtualNetwork {
         }
     }
 
-    /** A member with an address and sockets of its own. */
+    /** A simulated member with its own address and sockets. */
     final class Node implements Wire {
         final String name;
         final InetSocketAddress address;
@@ -94,7 +94,7 @@ final class VirtualNetwork {
             return time.now();
         }
 
-        /** A process that stands still does everything late. */
+        /** Schedules a task. If the process is paused, the task runs late. */
         private void run(long delay, Runnable task) {
             time.add(delay, () -> {
                 long left = stillUntil - time.now();
@@ -103,7 +103,7 @@ final class VirtualNetwork {
                 } else if (!isKilled) {
                     try {
                         task.run();
-                    } catch (UnsupportedAddressTypeException e) { // as real sockets go on, too
+                    } catch (UnsupportedAddressTypeException e) { // The real event loop also survives a failed task.
                         failures++;
                     }
                 }
@@ -115,7 +115,7 @@ final class VirtualNetwork {
             run(delay.toNanos(), task);
         }
 
-        /** How long messages wait here. */
+        /** Returns the remaining delay for the messages of this member, in nanoseconds. */
         private long held() {
             return Math.max(0, slowUntil - time.now());
         }
@@ -163,7 +163,7 @@ final class VirtualNetwork {
             return nodes.size() > MOST_ENCODED ? message : streams.read(ByteBuffer.wrap(streams.write(message)));
         }
 
-        /** The names of those that it takes to be here, with itself. */
+        /** Returns the names of the members that this member considers live, including itself. */
         List<String> sees() {
             return gossip.members().all().stream()
                     .filter(Member::isHere)
@@ -172,13 +172,13 @@ final class VirtualNetwork {
                     .toList();
         }
 
-        /** What a member says of itself, as hexadecimal digits. */
+        /** Returns the latest known metadata of {@code member} in hexadecimal. */
         String lastWordOf(String member) {
             Member known = gossip.members().get(member);
             return known == null ? "" : HexFormat.of().formatHex(known.said().meta());
         }
 
-        /** How often it has noticed that another one has this status. */
+        /** Returns how many times this member observed another member change to {@code status}. */
         long notices(Status status) {
             return changes.stream().filter(change -> change.status() == status).count();
         }
@@ -187,22 +187,22 @@ final class VirtualNetwork {
             isKilled = true;
         }
 
-        /** Lets each packet to {@code other} fail in this process, as one to an IPv6 address does where there is no IPv6. */
+        /** Makes every send to {@code other} throw, as sending to an IPv6 address does on a host without IPv6. */
         void cannotSendTo(Node other) {
             unsupported = other.address;
         }
 
-        /** How many tasks failed because of that. */
+        /** Returns the number of tasks that failed because a send threw an exception. */
         int failures() {
             return failures;
         }
 
-        /** Lets the process do nothing for a while. */
+        /** Pauses the process for the given duration. */
         void standStill(Duration duration) {
             stillUntil = time.now() + duration.toNanos();
         }
 
-        /** Keeps back all messages from and to it for a while, though its timers go on. */
+        /** Delays all messages to and from this member for the given duration. Its timers keep running. */
         void slowDown(Duration duration) {
             slowUntil = time.now() + duration.toNanos();
         }
@@ -232,7 +232,7 @@ final class VirtualNetwork {
         }
     }
 
-    /** Starts a member that joins by the first one; that one by the second. */
+    /** Starts a member that joins through the first member. The first member joins through the second member. */
     Node start(String name) {
         Node node = startAlone(name, nodes.size() + 1);
         join(node);
@@ -259,13 +259,13 @@ final class VirtualNetwork {
         return next;
     }
 
-    /** Kills a member, and starts a new process with its name and address, which joins nobody. */
+    /** Kills a member, and starts a new process with the same name and address that does not join the cluster. */
     Node restartAlone(Node node) {
         node.kill();
         return startAlone(node.name, node.number);
     }
 
-    /** Starts members one after the other, that all know each other in the end. */
+    /** Starts members sequentially, and waits until all members know each other. */
     List<Node> fleet(int size) {
         List<Node> fleet = new ArrayList<>();
         for (int i = 1; i <= size; i++) {
@@ -276,7 +276,7 @@ final class VirtualNetwork {
         return fleet;
     }
 
-    /** A fleet whose members have long known each other. */
+    /** Creates a cluster whose members already know each other. */
     List<Node> established(int size) {
         Roster all = new Roster();
         Map<String, Integer> places = new HashMap<>();
@@ -298,12 +298,12 @@ final class VirtualNetwork {
         time.pass(duration.toNanos());
     }
 
-    /** In nanoseconds since the beginning. */
+    /** Returns the virtual time in nanoseconds. */
     long now() {
         return time.now();
     }
 
-    /** How long it takes until {@code condition} holds. */
+    /** Advances the time until {@code condition} holds, and returns the elapsed time. */
     Duration until(Duration atMost, BooleanSupplier condition) {
         long begin = now();
         while (!condition.getAsBoolean()) {
@@ -315,17 +315,17 @@ final class VirtualNetwork {
         return Duration.ofNanos(now() - begin);
     }
 
-    /** Loses this share of all packets. */
+    /** Drops the given fraction of all packets. */
     void lose(double share) {
         loss = share;
     }
 
-    /** Lets nothing pass from one to another if {@code isCut}. */
+    /** Blocks all traffic between the pairs of members that match {@code isCut}. */
     void cut(BiPredicate<Node, Node> isCut) {
         this.isCut = isCut;
     }
 
-    /** Of all packets so far. */
+    /** Returns the total size of all packets sent so far, in bytes. */
     long bytes() {
         return bytes;
     }

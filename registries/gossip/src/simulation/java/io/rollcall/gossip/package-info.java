@@ -1,4 +1,4 @@
-/** Gossip on a virtual network, and beside Serf's own agents. */
+/** A simulation that runs the gossip protocol on a virtual network. Start with {@code VirtualNetwork}. */
 @NullMarked
 package io.rollcall.gossip;
 

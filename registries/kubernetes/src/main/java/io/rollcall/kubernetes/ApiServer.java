@@ -23,28 +23,28 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Lists and watches EndpointSlices, by the rules of "Kubernetes API Concepts" in Kubernetes' documentation. It bounds
- * responses, and turns every failure into a {@link RegistryException}.
+ * The HTTP client that lists and watches EndpointSlices, as described in "Kubernetes API Concepts". It limits response
+ * sizes, and converts every failure to a {@link RegistryException}.
  */
 final class ApiServer extends EndpointClient {
-    /** The status for a version that is too old for a watch. */
+    /** The HTTP status for a watch whose resource version is too old. */
     static final int GONE = 410;
-    /** The most slices that are read; each has up to 1,000 endpoints, and 100 as a rule. */
+    /** The maximum number of slices that are read. A slice holds up to 100 endpoints by default, and at most 1,000. */
     static final int MAX_SLICES = 20_000;
 
     private static final int PAGE = 100;
-    /** If the server does not end a stream in time, the connection is dead. */
+    /** The grace period for the server to close a stream. After this period, the connection is considered dead. */
     private static final Duration LATE = Duration.ofSeconds(10);
-    /** Load balancers drop connections without closing them. */
+    /** The HTTP/2 ping interval. Pings detect connections that a load balancer dropped without closing them. */
     private static final Duration PING = Duration.ofSeconds(10);
 
     private static final String JSON = "application/json";
     private static final String METADATA_ONLY = JSON + ";as=PartialObjectMetadataList;v=v1;g=meta.k8s.io," + JSON;
 
     private static final RegistryFailures.Advice ADVICE = new RegistryFailures.Advice(
-            "Check that the API server runs and can be reached from here.",
-            "Check the registry's URL: it needs an API server of Kubernetes 1.21 or newer, and a selector as kubectl -l"
-                    + " takes it.",
+            "Check that the API server is running and reachable.",
+            "Check the registry's URL. It must point to an API server of Kubernetes 1.21 or newer, and a selector must use"
+                    + " the syntax of kubectl -l.",
             "Check the token, and allow its account to list and watch endpointslices of discovery.k8s.io in this"
                     + " namespace.");
 
@@ -55,7 +55,11 @@ final class ApiServer extends EndpointClient {
     private final Duration stream;
     private final Randomness randomness = Randomness.perThread();
 
-    /** @param stream after which the server ends a watch at the latest */
+    /**
+     * Creates a client.
+     *
+     * @param stream the maximum duration of a watch request
+     */
     ApiServer(Cluster cluster, Duration stream) {
         super(cluster.name(), ADVICE, cluster.context(), cluster.server());
         this.cluster = cluster;
@@ -71,18 +75,18 @@ final class ApiServer extends EndpointClient {
     }
 
     /**
-     * All slices that were asked for, at one moment.
+     * A consistent snapshot of the requested slices.
      *
-     * @param version the resource version, from which a watch continues
+     * @param version the resource version from which a watch can continue
      */
     record Listed(String version, List<JsonNode> items) {}
 
-    /** Lists the slices of {@code services}. Reads are consistent. */
+    /** Lists the slices of {@code services} with a consistent read. */
     Listed list(String operation, NamespaceServices services) {
         return list(operation, services, JSON);
     }
 
-    /** The same slices without their endpoints. */
+    /** Lists only the metadata of the slices of {@code services}, without the endpoints. */
     List<JsonNode> metadata(String operation, NamespaceServices services) {
         return list(operation, services, METADATA_ONLY).items();
     }
@@ -97,7 +101,7 @@ final class ApiServer extends EndpointClient {
         for (int pages = 0; pages < MAX_SLICES / PAGE; pages++) {
             JsonNode page = get(operation, next, accept);
             if (!page.path("kind").asString("").endsWith("List")) {
-                throw unreadable(operation, "it is not of a kind of list");
+                throw unreadable(operation, "the response is not a Kubernetes list");
             }
             page.path("items").forEach(items::add);
             JsonNode metadata = page.path("metadata");
@@ -122,9 +126,10 @@ final class ApiServer extends EndpointClient {
     }
 
     /**
-     * Opens a stream of changes after {@code version}, one a line; null if the server does not know them any more.
+     * Opens a stream of the changes after {@code version}, with one change per line. Returns null if the version is too
+     * old.
      *
-     * @param opened receives the call, which ends the stream, before it begins
+     * @param opened the callback that receives the call before it starts, so that the call can be canceled
      */
     @Nullable
     Response watch(String operation, NamespaceServices services, String version, Consumer<Call> opened)
@@ -148,7 +153,7 @@ final class ApiServer extends EndpointClient {
         }
     }
 
-    /** Up to a fifth less than the most, so that callers that started together do not come back together. */
+    /** Returns the stream duration minus a jitter of up to 20%, so that clients do not reconnect at the same time. */
     private long streamSeconds() {
         return Math.max(1, Math.round(stream.toSeconds() * (0.8 + 0.2 * randomness.unit())));
     }
@@ -167,32 +172,36 @@ final class ApiServer extends EndpointClient {
         try {
             return refused(operation, response.code(), Json.object(body));
         } catch (UnreadableException e) {
-            return refused(operation, response.code(), Json.newObject()); // Not Kubernetes' own: a proxy's.
+            return refused(operation, response.code(), Json.newObject()); // The response is from a proxy.
         }
     }
 
-    /** @param status an object of kind Status, as far as it can be read */
+    /**
+     * Returns the exception for an error response.
+     *
+     * @param status the Kubernetes Status object, which may be empty
+     */
     RegistryException refused(String operation, int code, JsonNode status) {
         String message = Untrusted.line(status.path("message").asString(""));
         Kind kind = code == GONE ? Kind.UNAVAILABLE : RegistryFailures.kindOf(code, Kind.INVALID);
         return failures.failed(kind, operation, "status " + code + (message.isEmpty() ? "" : ", " + message));
     }
 
-    /** There are too many slices for one process. */
+    /** Returns the exception for a result that exceeds {@link #MAX_SLICES}. */
     RegistryException tooMany(String operation) {
         return failures.failed(
                 Kind.UNAVAILABLE,
                 operation,
                 "there are more than " + MAX_SLICES + " slices",
-                "Select fewer, with \"selector\" in the registry's URL.");
+                "Select fewer slices with \"selector\" in the registry's URL.");
     }
 
-    /** A stream of changes ends before it can have any. */
+    /** Returns the exception for a watch stream that closed right after it was opened. */
     RegistryException brief(String operation) {
         return failures.failed(
                 Kind.UNAVAILABLE,
                 operation,
-                "the stream of changes ended at once",
-                "Check whether a proxy in between allows long responses.");
+                "the watch stream closed immediately",
+                "Check that any proxy in front of the API server allows long-lived responses.");
     }
 }

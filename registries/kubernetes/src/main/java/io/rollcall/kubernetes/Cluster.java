@@ -6,20 +6,21 @@ import okhttp3.HttpUrl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster, and the way to connect to it.
+ * The connection settings for a Kubernetes cluster.
  *
- * @param url as configured
+ * @param url the configured registry URL
  * @param server the URL of the API server
- * @param namespace of services whose names have none
- * @param name for logs, and for files on disk: without secrets
- * @param context with the credentials and TLS to use
+ * @param namespace the namespace for service names that do not include a namespace
+ * @param name the name of the cluster in logs and in files on disk, without secrets
+ * @param context the backend context with the credentials and TLS settings to use
  */
 record Cluster(KubernetesUrl url, HttpUrl server, String namespace, String name, BackendContext context) {
 
     /**
-     * The API server that {@code url} names, or else this pod's, or else {@code kubectl}'s.
+     * Finds the API server. The order of precedence is the host in {@code url}, the pod's service account, and the
+     * kubeconfig.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if no API server is configured
      */
     static Cluster of(KubernetesUrl url, ServiceAccount account, BackendContext context) {
         HttpUrl server = url.server();
@@ -33,7 +34,11 @@ record Cluster(KubernetesUrl url, HttpUrl server, String namespace, String name,
         return at(access.server(), access.namespace(), url, access.identify(context));
     }
 
-    /** @param own the namespace if the URL names none, or null */
+    /**
+     * Returns the settings for {@code server}.
+     *
+     * @param own the namespace to use if the URL has no namespace, or null to use {@code default}
+     */
     private static Cluster at(HttpUrl server, @Nullable String own, KubernetesUrl url, BackendContext context) {
         String namespace = Objects.requireNonNullElse(url.namespace(), Objects.requireNonNullElse(own, "default"));
         return new Cluster(url, server, namespace, url + "?namespace=" + namespace, context);

@@ -10,17 +10,20 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Some of the endpoints of a service. Immutable.
+ * A parsed EndpointSlice, which holds a subset of the endpoints of a service. This class is immutable.
  *
- * @param name of the slice
- * @param isPart whether its Service is a part of another one, such as its lane
- * @param refused endpoints that are not valid instances
+ * @param name the name of the slice
+ * @param isPart whether the slice's Kubernetes Service is labeled as a part of another service, as a lane is
+ * @param refused the endpoints that are not valid instances
  */
 record EndpointSlice(
         String name, String service, boolean isPart, List<ServiceInstance> instances, List<RefusedEntry> refused) {
     private static final int MAX_REFUSED = 32;
 
-    /** IPv4 before IPv6, so that an address does not change with a status. */
+    /**
+     * Prefers IPv4 to IPv6 before comparing the status, so that a status change does not change the address of an
+     * instance.
+     */
     private static final Comparator<ServiceInstance> PREFERENCE = Comparator.comparing(
                     (ServiceInstance instance) -> instance.host().contains(":"))
             .thenComparing(EndpointSlice::usefulness)
@@ -35,9 +38,8 @@ record EndpointSlice(
     }
 
     /**
-     * The view of a service, which is in all of its slices together. An endpoint may be in several of them: with each
-     * of its addresses, and while it moves from one to another. One that is in a part of the service belongs to that:
-     * the whole one's selector may match it, too.
+     * Merges the slices of a service into a view. A pod can appear in several slices, either once per address family or
+     * while it moves between slices. If a pod matches both the main Service and a part, the entry of the part is used.
      */
     static ServiceView view(String service, Collection<EndpointSlice> slices, long revision) {
         Map<String, ServiceInstance> byId = byId(slices, false);

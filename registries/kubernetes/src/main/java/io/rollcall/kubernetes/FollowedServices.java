@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The state of the services of one namespace: their slices, and the views created from them. Two streams change it, one
- * with the services' own slices and one with those of their parts. There is no view before both have been listed.
- * Threadsafe.
+ * The slices and views of the watched services in one namespace. Two streams update this state. One stream delivers the
+ * slices of the main Services, and the other delivers the slices of their parts. No view is published until both
+ * streams have delivered their initial list. This class is thread-safe.
  */
 final class FollowedServices {
     private final Set<String> services;
@@ -39,20 +39,20 @@ final class FollowedServices {
     }
 
     /**
-     * Replaces all slices, either of parts or of the services themselves. Returns the views that have changed, and all
-     * of them at first.
+     * Replaces all slices of one stream, and returns the views that changed. The first complete listing returns all
+     * views.
      *
-     * @param revision from before the slices were requested
+     * @param revision the revision from before the slices were requested
      */
     synchronized List<ServiceView> replace(boolean parts, List<JsonNode> all, long revision) {
         slices.values().removeIf(slice -> slice.isPart() == parts);
         all.forEach(slice -> put(SliceReader.nameOf(slice), slice));
         listed.add(parts);
-        // The other stream may have published meanwhile.
+        // The other stream may have published a higher revision in the meantime.
         return changed(services, revision > newest ? revision : revisions.next());
     }
 
-    /** Adds or replaces a slice. Returns the views that have changed. */
+    /** Adds or replaces a slice, and returns the views that changed. */
     synchronized List<ServiceView> change(JsonNode slice) {
         String name = SliceReader.nameOf(slice);
         String now = reader.serviceOf(slice);
@@ -62,8 +62,8 @@ final class FollowedServices {
     }
 
     /**
-     * Removes a slice, unless it belongs to another service by now: then only one of the streams has lost it. Returns
-     * the views that have changed.
+     * Removes a slice, and returns the views that changed. A slice that now belongs to another service is kept, because
+     * it only moved between the streams.
      */
     synchronized List<ServiceView> remove(JsonNode slice) {
         String service = reader.serviceOf(slice);

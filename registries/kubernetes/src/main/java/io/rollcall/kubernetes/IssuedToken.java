@@ -18,10 +18,11 @@ import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The token that a command issues, as {@code kubectl} runs it for clouds' clusters (see "client-go credential plugins"
- * in Kubernetes' documentation). It runs again shortly before the token expires, and when the token was refused.
+ * Obtains a token by running a kubeconfig {@code exec} command, as {@code kubectl} does for cloud clusters. See
+ * "client-go credential plugins" in the Kubernetes documentation. The command runs again shortly before the token
+ * expires, and after the token is rejected.
  *
- * <p><b>Concurrency.</b> Threadsafe: guarded by this object's monitor, which is held while the command runs.
+ * <p><b>Concurrency.</b> This class is thread-safe. This object's monitor is held while the command runs.
  */
 final class IssuedToken implements Supplier<String> {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -48,7 +49,7 @@ final class IssuedToken implements Supplier<String> {
         return token;
     }
 
-    /** The API server has refused the token. */
+    /** Discards the token after the API server has rejected it. */
     synchronized void refused() {
         token = "";
     }
@@ -67,7 +68,7 @@ final class IssuedToken implements Supplier<String> {
         JsonNode exec = user.content().path("exec");
         String name = exec.path("command").asString("");
         List<String> command = new ArrayList<>();
-        // As for kubectl: a path is relative to the file, and a name is looked up.
+        // Like kubectl, resolve a path relative to the kubeconfig file, and look up a plain name in PATH.
         command.add(name.contains("/") ? user.folder().resolve(Path.of(name)).toString() : name);
         exec.path("args").forEach(argument -> command.add(argument.asString("")));
         ProcessBuilder process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
@@ -83,9 +84,9 @@ final class IssuedToken implements Supplier<String> {
         } catch (IOException e) {
             throw new CredentialsException(
                     "token: the command " + name
-                            + " of the kubeconfig issued none. Next: run \"kubectl get endpointslices\""
+                            + " from the kubeconfig returned no token. Next: run \"kubectl get endpointslices\""
                             + " to see whether kubectl can log in.",
-                    e instanceof UnreadableException ? null : e); // Its message may quote a token.
+                    e instanceof UnreadableException ? null : e); // The parser's message may contain the token.
         }
     }
 
@@ -97,7 +98,7 @@ final class IssuedToken implements Supplier<String> {
         try (InputStream out = process.getInputStream()) {
             process.getOutputStream().close();
             if (!process.waitFor(PATIENCE.toMillis(), TimeUnit.MILLISECONDS) || process.exitValue() != 0) {
-                throw new IOException("it failed, or did not end");
+                throw new IOException("the command failed or timed out");
             }
             return out.readNBytes(MAX_BYTES);
         } catch (InterruptedException e) {

@@ -16,19 +16,19 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The files in which {@code kubectl} finds its clusters (see "Organizing Cluster Access Using kubeconfig Files" in
- * Kubernetes' documentation). Of several entries of one name the first counts. Immutable.
+ * The merged kubeconfig files, as described in "Organizing Cluster Access Using kubeconfig Files" in the Kubernetes
+ * documentation. If several entries have the same name, the first entry takes precedence. This class is immutable.
  */
 final class Kubeconfig {
-    /** The next step where a kubeconfig does not help. */
+    /** The advice for a kubeconfig that Rollcall cannot use. */
     static final String PROXY = "run \"kubectl proxy\", and use kubernetes://127.0.0.1:8001";
 
     private final List<Source> files;
 
-    /** One file; its paths are relative to its folder. */
+    /** A kubeconfig file. Paths in the file are relative to its directory. */
     private record Source(Path file, JsonNode content) {}
 
-    /** An entry, and the folder to which its paths are relative. */
+    /** A kubeconfig entry, and the directory that its paths are relative to. */
     record Entry(JsonNode content, Path folder) {
         @Nullable
         String text(String field) {
@@ -48,9 +48,9 @@ final class Kubeconfig {
     }
 
     /**
-     * The files of {@code KUBECONFIG}, or {@code ~/.kube/config}.
+     * Loads the files listed in {@code KUBECONFIG}, or {@code ~/.kube/config} if that variable is not set.
      *
-     * @throws IllegalArgumentException if there is none, or one is unreadable
+     * @throws IllegalArgumentException if no file exists or a file is unreadable
      */
     static Kubeconfig of(Map<String, String> environment) {
         List<Source> files = paths(environment).stream()
@@ -83,12 +83,12 @@ final class Kubeconfig {
         } catch (NoClassDefFoundError e) {
             throw unusable(
                     file.toString(),
-                    "it is YAML, which needs org.snakeyaml:snakeyaml-engine on the class path",
-                    "add it, or " + PROXY);
+                    "reading YAML needs org.snakeyaml:snakeyaml-engine on the class path",
+                    "add that dependency, or " + PROXY);
         } catch (UnreadableException e) {
-            throw unusable(file.toString(), "it is not YAML", "correct it"); // The reason may quote a secret.
+            throw unusable(file.toString(), "the file is not YAML", "correct the file"); // The parser's message may contain a secret.
         } catch (IOException e) {
-            throw unusable(file.toString(), "it cannot be read", "check who may read it");
+            throw unusable(file.toString(), "the file cannot be read", "check the file permissions");
         }
     }
 
@@ -96,7 +96,7 @@ final class Kubeconfig {
         return new IllegalArgumentException("registry: kubernetes: " + what + ": " + why + ". Next: " + next + ".");
     }
 
-    /** The context of this name; the current one if it is null. */
+    /** Returns the context with the given name, or the current context if the name is null. */
     Entry context(@Nullable String name) {
         return entry("context", name != null ? name : currentContext());
     }
@@ -110,12 +110,12 @@ final class Kubeconfig {
         }
         throw unusable(
                 files.get(0).file.toString(),
-                "it has no current context",
-                "kubectl config use-context, or add ?context=…");
+                "the file has no current context",
+                "run kubectl config use-context, or add ?context=… to the URL");
     }
 
     /**
-     * An entry of a list.
+     * Returns the entry with the given name.
      *
      * @param kind {@code cluster}, {@code user} or {@code context}
      */
@@ -129,10 +129,10 @@ final class Kubeconfig {
                 }
             }
         }
-        throw unusable(files.get(0).file.toString(), "it has no " + kind + " " + name, "use one of " + names);
+        throw unusable(files.get(0).file.toString(), "the file has no " + kind + " " + name, "use one of " + names);
     }
 
-    /** An entry without fields, for a context that names no user. */
+    /** Returns an empty entry, for a context without a user. */
     static Entry nothing() {
         return new Entry(Json.newObject(), Path.of("."));
     }

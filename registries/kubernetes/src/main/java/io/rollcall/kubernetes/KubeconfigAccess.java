@@ -12,12 +12,12 @@ import okhttp3.HttpUrl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How {@code kubectl} reaches a cluster: an API server, its authority, and a user's certificate, token, or the command
- * that issues one. Immutable.
+ * The connection settings of one kubeconfig context. They include the API server, its CA certificate and the user's
+ * credentials. This class is immutable.
  *
- * @param cluster the cluster's entry
- * @param user the user's entry
- * @param namespace the context's, or null
+ * @param cluster the cluster entry
+ * @param user the user entry
+ * @param namespace the namespace of the context, or null
  */
 record KubeconfigAccess(Entry cluster, Entry user, @Nullable String namespace) {
     private static final List<String> UNSUPPORTED_IN_CLUSTER =
@@ -25,10 +25,10 @@ record KubeconfigAccess(Entry cluster, Entry user, @Nullable String namespace) {
     private static final List<String> UNSUPPORTED_IN_USER = List.of("auth-provider", "username", "as");
 
     /**
-     * The access of a context.
+     * Returns the settings of a context.
      *
-     * @param context the name of the context; null for the current one
-     * @throws IllegalArgumentException if there is none of this name, or it needs what is not supported
+     * @param context the context name, or null for the current context
+     * @throws IllegalArgumentException if the context does not exist or uses an unsupported feature
      */
     static KubeconfigAccess of(Kubeconfig files, @Nullable String context) {
         Entry chosen = files.context(context);
@@ -53,12 +53,15 @@ record KubeconfigAccess(Entry cluster, Entry user, @Nullable String namespace) {
     HttpUrl server() {
         HttpUrl server = HttpUrl.parse(String.valueOf(cluster.text("server")));
         if (server == null) {
-            throw Kubeconfig.unusable("kubeconfig", "its cluster has no server with a URL", "correct it");
+            throw Kubeconfig.unusable("kubeconfig", "the cluster has no valid server URL", "correct the file");
         }
         return server;
     }
 
-    /** {@code context} with this user's credentials and this cluster's authority, where it has none of its own. */
+    /**
+     * Returns {@code context} with the kubeconfig's credentials and TLS settings. Explicit settings in {@code context}
+     * take precedence.
+     */
     BackendContext identify(BackendContext context) {
         BackendContext identified =
                 context.credentials() == Credentials.none() ? context.withCredentials(credentials(context)) : context;
@@ -107,7 +110,7 @@ record KubeconfigAccess(Entry cluster, Entry user, @Nullable String namespace) {
         try {
             return data == null ? null : new String(Base64.getMimeDecoder().decode(data), StandardCharsets.ISO_8859_1);
         } catch (IllegalArgumentException e) {
-            throw Kubeconfig.unusable("kubeconfig", field + " is not in base64", "correct it");
+            throw Kubeconfig.unusable("kubeconfig", field + " is not valid Base64", "correct the file");
         }
     }
 }

@@ -23,13 +23,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The API server of a cluster as a registry's endpoint. Kubernetes registers pods itself.
+ * The backend for the API server of a Kubernetes cluster. It supports only discovery, because Kubernetes registers pods
+ * itself.
  *
- * <p>Revisions are times: before Kubernetes 1.35 the versions of two answers could not be compared, and they fall when
- * a cluster is restored from a backup.
+ * <p>Revisions are timestamps, not resource versions. Resource versions are not comparable before Kubernetes 1.35, and
+ * they decrease when a cluster is restored from a backup.
  *
- * <p><b>Concurrency.</b> Calls run on the callers' threads. Each watch has two threads for each namespace, whatever the
- * number of services.
+ * <p><b>Concurrency.</b> Requests run on the calling thread. Each watch uses two threads per namespace, regardless of
+ * the number of services.
  */
 final class KubernetesRegistry implements RegistryBackend {
     private final Cluster cluster;
@@ -39,7 +40,11 @@ final class KubernetesRegistry implements RegistryBackend {
     private final ApiServer server;
     private final StreamWatches watches;
 
-    /** @param stream after which the server ends a stream of changes, and a new one is opened */
+    /**
+     * Creates the backend.
+     *
+     * @param stream the maximum duration of a watch request, after which a new request is sent
+     */
     KubernetesRegistry(Cluster cluster, Duration stream) {
         this.cluster = cluster;
         this.time = cluster.context().clock();
@@ -82,7 +87,7 @@ final class KubernetesRegistry implements RegistryBackend {
         return unchanged;
     }
 
-    /** Lists the slices of {@code services}, with two requests for each namespace. */
+    /** Lists the slices of {@code services}, using two requests per namespace. */
     private List<EndpointSlice> slices(String operation, Set<String> services) {
         List<EndpointSlice> slices = new ArrayList<>();
         for (NamespaceServices selection : NamespaceServices.of(services)) {
@@ -99,7 +104,7 @@ final class KubernetesRegistry implements RegistryBackend {
         return new SliceReader(refused, cluster.url().port(), selection);
     }
 
-    /** Those of the URL's namespace. */
+    /** Returns the names of the services in the default namespace of this backend. */
     @Override
     public List<String> services() {
         return refused.legalNames(server.metadata("listing services", NamespaceServices.ALL).stream()
@@ -112,7 +117,7 @@ final class KubernetesRegistry implements RegistryBackend {
         WatchEvents events = new WatchEvents(listener);
         Map<String, FollowedServices> namespaces = new HashMap<>();
         List<NamespaceServices> selections = NamespaceServices.of(services);
-        boolean isOnly = selections.size() == 2; // One for the services, and one for their parts.
+        boolean isOnly = selections.size() == 2; // Each namespace has two selections: Services and their parts.
         List<Watch> started = new ArrayList<>();
         for (NamespaceServices one : selections) {
             FollowedServices followed = namespaces.computeIfAbsent(

@@ -8,20 +8,20 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * Provides {@code kubernetes:} within a cluster, {@code kubernetes://127.0.0.1:8001} for {@code kubectl proxy}, and
- * {@code kubernetess://host:6443} over TLS. Found through the {@link java.util.ServiceLoader}; an application only
- * names the URL. Threadsafe.
+ * The backend provider for Kubernetes. Use {@code kubernetes:} inside a cluster, {@code kubernetes://127.0.0.1:8001}
+ * with {@code kubectl proxy}, or {@code kubernetess://host:6443} for TLS. The SDK loads this class through {@link
+ * java.util.ServiceLoader}, so applications only configure the URL. This class is thread-safe.
  *
  * @since 0.1
  */
 public final class KubernetesRegistryProvider implements RegistryBackendProvider {
     /**
-     * The server ends a stream after this time at the latest. The SDK gives up on a watch after 35 s without a sign of
-     * life.
+     * The maximum duration of a watch request. It must be below 35 seconds, after which the SDK replaces an inactive
+     * watch.
      */
     private static final Duration STREAM = Duration.ofSeconds(25);
 
-    /** For the service loader. */
+    /** Creates the provider. {@link java.util.ServiceLoader} calls this constructor. */
     public KubernetesRegistryProvider() {}
 
     @Override
@@ -30,10 +30,10 @@ public final class KubernetesRegistryProvider implements RegistryBackendProvider
     }
 
     /**
-     * A backend for one namespace.
+     * Creates a backend for one cluster and default namespace.
      *
-     * @throws IllegalArgumentException if the URL has an unknown query parameter or an illegal value, or names no host
-     *     outside of a cluster
+     * @throws IllegalArgumentException if the URL has an unknown query parameter or an invalid value, or if no API
+     *     server can be found
      */
     @Override
     public RegistryBackend create(URI endpoint, BackendContext context) {

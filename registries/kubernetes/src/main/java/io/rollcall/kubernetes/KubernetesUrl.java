@@ -8,14 +8,14 @@ import okhttp3.HttpUrl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A parsed registry URL: an API server, if it is not the one of the cluster that this process runs in, and the options.
+ * A parsed Kubernetes URL, with an optional API server address and the options.
  *
  * <pre>kubernetes:?namespace=shop&amp;selector=env%3Dprod&amp;port=grpc</pre>
  *
- * @param context the context of {@code kubectl} to use, or null
- * @param namespace the namespace, or null for this process's own
- * @param selector a selector for further labels of the slices, in the form of {@code kubectl -l}; or null
- * @param port the name or number of the port for calls, or null for the most likely port
+ * @param context the kubeconfig context to use, or null
+ * @param namespace the namespace, or null to use the namespace of this process
+ * @param selector an additional label selector for the slices in the syntax of {@code kubectl -l}, or null
+ * @param port the name or number of the port to call, or null to choose the port automatically
  */
 record KubernetesUrl(
         RegistryUrl url,
@@ -23,14 +23,18 @@ record KubernetesUrl(
         @Nullable String namespace,
         @Nullable String selector,
         @Nullable String port) {
-    /** The ports of {@code kubectl proxy} and of an API server. */
+    /** The URL syntax. The default ports are those of {@code kubectl proxy} and the API server. */
     static final RegistryUrl.Form FORM = new RegistryUrl.Form(
             "Kubernetes", "kubernetes", 8001, 6443, Set.of("context", "namespace", "port", "selector"), false);
 
-    /** What namespaces and services may be called (RFC 1123). */
+    /** Matches valid namespace and service names (RFC 1123). */
     static final Pattern NAME = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
 
-    /** @throws IllegalArgumentException if a part of it is unknown or illegal */
+    /**
+     * Parses a Kubernetes URL.
+     *
+     * @throws IllegalArgumentException if the URL is invalid
+     */
     static KubernetesUrl of(URI uri) {
         RegistryUrl url = RegistryUrl.parse(uri, FORM);
         return new KubernetesUrl(
@@ -41,7 +45,7 @@ record KubernetesUrl(
                 url.parameter("port"));
     }
 
-    /** The API server, or null for that of the cluster in which this process runs, or of {@code kubectl}. */
+    /** Returns the URL of the API server, or null if the server comes from the pod environment or the kubeconfig. */
     @Nullable
     HttpUrl server() {
         return url.hasHost() ? HttpUrl.get(url.base().toString()) : null;

@@ -8,28 +8,33 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Services of one namespace. Callers name a service {@code orders} in the URL's namespace, and {@code orders.billing}
- * in another. Immutable.
+ * A selection of services in one namespace. The name {@code orders} refers to the default namespace, and {@code
+ * orders.billing} refers to the namespace {@code billing}. This class is immutable.
  *
- * @param label the label by which their slices are selected
- * @param namespace as the services' names end; empty for the URL's
- * @param services as callers name them; none for all services
+ * @param label the label that selects the slices
+ * @param namespace the namespace suffix of the service names, or an empty string for the default namespace
+ * @param services the service names as callers use them, or an empty set for all services
  */
 record NamespaceServices(String label, String namespace, Set<String> services) {
-    /** The label with the service of a slice. */
+    /** The label that holds the Service name of a slice. */
     static final String LABEL = "kubernetes.io/service-name";
-    /** Begins the labels of a Service that say what its instances are; its slices have them, too. */
+    /**
+     * The prefix of the Service labels that become instance metadata. Kubernetes copies Service labels to the slices.
+     */
     static final String OWN = "rollcall.io/";
-    /** The label with the service that a Service is a part of, such as its lane. */
+    /** The label that marks a Service, such as a lane, as a part of another service. */
     static final String PART_OF = OWN + "service";
 
-    /** All services of the URL's namespace. */
+    /** The selection of all services in the default namespace. */
     static final NamespaceServices ALL = new NamespaceServices(LABEL, "", Set.of());
 
-    /** The maximum length of a URL that most proxies accept. */
+    /** The maximum length of the names in a selector. Most proxies accept URLs of this length. */
     private static final int MAX_LENGTH = 4_000;
 
-    /** The services by namespace, and each time their parts: a selector cannot select both. */
+    /**
+     * Returns two selections per namespace, for the Services and for their parts. A single label selector cannot match
+     * both.
+     */
     static List<NamespaceServices> of(Set<String> services) {
         return services.stream()
                 .collect(Collectors.groupingBy(
@@ -54,14 +59,14 @@ record NamespaceServices(String label, String namespace, Set<String> services) {
         return label.equals(PART_OF);
     }
 
-    /** How callers name the service that Kubernetes calls {@code name}. */
+    /** Returns the name that callers use for the Kubernetes Service {@code name}. */
     String named(String name) {
         return namespace.isEmpty() ? name : name + "." + namespace;
     }
 
     /**
-     * Selects the slices of the services; those of the whole namespace if these are too many to name. A name that no
-     * service of Kubernetes can have selects nothing, and would have the API server refuse the others.
+     * Returns the label selector for the services. If the list of names is too long, the selector matches the whole
+     * namespace. Invalid names are omitted, because the API server would reject the entire selector.
      */
     String labels() {
         String names = services.stream()

@@ -11,22 +11,22 @@ import okhttp3.HttpUrl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data that a cluster gives its pods: the API server's address, and a service account's files (see "Accessing the
- * Kubernetes API from a Pod" in Kubernetes' documentation). The token expires after an hour or so, and is replaced on
- * disk.
+ * The API server address and the service account files that Kubernetes provides to a pod. See "Accessing the Kubernetes
+ * API from a Pod" in the Kubernetes documentation. The token expires after about an hour, and Kubernetes replaces the
+ * token file.
  *
  * @param environment the environment variables
- * @param folder with {@code token}, {@code ca.crt} and {@code namespace}
+ * @param folder the directory that contains {@code token}, {@code ca.crt} and {@code namespace}
  */
 record ServiceAccount(Map<String, String> environment, Path folder) {
     private static final String HOST = "KUBERNETES_SERVICE_HOST";
 
-    /** The service account of this pod. */
+    /** Returns the service account of this pod. */
     static ServiceAccount mounted() {
         return new ServiceAccount(System.getenv(), Path.of("/var/run/secrets/kubernetes.io/serviceaccount"));
     }
 
-    /** Whether this process runs in a cluster. */
+    /** Returns whether this process runs in a cluster. */
     boolean isMounted() {
         return environment.containsKey(HOST);
     }
@@ -37,7 +37,7 @@ record ServiceAccount(Map<String, String> environment, Path folder) {
         return HttpUrl.get("https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port);
     }
 
-    /** The namespace of this pod, or null if it is not known. */
+    /** Returns the namespace of this pod, or null if the namespace is unknown. */
     @Nullable
     String namespace() {
         try {
@@ -48,9 +48,10 @@ record ServiceAccount(Map<String, String> environment, Path folder) {
     }
 
     /**
-     * {@code context} with this account's token and authority, where it has none of its own.
+     * Returns {@code context} with the service account's token and CA certificate. Explicit settings in {@code context}
+     * take precedence.
      *
-     * @throws IllegalArgumentException if this pod has no service account's files
+     * @throws IllegalArgumentException if the service account files are not mounted
      */
     BackendContext identify(BackendContext context) {
         BackendContext identified = context;

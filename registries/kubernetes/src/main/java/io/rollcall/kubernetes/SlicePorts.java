@@ -7,14 +7,18 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The TCP ports of a slice, which all of its endpoints have. Immutable.
+ * The TCP ports of a slice, which apply to all of its endpoints. This class is immutable.
  *
- * @param wanted the name or number of the port that calls go to; null for the one named {@code http} or {@code https},
- *     or else the first of the service
+ * @param wanted the name or number of the port to call. If null, the port named {@code http} or {@code https} is used,
+ *     falling back to the first port
  */
 record SlicePorts(List<Port> ports, @Nullable String wanted) {
 
-    /** @param secure whether it speaks TLS */
+    /**
+     * A port of a slice.
+     *
+     * @param secure whether the port uses TLS
+     */
     private record Port(String name, int number, boolean secure) {}
 
     static SlicePorts of(JsonNode slice, @Nullable String wanted) {
@@ -35,7 +39,11 @@ record SlicePorts(List<Port> ports, @Nullable String wanted) {
         return new Port(name, port.path("port").intValue(), secure);
     }
 
-    /** @throws IllegalArgumentException if there is no port for calls */
+    /**
+     * Adds the main port and all named ports to {@code instance}.
+     *
+     * @throws IllegalArgumentException if the slice has no suitable port
+     */
     void addTo(ServiceInstance.Builder instance) {
         Port main = main();
         instance.port(main.number).secure(main.secure);
@@ -56,7 +64,7 @@ record SlicePorts(List<Port> ports, @Nullable String wanted) {
                 .or(() -> ports.stream().filter(port -> wanted == null).findFirst())
                 .orElseThrow(() -> new IllegalArgumentException(
                         ports.isEmpty()
-                                ? "port: the Service has none. Next: add that of its pods to the URL, as in ?port=8080"
+                                ? "port: the Service has none. Next: add the pod port to the URL, as in ?port=8080"
                                 : "port: none of "
                                         + ports.stream().map(Port::name).toList() + " (expected: a TCP port named "
                                         + wanted + ")"));

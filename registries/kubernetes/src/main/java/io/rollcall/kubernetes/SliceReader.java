@@ -11,21 +11,22 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Reads slices of {@code discovery.k8s.io/v1}. An invalid endpoint does not affect the others. Threadsafe.
+ * Parses {@code discovery.k8s.io/v1} EndpointSlices. An invalid endpoint does not affect the other endpoints. This
+ * class is thread-safe.
  *
- * @param port the name or number of the port that calls go to, or null
- * @param services whose slices are read
+ * @param port the name or number of the port to call, or null
+ * @param services the services whose slices are parsed
  */
 record SliceReader(RefusedEntries refused, @Nullable String port, NamespaceServices services) {
-    /** Metadata that an endpoint has for each zone that is to use it. */
+    /** The metadata key prefix for topology hints. An endpoint gets one key for each zone that should use it. */
     private static final String FOR_ZONE = "for-zone.";
 
-    /** The name of a slice, which is unique in its namespace. */
+    /** Returns the name of a slice, which is unique within its namespace. */
     static String nameOf(JsonNode slice) {
         return slice.path("metadata").path("name").asString("");
     }
 
-    /** The service that a slice belongs to, as callers name it. */
+    /** Returns the name that callers use for the service of a slice. */
     String serviceOf(JsonNode slice) {
         String whole = label(slice, NamespaceServices.PART_OF);
         return services.named(whole.isEmpty() ? label(slice, NamespaceServices.LABEL) : whole);
@@ -39,7 +40,7 @@ record SliceReader(RefusedEntries refused, @Nullable String port, NamespaceServi
         String service = serviceOf(slice);
         SlicePorts ports = SlicePorts.of(slice, port);
         JsonNode endpoints = slice.path("endpoints");
-        // Kubernetes writes an empty list as null.
+        // Kubernetes serializes an empty list as null.
         Iterable<JsonNode> each = endpoints.isArray() || endpoints.isNull() ? endpoints : List.of(endpoints);
         Map<String, String> own = own(slice);
         RefusedEntries.Entries<ServiceInstance> read =
@@ -48,7 +49,7 @@ record SliceReader(RefusedEntries refused, @Nullable String port, NamespaceServi
         return new EndpointSlice(nameOf(slice), service, isPart, read.legal(), read.refused());
     }
 
-    /** The metadata that the slice's Service gives its instances: {@code rollcall.io/lane: pr-417}. */
+    /** Returns the instance metadata from the Service's labels, such as {@code rollcall.io/lane: pr-417}. */
     private static Map<String, String> own(JsonNode slice) {
         Map<String, String> own = new TreeMap<>();
         slice.path("metadata").path("labels").properties().forEach(label -> {
@@ -62,14 +63,14 @@ record SliceReader(RefusedEntries refused, @Nullable String port, NamespaceServi
         return own;
     }
 
-    /** The name of the pod behind an endpoint, or an empty text. */
+    /** Returns the pod name of an endpoint, or an empty string. */
     private static String target(JsonNode endpoint) {
         return endpoint.path("targetRef").path("name").asString("");
     }
 
     private static ServiceInstance instance(
             String service, Map<String, String> own, JsonNode endpoint, SlicePorts ports) {
-        // Further addresses have no meaning, as the API says.
+        // The Kubernetes API defines no meaning for addresses after the first.
         String address = endpoint.path("addresses").path(0).asString("");
         if (address.isEmpty()) {
             throw new IllegalArgumentException("addresses: none (expected: at least one)");
@@ -93,8 +94,8 @@ record SliceReader(RefusedEntries refused, @Nullable String port, NamespaceServi
     }
 
     /**
-     * Conditions that are absent have the meaning that the API gives them. A Service that publishes pods that are not
-     * ready calls all of them ready, also those that end.
+     * Maps the endpoint conditions to a status, using the API's defaults for absent conditions. The terminating
+     * condition is checked first, because {@code publishNotReadyAddresses} marks even terminating pods as ready.
      */
     private static InstanceStatus status(JsonNode conditions) {
         boolean ready = conditions.path("ready").booleanValue(true);

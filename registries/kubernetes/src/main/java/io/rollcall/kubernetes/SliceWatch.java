@@ -19,19 +19,21 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Watches services of one namespace: lists their slices, and then reads the changes from one stream. The server ends a
- * stream every now and then, and the next one continues where it ended. The slices are listed again when the server has
- * forgotten what came after that, and when many streams in a row said nothing: that is usual while nothing changes, but
- * some servers also answer so to a version that is too old.
+ * Watches the services of one namespace by listing their slices and then streaming the changes. The server closes each
+ * stream after a timeout, and the next stream resumes from the last resource version.
  *
- * <p>The watch ends when a request fails: it does not reconnect, and a new watch begins with a list. Only if the
- * account may not read one of several namespaces, the others are still watched, and that one is tried again later.
+ * <p>The slices are listed again if the server reports that the version is too old. They are also listed again after
+ * ten consecutive empty streams, because some servers return an empty stream for an outdated version.
  *
- * <p><b>Concurrency.</b> It runs on one thread; {@link #close} and {@link #interrupt} cancel its call from any other.
+ * <p>The watch ends when a request fails, and does not reconnect. There is one exception. If several namespaces are
+ * watched and access to one is denied, that namespace is retried later while the other watches continue.
+ *
+ * <p><b>Concurrency.</b> The watch runs on one thread. Any thread may call {@link #close} or {@link #interrupt} to
+ * cancel the current call.
  */
 final class SliceWatch extends HttpStream {
     private static final String OPERATION = "watching";
-    /** A stream that ends sooner is not one on which changes could be followed. */
+    /** The minimum duration of a usable stream. */
     private static final Duration BRIEF = Duration.ofSeconds(1);
 
     private static final int MAX_SILENT = 10;
@@ -44,7 +46,11 @@ final class SliceWatch extends HttpStream {
     private final TimeSource time;
     private final ClockRevisions revisions;
 
-    /** @param isOnly whether the watch has no other namespace */
+    /**
+     * Creates a watch.
+     *
+     * @param isOnly whether this is the only watched namespace
+     */
     SliceWatch(
             ApiServer server,
             FollowedServices services,
@@ -80,7 +86,10 @@ final class SliceWatch extends HttpStream {
         }
     }
 
-    /** Brings the services up to date, and returns the version of the list; null if the account may not read it. */
+    /**
+     * Lists the slices and publishes the changes. Returns the resource version of the list, or null if access is
+     * denied.
+     */
     private @Nullable String list() {
         long revision = revisions.next();
         try {
@@ -101,7 +110,7 @@ final class SliceWatch extends HttpStream {
         events.alive();
     }
 
-    /** Reads one stream after the other, until the slices have to be listed again. */
+    /** Reads consecutive streams until the slices must be listed again. */
     private void follow(String listed) throws IOException {
         String version = listed;
         int silent = 0;
@@ -121,9 +130,10 @@ final class SliceWatch extends HttpStream {
     }
 
     /**
-     * Reads a stream to its end.
+     * Reads one stream to its end.
      *
-     * @return the last version on it, {@code version} if there was none, or null if the server has forgotten that
+     * @return the last version in the stream, {@code version} if the stream was empty, or null if {@code version} is
+     *     too old
      */
     private @Nullable String changesAfter(String version) throws IOException {
         String last = version;
@@ -145,12 +155,16 @@ final class SliceWatch extends HttpStream {
                 last = object.path("metadata").path("resourceVersion").asString(last);
             }
         } catch (EOFException e) {
-            // Its time is over.
+            // The server closed the stream after its timeout.
         }
         return last;
     }
 
-    /** @param status why the server ends the stream */
+    /**
+     * Throws an exception for an error event, unless the error only means that the version is too old.
+     *
+     * @param status the Kubernetes Status object of the event
+     */
     private void refuse(JsonNode status) {
         int code = status.path("code").intValue(500);
         if (code != ApiServer.GONE) {
@@ -163,8 +177,8 @@ final class SliceWatch extends HttpStream {
                 switch (type) {
                     case "ADDED", "MODIFIED" -> services.change(slice);
                     case "DELETED" -> services.remove(slice);
-                    case "BOOKMARK" -> List.of(); // The version that the server has reached.
-                    default -> throw server.unreadable(OPERATION, "it has an event of no type");
+                    case "BOOKMARK" -> List.of(); // A bookmark only advances the resource version.
+                    default -> throw server.unreadable(OPERATION, "the stream contains an event of an unknown type");
                 });
         if (services.size() > ApiServer.MAX_SLICES) {
             throw server.tooMany(OPERATION);

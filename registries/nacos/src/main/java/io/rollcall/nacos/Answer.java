@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import okhttp3.Response;
 import tools.jackson.databind.JsonNode;
 
-/** A server's response, read to its end. */
+/** A fully read response from a Nacos server. */
 record Answer(Api api, int status, byte[] body) {
 
     static Answer of(Api api, Response response) throws IOException {
@@ -20,7 +20,7 @@ record Answer(Api api, int status, byte[] body) {
         return status / 100 == 2;
     }
 
-    /** Whether the server does not have the API that was asked. */
+    /** Returns whether the server does not support the requested API version. */
     boolean isMissing() {
         return status == 404 || status == 410 || status == 501;
     }
@@ -33,7 +33,7 @@ record Answer(Api api, int status, byte[] body) {
         return Json.object(body);
     }
 
-    /** What the server says about a failure: a text, or an object with one. */
+    /** Returns the status and the server's error message, which may be plain text or a JSON field. */
     String reason() {
         String data = Json.firstText(body, "data");
         String message = data.isEmpty() ? Json.firstText(body, "message") : data;

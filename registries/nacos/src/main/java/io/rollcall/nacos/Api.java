@@ -6,11 +6,13 @@ import okhttp3.RequestBody;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
-/** The HTTP APIs that servers have for clients. */
+/** The versions of the Nacos client HTTP API. */
 enum Api {
-    /** From Nacos 3 on. */
+    /** The API of Nacos 3 and later. */
     V3("v3/client/ns/instance", "v3/auth/user/login", 21_003) {
-        /** Without clusters this API lists only one of them, and a list without names stands for all. */
+        /**
+         * Requests all clusters with an empty cluster list. Without that parameter, this API lists only one cluster.
+         */
         @Override
         HttpUrl.Builder list(NacosUrl url, String service) {
             return super.list(url, service).addQueryParameter("clusterName", ",");
@@ -42,7 +44,7 @@ enum Api {
         }
     },
 
-    /** Of Nacos 1 and 2. Nacos 3 has it too, unless it is switched off there. */
+    /** The API of Nacos 1 and 2. Nacos 3 also supports it unless it is disabled. */
     V1("v1/ns/instance", "v1/auth/users/login", 20_404) {
         @Override
         Request.Builder heartbeat(HttpUrl.Builder instance) {
@@ -78,39 +80,43 @@ enum Api {
         this.unknown = unknown;
     }
 
-    /** The API to try if this one is missing. */
+    /** Returns the API version to try if the server does not support this version. */
     Api other() {
         return this == V3 ? V1 : V3;
     }
 
-    /** Where instances of a service are registered and removed. */
+    /** Returns the URL for registering and deregistering instances of a service. */
     HttpUrl.Builder instance(NacosUrl url, String service) {
         return url.service(instance, service);
     }
 
-    /** Where a service's instances are listed, of all clusters. */
+    /** Returns the URL that lists the instances of a service in all clusters. */
     HttpUrl.Builder list(NacosUrl url, String service) {
         return url.service(instance + "/list", service);
     }
 
-    /** The heartbeat of the instance whose URL is {@code instance}. */
+    /** Returns a heartbeat request for the instance with the given URL. */
     abstract Request.Builder heartbeat(HttpUrl.Builder instance);
 
-    /** Where the services of a group are listed, in pages. */
+    /** Returns the URL of the paginated list of the services in a group. */
     abstract HttpUrl.Builder services(NacosUrl url);
 
-    /** The array in such a list, of names or of objects with one. No array if it is something else. */
+    /**
+     * Extracts the array of services from a response. The result is not an array if the response has another format.
+     */
     abstract JsonNode services(JsonNode list);
 
-    /** Where a user gets a token. */
+    /** Returns the login URL. */
     HttpUrl login(NacosUrl url) {
         return url.path(login).build();
     }
 
-    /** The array in a list of instances. No array if it is something else. */
+    /**
+     * Extracts the array of instances from a response. The result is not an array if the response has another format.
+     */
     abstract JsonNode instances(JsonNode list);
 
-    /** The code of a response to a heartbeat whose instance is not registered. */
+    /** Returns the code with which the server responds to a heartbeat for an unregistered instance. */
     int unknown() {
         return unknown;
     }

@@ -2,11 +2,18 @@ package io.rollcall.nacos;
 
 import tools.jackson.databind.JsonNode;
 
-/** The name of a service within its group. Callers write {@code GROUP@@name} for a group other than the URL's. */
+/**
+ * A service name qualified by its Nacos group. Callers write {@code GROUP@@name} to use a group other than the group in
+ * the URL.
+ */
 record GroupedName(String group, String name) {
     private static final String SEPARATOR = "@@";
 
-    /** @param group of names without one */
+    /**
+     * Parses a service name.
+     *
+     * @param group the group to use if the name has no group prefix
+     */
     static GroupedName of(String service, String group) {
         int end = service.indexOf(SEPARATOR);
         return end <= 0
@@ -14,7 +21,7 @@ record GroupedName(String group, String name) {
                 : new GroupedName(service.substring(0, end), service.substring(end + SEPARATOR.length()));
     }
 
-    /** Of a list that a server sent. Some servers write the group into the name. */
+    /** Reads the name from an instance list that the server sent. Some servers include the group in the name. */
     static GroupedName of(JsonNode list) {
         return of(list.path("name").asString(""), list.path("groupName").asString(""));
     }

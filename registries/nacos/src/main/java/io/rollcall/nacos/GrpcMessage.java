@@ -11,29 +11,29 @@ import okio.BufferedSink;
 import okio.BufferedSource;
 
 /**
- * What Nacos sends and receives over gRPC: the name of a type, and an object of it as JSON, in a message of protocol
- * buffers that is the same for all of them.
+ * A Nacos gRPC message. Nacos wraps every request and response in the same protobuf envelope, which holds a type name
+ * and a JSON body.
  *
- * @param type the simple name of a class of {@code nacos-api}
- * @param json the object
+ * @param type the simple name of a class in {@code nacos-api}
+ * @param json the JSON body
  * @see <a href="https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md">gRPC over HTTP/2</a>
  */
 record GrpcMessage(String type, byte[] json) {
-    /** Fields of a message. */
+    /** The field numbers of the envelope. */
     private static final int METADATA = 2;
 
     private static final int BODY = 3;
-    /** Fields of its metadata. */
+    /** The field numbers of the envelope's metadata. */
     private static final int TYPE = 3;
 
     private static final int HEADERS = 7;
     private static final int KEY = 1;
     private static final int VALUE = 2;
 
-    /** How the fields are written that are sent: as bytes, with their length in front. */
+    /** The protobuf wire type for length-delimited fields, which is the only type that this class writes. */
     private static final int BYTES = 2;
 
-    /** Writes it as one message of a stream. */
+    /** Writes this message as one gRPC frame. */
     void writeTo(BufferedSink sink, Map<String, String> headers) throws IOException {
         Buffer metadata = new Buffer();
         write(metadata, TYPE, new Buffer().writeUtf8(type));
@@ -48,7 +48,7 @@ record GrpcMessage(String type, byte[] json) {
         Buffer message = new Buffer();
         write(message, METADATA, metadata);
         write(message, BODY, body);
-        sink.writeByte(0); // It is not compressed.
+        sink.writeByte(0); // The compression flag.
         sink.writeInt((int) message.size());
         sink.write(message, message.size());
     }
@@ -69,7 +69,7 @@ record GrpcMessage(String type, byte[] json) {
     }
 
     /**
-     * Reads the next message of a stream.
+     * Reads the next message from a stream.
      *
      * @throws EOFException if the stream has ended
      */
@@ -77,7 +77,7 @@ record GrpcMessage(String type, byte[] json) {
         boolean compressed = source.readByte() != 0;
         int length = source.readInt();
         if (compressed || length < 0 || length > Untrusted.MAX_BODY) {
-            throw new UnreadableException("a message of gRPC is compressed, or has " + length + " bytes");
+            throw new UnreadableException("a gRPC message is compressed or has an invalid length of " + length + " bytes");
         }
         Buffer message = new Buffer();
         source.readFully(message, length);

@@ -14,16 +14,18 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * One entry of Nacos' list of a service. Nacos identifies an instance by its address. An instance that is not UP is
- * unhealthy there, so that Nacos' own clients do not call it: of what is registered, only this outranks an operator's
- * edit. It also has the least weight, because a service with a protection threshold may call unhealthy ones healthy.
- * {@link OwnState} has the fields that Nacos does not have.
+ * An entry in the Nacos instance list of a service. Nacos identifies an instance by its address. {@link OwnState} holds
+ * the fields that Nacos lacks.
+ *
+ * <p>An instance that is not UP is registered as unhealthy, so that native Nacos clients do not call it. The health
+ * flag is the only registered value that an operator's edit cannot override. Such an instance also gets the minimum
+ * weight, because a protection threshold can make Nacos report unhealthy instances as healthy.
  *
  * @param instance the instance
- * @param suspect whether it is DOWN only because its heartbeats are overdue
+ * @param suspect whether the instance is DOWN only because its heartbeats are overdue
  */
 record NacosInstance(ServiceInstance instance, boolean suspect) {
-    /** Nacos' clients read it too. */
+    /** The metadata key for TLS, which native Nacos clients also read. */
     private static final String SECURE = "secure";
 
     private static final String HEARTBEAT = "preserved.heart.beat.interval";
@@ -33,23 +35,27 @@ record NacosInstance(ServiceInstance instance, boolean suspect) {
 
     private static final int HEARTBEATS_PER_TTL = 3;
     private static final int MOST_WEIGHT = 10_000;
-    /** With none, Nacos' own clients would find nobody if no other instance is left. */
+    /**
+     * The weight of an instance that is not UP. With weight 0, native Nacos clients would find no instance if no other
+     * instance is left.
+     */
     private static final double LEAST_WEIGHT = 0.01;
     /**
-     * Nacos' weight of an instance that has the most here, and above which {@link #scale} makes all weights smaller.
+     * The Nacos weight that corresponds to Rollcall's maximum weight. Above this value, {@link #scale} scales all
+     * weights down.
      */
     private static final double MOST_UNSCALED = MOST_WEIGHT / (double) ServiceInstance.DEFAULT_WEIGHT;
 
-    /** How often an instance with this TTL sends heartbeats. */
+    /** Returns the heartbeat interval for the given TTL. */
     static Duration heartbeat(Duration ttl) {
         return ttl.dividedBy(HEARTBEATS_PER_TTL);
     }
 
-    /** The registered data in addition to the address. */
+    /** Returns the form fields of a registration, except for the address. */
     static FormBody write(ServiceInstance instance, OwnState state, NacosUrl url) {
         boolean isUp = instance.status() == InstanceStatus.UP;
         double own = instance.weight() / (double) ServiceInstance.DEFAULT_WEIGHT;
-        // Without heartbeats, the server itself decides what is healthy.
+        // The server runs its own health checks for persistent instances, so only weight 0 stops their traffic.
         double weight = isUp ? own : url.ephemeral() ? Math.min(own, LEAST_WEIGHT) : 0;
         return new FormBody.Builder(StandardCharsets.UTF_8)
                 .add("weight", Double.toString(weight))
@@ -58,7 +64,9 @@ record NacosInstance(ServiceInstance instance, boolean suspect) {
                 .build();
     }
 
-    /** A server takes 1,024 characters in all, so there is nothing that it knows anyway. */
+    /**
+     * Returns the metadata to register. Default values are omitted, because Nacos limits metadata to 1,024 characters.
+     */
     private static ObjectNode metadata(ServiceInstance instance, OwnState state, Duration ttl) {
         ObjectNode metadata = Json.newObject();
         instance.metadata().forEach(metadata::put);
@@ -75,8 +83,8 @@ record NacosInstance(ServiceInstance instance, boolean suspect) {
     }
 
     /**
-     * What a weight of 1 at Nacos is here: 100, or less if the highest weight of the service would be above 10,000.
-     * Nacos' weights go from 0.01 to 10,000.
+     * Returns the Rollcall weight that corresponds to a Nacos weight of 1. The result is 100, or less if the highest
+     * weight would otherwise exceed 10,000. Nacos weights range from 0.01 to 10,000.
      */
     static double scale(Iterable<JsonNode> list) {
         double most = MOST_UNSCALED;
@@ -87,10 +95,11 @@ record NacosInstance(ServiceInstance instance, boolean suspect) {
     }
 
     /**
-     * Reads an entry.
+     * Parses an entry.
      *
-     * @param scale see {@link #scale}
-     * @throws IllegalArgumentException if it is not a valid instance; the message begins with the offending field
+     * @param scale the result of {@link #scale}
+     * @throws IllegalArgumentException if the instance is invalid. The message starts with the name of the invalid
+     *     field
      */
     static NacosInstance read(String service, JsonNode json, double scale) {
         JsonNode metadata = json.path("metadata");
@@ -121,7 +130,7 @@ record NacosInstance(ServiceInstance instance, boolean suspect) {
         return json.path("healthy").asBoolean(true);
     }
 
-    /** Whether the lease of an entry has ended: Nacos lists it on for as long again. */
+    /** Returns whether the lease of an entry has expired. Nacos keeps listing such an entry for one more TTL. */
     static boolean isOverdue(JsonNode json) {
         if (isHealthy(json) || !json.path("ephemeral").asBoolean(true)) {
             return false;
@@ -130,7 +139,7 @@ record NacosInstance(ServiceInstance instance, boolean suspect) {
         return state == null || state.status() == InstanceStatus.UP;
     }
 
-    /** Nacos' weight counts, since operators change it there. */
+    /** Applies the Nacos weight, which takes precedence because operators can edit it. */
     private static ServiceInstance weighted(ServiceInstance instance, double weight, double scale) {
         long scaled = Math.round(Math.max(0, Math.min(MOST_WEIGHT, weight)) * scale);
         int least = weight > 0 ? 1 : 0;
@@ -140,7 +149,7 @@ record NacosInstance(ServiceInstance instance, boolean suspect) {
                 : instance.toBuilder().weight(here).build();
     }
 
-    /** The id of an instance that this SDK registered; another's address. */
+    /** Returns the id of a Rollcall instance, or the address of a third-party instance. */
     static String id(JsonNode json) {
         OwnState state = OwnState.read(json);
         return state == null
@@ -148,7 +157,7 @@ record NacosInstance(ServiceInstance instance, boolean suspect) {
                 : state.id();
     }
 
-    /** The generation, or -1 if the instance was not registered by this SDK. */
+    /** Returns the generation, or -1 for a third-party instance. */
     static long generation(JsonNode json) {
         OwnState state = OwnState.read(json);
         return state == null ? -1 : state.generation();

@@ -21,9 +21,12 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 
-/** Requests lists and converts them to views. Threadsafe. */
+/** Fetches instance lists from Nacos and converts them to views. This class is thread-safe. */
 final class NacosLists {
-    /** Of several entries of a process: it is listed at its former address until its lease there ends. */
+    /**
+     * Ranks entries with the same id. After an address change, Nacos also lists the old address until its lease
+     * expires.
+     */
     private static final Comparator<NacosInstance> PREFERENCE = Comparator.comparing(
                     (NacosInstance entry) -> !entry.suspect())
             .thenComparing(entry -> entry.instance().generation());
@@ -52,7 +55,7 @@ final class NacosLists {
 
     private JsonNode array(String operation, JsonNode list) {
         if (!list.isArray()) {
-            throw server.unreadable(operation, "there is no list");
+            throw server.unreadable(operation, "the response contains no list");
         }
         return list;
     }
@@ -65,19 +68,19 @@ final class NacosLists {
         }
     }
 
-    /** The current view of a service, which follows {@code known}, or the latest view. */
+    /** Fetches the current view of a service. {@code known} is the previous view, or null to use the latest view. */
     ServiceView view(String service, @Nullable ServiceView known) {
         long revision = views.revision();
         JsonNode entries = views.request(() -> entries("fetching " + service, service));
         return view(service, revision, entries, known);
     }
 
-    /** Whether a list that the server sent by itself is that of {@code service}. */
+    /** Returns whether a pushed list belongs to {@code service}. */
     boolean isOf(String service, JsonNode list) {
         return url.grouped(service).equals(GroupedName.of(list));
     }
 
-    /** The view of such a list. A list that is asked for has no disabled instances either. */
+    /** Returns the view for a pushed list. Disabled instances are removed, because fetched lists also omit them. */
     ServiceView pushed(String service, JsonNode list) {
         ArrayNode enabled = Json.newObject().arrayNode();
         for (JsonNode entry : list.path("hosts")) {
@@ -103,7 +106,10 @@ final class NacosLists {
         return views.view(service, revision, new RefusedEntries.Entries<>(instances, read.refused()), suspects, known);
     }
 
-    /** The names of the services of the group. Nacos 3 has them in its first API, which needs fewer rights there. */
+    /**
+     * Returns the names of the services in the group. The V1 API is tried first, because it needs fewer permissions in
+     * Nacos 3.
+     */
     List<String> services() {
         String operation = "listing services";
         Set<String> names = new HashSet<>();

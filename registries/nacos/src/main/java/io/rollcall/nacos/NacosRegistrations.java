@@ -16,19 +16,20 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Registers, renews and removes instances.
+ * Registers, renews and deregisters instances in Nacos.
  *
- * <p>Nacos has no generations and no conditional writes. A registration first reads what is there, so that an older
- * process yields to a newer one. Nacos lists a change half a second late, so the first heartbeat looks again. Others
- * only name the address, and cost the same however large the service is.
+ * <p>Nacos has neither generations nor conditional writes. A registration first reads the current entries, so that an
+ * older process does not overwrite a newer process. Nacos shows a change about 500 ms late, so the first heartbeat
+ * checks the list again. Later heartbeats send only the address, so their cost does not depend on the size of the
+ * service.
  *
- * <p>Threadsafe.
+ * <p>This class is thread-safe.
  */
 final class NacosRegistrations {
     private final NacosServer server;
     private final NacosUrl url;
     private final NacosLists lists;
-    /** By service and id, as written through this server: as many as are registered by this process. */
+    /** The last registration of each local instance through this server, by service and id. */
     private final Map<String, Written> written = new ConcurrentHashMap<>();
 
     NacosRegistrations(NacosServer server, NacosUrl url, NacosLists lists) {
@@ -38,18 +39,25 @@ final class NacosRegistrations {
     }
 
     /**
-     * What was written.
+     * A registration that was written to Nacos.
      *
-     * @param doubts 0 if the list has it, otherwise 1 and how often it was looked for since
+     * @param doubts 0 if the instance list has confirmed the registration, or otherwise 1 plus the number of failed
+     *     checks
      */
     private record Written(ServiceInstance instance, OwnState state, int doubts) {
 
-        /** Whether an operator has disabled the instance, or given it no weight. A list may be late once. */
+        /**
+         * Returns whether an operator has disabled the instance or set its weight to 0. One failed check is tolerated,
+         * because the list may be stale.
+         */
         boolean isTakenOut() {
             return doubts > 2;
         }
 
-        /** After another look at the list. Null if an edit has hidden the state: it has to be written again. */
+        /**
+         * Returns this registration after a check against the list. Returns null if an operator's edit hides the state,
+         * which must then be written again.
+         */
         @Nullable
         Written seenIn(JsonNode entries) {
             for (JsonNode json : entries) {
@@ -78,14 +86,15 @@ final class NacosRegistrations {
     }
 
     /**
-     * A heartbeat makes an instance healthy. One that is not UP is registered again instead, and less often: the server
-     * then pushes the service's list, and removes the instance only after twice the TTL.
+     * Returns whether the instance is renewed by heartbeats. A heartbeat marks an instance as healthy, so an ephemeral
+     * instance that is not UP is registered again instead. That happens only once per TTL, because each registration
+     * makes the server push the list.
      */
     private boolean isBeating(ServiceInstance instance) {
         return instance.status() == InstanceStatus.UP || !url.ephemeral();
     }
 
-    /** Writes an instance, and removes what is left of it at other addresses. */
+    /** Registers an instance, and removes its entries at previous addresses. */
     private void write(String operation, ServiceInstance instance) {
         List<JsonNode> former = former(operation, instance);
         Written last = written.get(named(instance));
@@ -121,7 +130,7 @@ final class NacosRegistrations {
         boolean isDoubted = isBeating && last != null && last.instance.equals(instance) && last.doubts > 0;
         if (((isBeating || last == null) && !isRenewed(operation, instance)) || (isDoubted && !holds(instance))) {
             written.remove(named(instance));
-            throw server.failures().failed(Kind.NOT_FOUND, operation, "it is not registered");
+            throw server.failures().failed(Kind.NOT_FOUND, operation, "the instance is not registered");
         }
         Written current = written.get(named(instance));
         if (!isBeating || current == null || !current.instance.equals(instance)) {
@@ -130,7 +139,10 @@ final class NacosRegistrations {
         return lease(instance);
     }
 
-    /** An instance that is not ephemeral has no lease: it is there, or not. */
+    /**
+     * Sends a heartbeat, and returns whether the instance is registered. A persistent instance has no lease, so it is
+     * looked up in the list instead.
+     */
     private boolean isRenewed(String operation, ServiceInstance instance) {
         if (!url.ephemeral()) {
             for (JsonNode json : lists.entries(operation, instance.service())) {
@@ -154,7 +166,7 @@ final class NacosRegistrations {
         written.remove(named(instance));
     }
 
-    /** Whether no newer process has taken the instance's address or its id. */
+    /** Returns false if a newer process has taken over the address or the id of the instance. */
     boolean holds(ServiceInstance instance) {
         JsonNode entries = lists.entries("checking " + named(instance), instance.service());
         for (JsonNode json : entries) {
@@ -166,7 +178,10 @@ final class NacosRegistrations {
         return true;
     }
 
-    /** One whose lease has ended is no obstacle: clocks differ, so its successor may have a lower generation. */
+    /**
+     * Returns whether an entry belongs to a newer, live process. Expired entries are ignored, because clock skew can
+     * give a successor a lower generation.
+     */
     private static boolean isNewer(JsonNode json, ServiceInstance instance) {
         return NacosInstance.generation(json) > instance.generation() && !NacosInstance.isOverdue(json);
     }
@@ -176,9 +191,10 @@ final class NacosRegistrations {
     }
 
     /**
-     * The entries of the instance, and those at its address.
+     * Returns the entries that have the id or the address of the instance.
      *
-     * @throws io.rollcall.registry.RegistryException CONFLICT if a newer process has its id or its address
+     * @throws io.rollcall.registry.RegistryException of kind CONFLICT if one of those entries belongs to a newer
+     *     process
      */
     private List<JsonNode> former(String operation, ServiceInstance instance) {
         Written last = written.get(named(instance));
@@ -200,7 +216,7 @@ final class NacosRegistrations {
                                 Kind.CONFLICT,
                                 operation,
                                 reason,
-                                "Nacos keeps one instance at an address: give each its own.");
+                                "Nacos allows one instance per address. Give each instance a unique address.");
             }
             if (isSame || isThere) {
                 former.add(json);
@@ -217,7 +233,7 @@ final class NacosRegistrations {
                         .delete());
     }
 
-    /** The URL of what is registered at an address. */
+    /** Returns the API URL of the registration at the given address. */
     private HttpUrl.Builder at(Api api, String service, String host, int port, String cluster) {
         return api.instance(url, service)
                 .addQueryParameter("ip", host)

@@ -18,9 +18,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One Nacos server as a registry's endpoint.
+ * The backend for one Nacos server.
  *
- * <p><b>Concurrency.</b> Calls run on the callers' threads. Each watch has two threads, whatever the number of
+ * <p><b>Concurrency.</b> Requests run on the calling thread. Each watch uses two threads, regardless of the number of
  * services.
  */
 final class NacosRegistry implements RegistryBackend {

@@ -7,14 +7,14 @@ import java.net.URI;
 import java.util.Set;
 
 /**
- * Provides {@code nacos://host:8848}, and {@code nacoss://host:8848} over TLS. Found through the
- * {@link java.util.ServiceLoader}; an application only names the URL. Threadsafe.
+ * The backend provider for {@code nacos://host:8848} and, with TLS, {@code nacoss://host:8848}. The SDK loads this
+ * class through {@link java.util.ServiceLoader}, so applications only configure the URL. This class is thread-safe.
  *
  * @since 0.1
  */
 public final class NacosRegistryProvider implements RegistryBackendProvider {
 
-    /** For the service loader. */
+    /** Creates the provider. {@link java.util.ServiceLoader} calls this constructor. */
     public NacosRegistryProvider() {}
 
     @Override
@@ -23,9 +23,9 @@ public final class NacosRegistryProvider implements RegistryBackendProvider {
     }
 
     /**
-     * A backend for one server.
+     * Creates a backend for one Nacos server.
      *
-     * @throws IllegalArgumentException if the URL has an unknown query parameter or an illegal value
+     * @throws IllegalArgumentException if the URL has an unknown query parameter or an invalid value
      */
     @Override
     public RegistryBackend create(URI endpoint, BackendContext context) {

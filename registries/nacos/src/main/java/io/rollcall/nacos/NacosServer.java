@@ -19,18 +19,19 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The HTTP client of one server. It finds out which API the server has, logs in where that is needed, bounds responses,
- * and turns every failure into a {@link RegistryException}.
+ * The HTTP client for one Nacos server. It detects the API version, logs in when necessary, limits response sizes, and
+ * converts every failure to a {@link RegistryException}.
  *
- * <p><b>Concurrency.</b> Threadsafe. Calls run on the callers' threads. {@code api} is the result of the latest call.
+ * <p><b>Concurrency.</b> This class is thread-safe. Requests run on the calling thread. {@code api} holds the API
+ * version that the latest request detected.
  */
 final class NacosServer extends EndpointClient {
     private static final RegistryFailures.Advice ADVICE = new RegistryFailures.Advice(
-            "Check that the Nacos server runs and can be reached from here.",
-            "Check the registry's URL: it is not a Nacos server's. Its path is /nacos, or the one in the URL.",
-            "Check the user and password for Nacos, and what the user's roles allow.");
+            "Check that the Nacos server is running and reachable.",
+            "Check the registry's URL. It must point to the API of a Nacos server; the default path is /nacos.",
+            "Check the user and password for Nacos, and the permissions of the user's roles.");
 
-    /** If a newer token is refused, it is valid, but its user lacks the permission, so another token would not help. */
+    /** If a token younger than this is rejected, the user lacks a permission, and a new login would not help. */
     private static final Duration FRESH = Duration.ofSeconds(30);
 
     private final NacosUrl url;
@@ -44,9 +45,9 @@ final class NacosServer extends EndpointClient {
     }
 
     /**
-     * Calls the API that the server has.
+     * Sends a request with the API version that the server supports.
      *
-     * @param request returns it in the form that an API wants
+     * @param request a function that builds the request for a given API version
      */
     Answer call(String operation, Function<Api, Request.Builder> request) {
         Api known = api;
@@ -57,7 +58,10 @@ final class NacosServer extends EndpointClient {
         return answer;
     }
 
-    /** Calls {@code first}, or the other one where that is missing. Returns a successful answer. */
+    /**
+     * Sends a request with the API version {@code first}, falling back to the other version. Returns the response, or
+     * throws if the response is an error.
+     */
     Answer call(String operation, Api first, Function<Api, Request.Builder> request) {
         try {
             Answer answer = execute(operation, first, request);
@@ -70,13 +74,13 @@ final class NacosServer extends EndpointClient {
             }
             return answer;
         } catch (IOException e) {
-            // What comes back may be another version.
+            // The server may restart with a different version, so detect the API again.
             api = Api.V3;
             throw broken(operation, e);
         }
     }
 
-    /** A request whose token was refused is repeated once, with another. */
+    /** Executes a request. If the server rejects the token, the request is retried once with a new token. */
     private Answer execute(String operation, Api at, Function<Api, Request.Builder> request) throws IOException {
         for (boolean first = true; ; first = false) {
             token.await(login -> logIn(login, at));
@@ -107,8 +111,7 @@ final class NacosServer extends EndpointClient {
                 token.issued(
                         issued.path("accessToken").asString(""),
                         Duration.ofSeconds(issued.path("tokenTtl").asLong(0)));
-            } else if (!answer.isMissing()) { // It has no users, or is the other API's server.
-                // Nacos 3 answers a wrong password with status 500.
+            } else if (!answer.isMissing()) { // A missing endpoint means no authentication, or another API version.
                 Kind kind = answer.status() == 500 ? Kind.UNAUTHORIZED : answer.kind();
                 throw failures.failed(kind, "login", "status " + answer.status());
             }
@@ -117,12 +120,12 @@ final class NacosServer extends EndpointClient {
         }
     }
 
-    /** A connection over which the server pushes changes; it is not open yet. */
+    /** Creates a connection for pushed changes without opening it. */
     PushStream pushes() {
         return new PushStream(Objects.requireNonNull(url.grpc()), url, client);
     }
 
-    /** The token to send, for which this may log in; null if there is none. */
+    /** Returns the current token, logging in if necessary. Returns null if there is no token. */
     @Nullable
     String token() {
         token.await(login -> logIn(login, api));

@@ -9,18 +9,19 @@ import okhttp3.HttpUrl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A parsed registry URL: a server's address, where instances are in it, and the options.
+ * A parsed Nacos URL, with the server's address, the location of the instances and the options.
  *
  * <pre>
  * nacos://10.0.0.5:8848/nacos?namespace=shop&amp;group=DEFAULT_GROUP&amp;cluster=DEFAULT&amp;ttl=15s&amp;poll=5s&amp;push=true
  * </pre>
  *
- * @param api the URL of the API: {@code /nacos} unless the URL has another path
- * @param cluster the cluster that instances are registered in
- * @param ephemeral whether instances are kept by heartbeats, rather than until they are removed
- * @param ttl after which time without a heartbeat an instance is unhealthy; it is removed after twice that time
- * @param poll the interval between requests for changes
- * @param push whether the server is to send changes
+ * @param api the base URL of the API. The default path is {@code /nacos}
+ * @param cluster the cluster in which instances are registered
+ * @param ephemeral true if instances need heartbeats, or false if they stay until they are deregistered
+ * @param ttl the time without a heartbeat after which an instance becomes unhealthy. Nacos removes the instance after
+ *     twice this time
+ * @param poll the polling interval
+ * @param push whether the server should push changes
  */
 record NacosUrl(
         RegistryUrl url,
@@ -34,23 +35,27 @@ record NacosUrl(
         boolean push) {
     static final RegistryUrl.Form FORM = new RegistryUrl.Form(
             "Nacos", "nacos", 8848, 8848, Set.of("cluster", "ephemeral", "group", "namespace", "poll", "push", "ttl"));
-    /** The time after which a server considers an instance unhealthy, unless the instance sets another one. */
+    /** The server's default time without a heartbeat after which an instance becomes unhealthy. */
     static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
 
     private static final String DEFAULT_NAMESPACE = "public";
     private static final String DEFAULT_GROUP = "DEFAULT_GROUP";
-    /** What a server accepts as any of the names. */
+    /** Matches valid namespace, group and cluster names. */
     private static final String NAME = "[A-Za-z0-9_.:-]{1,64}";
 
     private static final int GRPC_OFFSET = 1_000;
     private static final int MAX_PORT = 65_535;
 
-    /** After three minutes without a heartbeat, a server forgets an instance, whatever time the instance has set. */
+    /** Half of the three minutes after which the server always removes an instance that sends no heartbeats. */
     private static final Duration LONGEST_TTL = Duration.ofSeconds(90);
 
     private static final Duration LONGEST_POLL = Duration.ofHours(1);
 
-    /** @throws IllegalArgumentException if a part of it is unknown or illegal */
+    /**
+     * Parses a Nacos URL.
+     *
+     * @throws IllegalArgumentException if the URL is invalid
+     */
     static NacosUrl of(URI uri) {
         RegistryUrl url = RegistryUrl.parse(uri, FORM);
         return new NacosUrl(
@@ -78,7 +83,7 @@ record NacosUrl(
         return api.newBuilder().addPathSegments(segments);
     }
 
-    /** For what concerns the namespace and the group. */
+    /** Returns an API URL with the namespace and group parameters. */
     HttpUrl.Builder group(String segments) {
         return path(segments).addQueryParameter("namespaceId", namespace).addQueryParameter("groupName", group);
     }
@@ -91,12 +96,15 @@ record NacosUrl(
                 .addQueryParameter("serviceName", grouped.name());
     }
 
-    /** The group and the name of what callers call {@code service}. */
+    /** Returns the Nacos group and name for the service name that callers use. */
     GroupedName grouped(String service) {
         return GroupedName.of(service, group);
     }
 
-    /** The address for pushed changes, with the port of Nacos' own clients. Null if push is off. */
+    /**
+     * Returns the gRPC address for pushed changes, using the same port as native Nacos clients. Returns null if push is
+     * disabled.
+     */
     @Nullable
     HttpUrl grpc() {
         int port = api.port() + GRPC_OFFSET;
@@ -109,7 +117,10 @@ record NacosUrl(
                 : null;
     }
 
-    /** Scheme, host, port and path, and the namespace and group if they are others: that is another registry. */
+    /**
+     * Returns the address and any non-default namespace and group. URLs that differ in these values identify different
+     * registries.
+     */
     @Override
     public String toString() {
         String query = (namespace.equals(DEFAULT_NAMESPACE) ? "" : "&namespace=" + namespace)

@@ -12,24 +12,24 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What only the instance itself can know, as one entry of its metadata at Nacos.
+ * The Rollcall-specific state of an instance, stored as one Nacos metadata entry.
  *
- * <p>An operator who edits an instance there sends all its metadata back. From then on these values outrank what is
- * registered with the same keys, also by the next process at the address. So each state has a new key, and the highest
- * number counts: {@code rollcall.7 = UP 42 1767225600000 orders-1 1.4.0}.
+ * <p>When an operator edits an instance, Nacos stores all of its metadata as an override. The override then hides newly
+ * registered values with the same keys, even for the next process at that address. Each state therefore uses a new key,
+ * and the key with the highest number applies: {@code rollcall.7 = UP 42 1767225600000 orders-1 1.4.0}.
  *
  * @param number the number in the key
- * @param version empty if there is none
+ * @param version the version of the instance, or an empty string
  */
 record OwnState(long number, InstanceStatus status, long generation, long registeredAt, String id, String version) {
-    /** Every such number is a long. */
+    /** Matches only numbers that fit into a long. */
     private static final String NUMBER = "([0-8]?[0-9]{1,18})";
 
     private static final Pattern KEY = Pattern.compile("rollcall\\." + NUMBER);
     private static final Pattern VALUE =
             Pattern.compile("(STARTING|UP|DRAINING|DOWN) " + NUMBER + " " + NUMBER + " (\\S+) ?(.*)", Pattern.DOTALL);
 
-    /** The state to register, where {@code latest} was the latest one: the same, or one with the next number. */
+    /** Returns the state to register after {@code latest}. The number is incremented only if the state has changed. */
     static OwnState after(@Nullable OwnState latest, ServiceInstance instance) {
         OwnState same = of(instance, latest == null ? 1 : latest.number);
         return latest == null || same.equals(latest) ? same : of(instance, latest.number + 1);
@@ -45,7 +45,7 @@ record OwnState(long number, InstanceStatus status, long generation, long regist
                 Objects.requireNonNullElse(instance.version(), ""));
     }
 
-    /** The state in an entry of a list, or null if this SDK has not registered it. */
+    /** Returns the latest state in a list entry, or null for a third-party instance. */
     static @Nullable OwnState read(JsonNode json) {
         OwnState latest = null;
         for (Map.Entry<String, JsonNode> entry : json.path("metadata").properties()) {
@@ -67,7 +67,10 @@ record OwnState(long number, InstanceStatus status, long generation, long regist
         return latest;
     }
 
-    /** Whether the instance is not UP, or was not when an operator edited it: that edit has the state of then. */
+    /**
+     * Returns whether any state in the metadata is not UP. This includes an old state that an operator's edit has
+     * preserved.
+     */
     static boolean wasOut(JsonNode metadata) {
         return metadata.properties().stream()
                 .anyMatch(entry ->
@@ -82,7 +85,10 @@ record OwnState(long number, InstanceStatus status, long generation, long regist
         metadata.put("rollcall." + number, status + " " + generation + " " + registeredAt + " " + id + " " + version);
     }
 
-    /** Completes an instance that has these entries of metadata: its version is no operator's to say. */
+    /**
+     * Adds this state and {@code metadata} to the builder. The version always comes from this state, so operators
+     * cannot override it.
+     */
     void addTo(Map<String, String> metadata, ServiceInstance.Builder instance) {
         metadata.remove(Metadata.VERSION);
         instance.metadata(metadata).id(id).generation(generation).registeredAt(registeredAt);

@@ -25,10 +25,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * One gRPC connection to a server, over which it pushes changes. It uses OkHttp's HTTP/2 and only a few messages, so it
- * needs no gRPC library.
+ * A gRPC connection over which a Nacos server pushes changes. It is built on OkHttp's HTTP/2 support and needs no gRPC
+ * library.
  *
- * <p><b>Concurrency.</b> One thread opens and reads it; any thread may {@link #close} it.
+ * <p><b>Concurrency.</b> One thread opens and reads the stream. Any thread may call {@link #close}.
  */
 final class PushStream implements AutoCloseable {
     private static final MediaType GRPC = MediaType.get("application/grpc");
@@ -40,7 +40,11 @@ final class PushStream implements AutoCloseable {
     private final Call call;
     private final Setup setup = new Setup();
 
-    /** @param client whose settings are used, and which cancels the stream if it cancels all its calls */
+    /**
+     * Creates a stream without opening it.
+     *
+     * @param client the client whose settings are used. Canceling all calls of that client also cancels the stream
+     */
     PushStream(HttpUrl address, NacosUrl url, OkHttpClient client) {
         this.address = address;
         this.url = url;
@@ -52,7 +56,7 @@ final class PushStream implements AutoCloseable {
                                 ? List.of(Protocol.HTTP_2, Protocol.HTTP_1_1)
                                 : List.of(Protocol.H2_PRIOR_KNOWLEDGE))
                 .build();
-        // Nothing may change for days. Whether the server is there, the pings tell.
+        // The stream may be idle for days, so it has no timeout. Pings detect a dead server.
         OkHttpClient streams = calls.newBuilder()
                 .callTimeout(Duration.ZERO)
                 .readTimeout(Duration.ZERO)
@@ -69,10 +73,10 @@ final class PushStream implements AutoCloseable {
     }
 
     /**
-     * Reads until the stream ends, which it does with an exception.
+     * Reads messages until the stream ends, which always causes an exception.
      *
-     * @param opened runs once the server knows this client, which may subscribe from then on
-     * @param changed receives the list of each service that has changed
+     * @param opened the callback that runs when the server has accepted the connection and subscriptions are possible
+     * @param changed the callback that receives the instance list of each changed service
      */
     void read(Opened opened, Consumer<JsonNode> changed) throws IOException {
         try (setup;
@@ -94,15 +98,15 @@ final class PushStream implements AutoCloseable {
         }
     }
 
-    /** Subscribes to services. */
+    /** A callback that subscribes to services once the stream is open. */
     interface Opened {
         void run() throws IOException;
     }
 
     /**
-     * Subscribes to the changes of a service, if this user may read it.
+     * Subscribes to the changes of a service. The subscription has no effect if the user lacks read permission.
      *
-     * @param token to read the service with, or null
+     * @param token the access token, or null
      */
     void subscribe(String service, @Nullable String token) throws IOException {
         GroupedName grouped = url.grouped(service);
@@ -115,8 +119,8 @@ final class PushStream implements AutoCloseable {
     }
 
     /**
-     * Shows the server that this client is there, within 20 s of the last such sign. Otherwise the server asks, and may
-     * close the connection although it gets its answer (seen with 3.1: its two threads race).
+     * Sends a keep-alive. Without a keep-alive for 20 seconds, the server probes the client. Due to a race condition,
+     * Nacos 3.1 may then close the connection even though the client responds.
      */
     void ping() throws IOException {
         send(new GrpcMessage("HealthCheckRequest", Json.write(Json.newObject())), Map.of());
@@ -138,7 +142,7 @@ final class PushStream implements AutoCloseable {
             JsonNode answer =
                     Json.object(GrpcMessage.readFrom(response.body().source()).json());
             if (answer.path("errorCode").asInt(0) == UNKNOWN_CLIENT) {
-                throw new UnreadableException("the server does not know the connection");
+                throw new UnreadableException("the server does not recognize the connection");
             }
         }
     }
@@ -149,7 +153,7 @@ final class PushStream implements AutoCloseable {
         calls.connectionPool().evictAll();
     }
 
-    /** What is sent over the stream: who this client is, then an answer to each message. */
+    /** The request body of the stream. It sends the setup message and then acknowledges each server message. */
     private final class Setup extends RequestBody implements Closeable {
         private @Nullable BufferedSink sink;
 
@@ -158,7 +162,7 @@ final class PushStream implements AutoCloseable {
             return GRPC;
         }
 
-        /** It is written to while the response is read. */
+        /** Returns true, because this body is written while the response is being read. */
         @Override
         public boolean isDuplex() {
             return true;
@@ -169,13 +173,13 @@ final class PushStream implements AutoCloseable {
             ObjectNode json = Json.newObject();
             json.put("clientVersion", "Rollcall").put("tenant", url.namespace());
             json.putObject("labels").put("source", "sdk").put("module", "naming");
-            json.putObject("abilityTable"); // The server confirms the setup if it is there.
+            json.putObject("abilityTable"); // The server confirms the setup only if this field is present.
             new GrpcMessage("ConnectionSetupRequest", Json.write(json)).writeTo(opened, Map.of());
             opened.flush();
             sink = opened;
         }
 
-        /** A server closes the connection of a client that does not answer. */
+        /** Acknowledges a server message. The server closes the connection of a client that does not acknowledge. */
         void answer(String type, String requestId) throws IOException {
             if (sink != null && !requestId.isEmpty()) {
                 ObjectNode json = Json.newObject();

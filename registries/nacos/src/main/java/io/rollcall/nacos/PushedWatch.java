@@ -15,12 +15,12 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A watch that polls, and to which the server sends changed lists where that is possible. Without such a stream, the
- * watch polls more often, and tries a new stream occasionally.
+ * A polling watch that also receives pushed changes when possible. While no push stream is open, the watch polls more
+ * often and retries the stream with backoff.
  *
- * <p><b>Concurrency.</b> Each stream is read by a thread of its own, one after the other; {@link #close} may be called
- * by any. Who opens a stream first writes it and then reads whether the polls are over, and who closes does it the
- * other way round, so that no stream is left open.
+ * <p><b>Concurrency.</b> Each stream has a dedicated reader thread, and only one stream is open at a time. Any thread
+ * may call {@link #close}. Opening stores the stream and then checks whether the watch has ended. Closing ends the
+ * watch and then reads the stream field. This ordering ensures that no stream is leaked.
  */
 final class PushedWatch implements Watch {
     private static final Logger LOG = LoggerFactory.getLogger(PushedWatch.class);
@@ -38,10 +38,10 @@ final class PushedWatch implements Watch {
     private volatile int failures;
 
     /**
-     * A watch without a stream yet.
+     * Creates a watch without opening a stream.
      *
-     * @param poll fetches all services
-     * @param sparing what {@code polls} runs: it calls {@code poll}
+     * @param poll the poll that fetches all services
+     * @param sparing the task that {@code polls} runs, which delegates to {@code poll}
      */
     PushedWatch(
             NacosServer server,
@@ -73,16 +73,16 @@ final class PushedWatch implements Watch {
                 opened.read(() -> subscribe(opened), this::received);
             }
         } catch (IOException | RuntimeException e) {
-            LOG.debug("{} does not push: services are polled.", server, e);
+            LOG.debug("Push from {} is unavailable; polling instead", server, e);
         }
         failed();
     }
 
-    @SuppressWarnings("NonAtomicOperationOnVolatileField") // one thread reads at a time
+    @SuppressWarnings("NonAtomicOperationOnVolatileField") // Only one reader thread runs at a time.
     private void failed() {
         sparing.pushed(false);
         if (failures == 0) {
-            polls.schedule(poll, Duration.ZERO); // What was not sent before the end.
+            polls.schedule(poll, Duration.ZERO); // Fetch any changes that the broken stream missed.
         }
         failures++;
         long wait = REOPENING.equalJitterNanos(failures, randomness);
@@ -98,7 +98,7 @@ final class PushedWatch implements Watch {
         }
     }
 
-    /** What changed before a subscription is fetched now. */
+    /** Subscribes to all services, and then fetches the changes that happened before the subscription. */
     private void subscribe(PushStream opened) throws IOException {
         for (String service : services) {
             opened.subscribe(service, server.token());
@@ -111,13 +111,13 @@ final class PushedWatch implements Watch {
 
     private void ping(PushStream opened) {
         if (opened != stream) {
-            return; // It has ended.
+            return; // The stream has been replaced.
         }
         try {
             opened.ping();
             polls.schedule(events -> ping(opened), PINGS);
         } catch (IOException e) {
-            LOG.debug("{} does not answer over its connection for changes, which is closed.", server, e);
+            LOG.debug("Keep-alive to {} failed; closing the push stream", server, e);
             opened.close();
         }
     }

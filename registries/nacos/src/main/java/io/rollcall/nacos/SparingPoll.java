@@ -6,10 +6,10 @@ import io.rollcall.registry.internal.watch.WatchEvents;
 import java.time.Duration;
 
 /**
- * Fetches services with each poll, but with few of them while the server sends changes: these find what it did not
- * send.
+ * A poll that skips most fetches while the server pushes changes. The remaining fetches catch changes that the server
+ * failed to push.
  *
- * <p>Used by the thread of one watch, except for {@link #pushed}, which is threadsafe.
+ * <p>Only the watch thread may use this class, except for {@link #pushed}, which is thread-safe.
  */
 final class SparingPoll implements PollingWatch.Poll {
     private static final Duration PUSHED = Duration.ofSeconds(45);
@@ -19,13 +19,17 @@ final class SparingPoll implements PollingWatch.Poll {
     private volatile boolean pushed;
     private long leftOut;
 
-    /** @param period the time between two polls */
+    /**
+     * Creates a poll.
+     *
+     * @param period the polling interval
+     */
     SparingPoll(FetchingPoll services, Duration period) {
         this.services = services;
         this.pollsWhilePushed = PUSHED.dividedBy(period);
     }
 
-    /** Whether the server sends changes from now on. */
+    /** Sets whether the server currently pushes changes. */
     void pushed(boolean now) {
         pushed = now;
     }

@@ -1,4 +1,7 @@
-/** Nacos as Rollcall's registry: leases by heartbeat over HTTP, and lists that are asked for. */
+/**
+ * The Nacos backend. It registers and fetches instances over HTTP, and receives pushed changes over gRPC. Start with
+ * {@code NacosRegistry}, which delegates to {@code NacosRegistrations}, {@code NacosLists} and {@code PushedWatch}.
+ */
 @NullMarked
 package io.rollcall.nacos;
 

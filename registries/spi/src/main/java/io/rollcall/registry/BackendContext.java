@@ -8,21 +8,21 @@ import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings and collaborators that the SDK passes to a new backend. Backends use {@link #clock()} instead of the
- * system's time, so that tests can run on virtual time.
+ * The settings and dependencies that the SDK passes to a new backend. Backends read the time from {@link #clock()}
+ * instead of the system clock, so that tests can use virtual time.
  *
- * <p>Immutable and threadsafe. Create it with {@link #of}, which stays compatible with later versions; the constructor
- * does not.
+ * <p>This class is immutable and thread-safe. Create instances with {@link #of}, because the constructor may change in
+ * later versions.
  *
- * @param clock the source of time
- * @param requestTimeout for how long the registry may be silent during a request, also while it is connected to. A
- *     response that never ends needs a limit, too
- * @param credentials the credentials to send to the registry. They include user info of the registry's URL; the URL
- *     that a backend gets has none
- * @param tls the TLS configuration, or null for the JVM's default
- * @param refusedEntries to be called for each response from which invalid entries were dropped, with the service and
- *     the number of these entries; with an empty service for the list of services. Never throws.
- *     {@link io.rollcall.registry.support.RefusedEntries} calls it
+ * @param clock the time source
+ * @param requestTimeout the maximum time to wait for a connection or for data from the registry. A backend must also
+ *     limit the total duration of a response
+ * @param credentials the credentials to send to the registry. The SDK removes any user info from the registry URL and
+ *     passes it here
+ * @param tls the TLS configuration, or null to use the JVM's defaults
+ * @param refusedEntries the callback for each response that contained invalid entries. The callback receives the
+ *     service name and the number of dropped entries, and never throws. The service name is empty if the response is
+ *     the list of services. {@link io.rollcall.registry.support.RefusedEntries} invokes this callback
  * @since 0.1
  */
 public record BackendContext(
@@ -32,22 +32,25 @@ public record BackendContext(
         @Nullable Tls tls,
         ObjIntConsumer<String> refusedEntries) {
 
-    /** A context without credentials, with the JVM's default TLS, in which refused entries are not reported. */
+    /**
+     * Returns a context that has no credentials, uses the JVM's default TLS settings and does not report invalid
+     * entries.
+     */
     public static BackendContext of(TimeSource clock, Duration requestTimeout) {
         return new BackendContext(clock, requestTimeout, Credentials.none(), null, (service, count) -> {});
     }
 
-    /** Returns a copy with {@code credentials}. */
+    /** Returns a copy of this context with the given credentials. */
     public BackendContext withCredentials(Credentials credentials) {
         return new BackendContext(clock, requestTimeout, credentials, tls, refusedEntries);
     }
 
-    /** Returns a copy with {@code tls}; null for the JVM's default TLS. */
+    /** Returns a copy of this context with the given TLS configuration. Pass null to use the JVM's defaults. */
     public BackendContext withTls(@Nullable Tls tls) {
         return new BackendContext(clock, requestTimeout, credentials, tls, refusedEntries);
     }
 
-    /** Returns a copy with another consumer of refused entries, see {@link #refusedEntries()}. */
+    /** Returns a copy of this context with the given {@linkplain #refusedEntries() callback for invalid entries}. */
     public BackendContext withRefusedEntries(ObjIntConsumer<String> refusedEntries) {
         return new BackendContext(clock, requestTimeout, credentials, tls, refusedEntries);
     }

@@ -1,32 +1,36 @@
 package io.rollcall.registry;
 
 /**
- * A capability of a registry beyond listing instances. A backend declares its capabilities, and the SDK has substitutes
- * for some of the missing ones.
+ * An optional feature of a registry. Each backend declares its capabilities, and the SDK emulates some of the missing
+ * features.
  *
  * @see RegistryBackend#capabilities()
  * @since 0.1
  */
 public enum Capability {
     /**
-     * Instances can be registered. Without this capability, a platform or the author of a file lists the instances.
-     * Registering fails at once, and probes only report the health checks.
+     * The backend can register instances. Without this capability, the instance list is maintained externally, for
+     * example by a platform or in a file. Registration then fails immediately, and probes report only the result of the
+     * health checks.
      */
     REGISTRATION,
 
     /**
-     * The status of an instance is stored, so that callers see whether it is starting or draining. Without this
-     * capability, an instance is only registered while it is UP; to drain, it first deregisters and then waits for its
-     * callers.
+     * The registry stores the status of an instance, so callers can see that the instance is starting or draining.
+     * Without this capability, an instance is registered only while it is UP. Such an instance drains by deregistering
+     * first and then waiting for its callers.
      */
     STATUS,
 
     /**
-     * A registration is refused, in one step, if a newer generation of the same id is registered. Without this
-     * capability, the backend first reads and then writes.
+     * The registry atomically rejects a registration if a newer generation with the same id is registered. Without this
+     * capability, the backend checks the generation in a separate read before it writes.
      */
     FENCING,
 
-    /** Changes are pushed as they happen. Without this capability, the SDK polls, and snapshots say so. */
+    /**
+     * The registry pushes changes as they happen. Without this capability, the SDK polls the registry, and snapshots
+     * report that they were polled.
+     */
     PUSH
 }

@@ -1,15 +1,18 @@
 package io.rollcall.registry;
 
 /**
- * How an instance left a registry.
+ * The reason why an instance left a registry.
  *
  * @since 0.1
  */
 public enum Departure {
-    /** It was removed. */
+    /** The instance was deregistered. */
     DEREGISTERED,
-    /** It was removed after it had status DRAINING. */
+    /** The instance was deregistered after it had the status DRAINING. */
     DRAINED,
-    /** Its lease expired: the instance ended without deregistering, or the registry did not receive its heartbeats. */
+    /**
+     * The lease of the instance expired. Either the process exited without deregistering, or its heartbeats did not
+     * reach the registry.
+     */
     EXPIRED
 }

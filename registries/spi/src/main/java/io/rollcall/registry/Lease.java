@@ -5,15 +5,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long a registration is valid, and how often to renew it.
+ * The time to live (TTL) of a registration, and the interval at which the registration must be renewed.
  *
- * <p>The constructor throws {@link IllegalArgumentException} if a duration is not positive, or the heartbeat not
- * shorter than the TTL.
+ * <p>The constructor throws {@link IllegalArgumentException} unless {@code 0 < heartbeat < ttl}.
  *
- * @param ttl the registry removes the instance after this time without a renewal
- * @param heartbeat the interval at which the registry expects renewals; shorter than the TTL
- * @param operatorStatus the status that an operator has set in the registry, which overrides the instance's own status;
- *     null if there is none
+ * @param ttl the time without a renewal after which the registry removes the instance
+ * @param heartbeat the interval at which the registry expects renewals, which must be shorter than the TTL
+ * @param operatorStatus the status override that an operator has set in the registry, or null if there is no override
  * @since 0.1
  */
 public record Lease(
@@ -26,7 +24,7 @@ public record Lease(
         }
     }
 
-    /** A lease without an operator's status. */
+    /** Creates a lease without a status override. */
     public Lease(Duration ttl, Duration heartbeat) {
         this(ttl, heartbeat, null);
     }

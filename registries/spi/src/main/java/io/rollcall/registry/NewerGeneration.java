@@ -3,12 +3,12 @@ package io.rollcall.registry;
 import java.time.Duration;
 
 /**
- * The registered generation, when an older one was {@linkplain RegistryException.Kind#CONFLICT refused}, as far as the
- * registry reports it.
+ * Details of the newer registration that caused a {@linkplain RegistryException.Kind#CONFLICT conflict}, as reported by
+ * the registry.
  *
- * @param number the generation
- * @param age the minimum time for which it has been registered
- * @param left the time until its lease ends, unless it is renewed
+ * @param number the generation of the newer registration
+ * @param age a lower bound on how long the newer generation has been registered
+ * @param left the time until the lease of the newer generation expires, unless the lease is renewed
  * @since 0.1
  */
 public record NewerGeneration(long number, Duration age, Duration left) {}

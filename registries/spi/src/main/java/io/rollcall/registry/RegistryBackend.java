@@ -7,44 +7,50 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of one registry endpoint, in the registry's own protocol. Implement it, with a
- * {@link RegistryBackendProvider}, to support another kind of registry. Calls block, within the time limit of
- * {@link BackendContext#requestTimeout()}, and are made from any thread: implementations are threadsafe. The SDK takes
- * care of threads, retries, circuit breakers and the timing of heartbeats, but the backend must enforce the time limit:
- * a client library that waits for a response without a limit blocks the application.
+ * A client for one registry endpoint that speaks the registry's native protocol. To support a new kind of registry,
+ * implement this interface and {@link RegistryBackendProvider}.
  *
- * <p>Every method may throw {@link RegistryException}; its {@link RegistryException.Kind} decides how the SDK reacts.
- * Responses are untrusted: a backend limits the size of what it reads, and drops entries that are not a valid
- * {@link ServiceInstance}; {@code io.rollcall.registry.support} helps with that. {@link Object#toString()} identifies
- * the endpoint in logs and in files on disk: without secrets, and the same in every process.
+ * <p>Implementations must be thread-safe, because the SDK calls them from any thread. Calls may block for up to {@link
+ * BackendContext#requestTimeout()}. The backend must enforce this timeout itself, or an unresponsive registry can block
+ * the application. The SDK handles threads, retries, circuit breakers and heartbeat scheduling.
  *
- * <p>If the registry has no leases, such as a database table, the backend implements them: it stores the end of each
- * lease by the registry's clock, not the instance's. It does not list instances whose lease has ended, and lets any
- * generation replace them.
+ * <p>Every method may throw {@link RegistryException}. The {@link RegistryException.Kind} of the exception determines
+ * how the SDK reacts.
  *
- * <p>A minimal backend, without push. {@code docs/registries/README.md} links a complete one.
+ * <p>A backend must treat responses as untrusted input. It must limit the response size, and drop entries that are not
+ * a valid {@link ServiceInstance}. The package {@code io.rollcall.registry.support} provides helpers for these tasks.
+ *
+ * <p>{@link Object#toString()} identifies the endpoint in logs and in files on disk. The string must contain no
+ * secrets, and must be identical in every process.
+ *
+ * <p>If the registry has no leases, as with a database table, the backend must implement leases itself. Store the
+ * expiry time of each lease using the registry's clock, not the clock of the instance. Do not list an instance whose
+ * lease has expired, and allow any generation to replace that instance.
+ *
+ * <p>The following example is a minimal backend that polls. {@code docs/registries/README.md} links to a complete
+ * backend.
  *
  * <pre>{@code
  * final class TableRegistry implements RegistryBackend {
  *     public Set<Capability> capabilities() { return EnumSet.of(Capability.REGISTRATION, Capability.STATUS); }
  *     public Lease register(ServiceInstance instance) {
- *         store.put(instance);                                  // CONFLICT if a newer generation is there
+ *         store.put(instance);                                  // throws CONFLICT if a newer generation exists
  *         return new Lease(Duration.ofSeconds(30), Duration.ofSeconds(10));
  *     }
  *     public Optional<Lease> renew(ServiceInstance instance) {
- *         store.replace(instance);                              // NOT_FOUND if it is not there, or CONFLICT
- *         return Optional.empty();                              // the lease continues as granted
+ *         store.replace(instance);                              // may throw NOT_FOUND or CONFLICT
+ *         return Optional.empty();                              // the lease is unchanged
  *     }
- *     public void deregister(ServiceInstance instance) { store.remove(instance); }            // or CONFLICT
+ *     public void deregister(ServiceInstance instance) { store.remove(instance); }     // may throw CONFLICT
  *     public Optional<ServiceView> fetch(String service, @Nullable ServiceView known) {
- *         ServiceView view = store.view(service, known);        // TimedViews: instances and a revision
+ *         ServiceView view = store.view(service, known);        // built with TimedViews
  *         return view.isNewsAfter(known) ? Optional.of(view) : Optional.empty();
  *     }
  *     public List<String> services() { return store.services(); }
  *     public Watch watch(Set<String> services, WatchListener listener) {
- *         return watches.start(this, services, listener);       // PollingWatches: calls fetch
+ *         return watches.start(this, services, listener);       // PollingWatches calls fetch periodically
  *     }
- *     public void close() { store.close(); watches.end(store.closed()); } // calls are UNAVAILABLE from now on
+ *     public void close() { store.close(); watches.end(store.closed()); } // later calls throw UNAVAILABLE
  *     public String toString() { return "table:" + store.name(); }
  * }
  * }</pre>
@@ -54,93 +60,100 @@ import org.jspecify.annotations.Nullable;
  */
 public interface RegistryBackend extends AutoCloseable {
 
-    /** What this kind of registry can do; the same for every endpoint, and known without a connection. */
+    /**
+     * Returns the capabilities of this kind of registry. The result must be the same for every endpoint, and must not
+     * require a connection.
+     */
     Set<Capability> capabilities();
 
     /**
-     * Returns whether the registry treats service names that differ only in case as one service. If so, the SDK applies
-     * a service's policy to every spelling of its name. Default: false.
+     * Returns whether service names are case-insensitive in this registry. If they are, the SDK applies the policy of a
+     * service to every spelling of its name. The default implementation returns false.
      */
     default boolean ignoresCase() {
         return false;
     }
 
     /**
-     * Registers {@code instance}, or replaces the registration of its id. The SDK only calls this method,
-     * {@link #renew} and {@link #deregister} if the backend has {@link Capability#REGISTRATION}; other backends keep
-     * the defaults.
+     * Registers {@code instance}, replacing any registration with the same id. The SDK calls this method, {@link
+     * #renew} and {@link #deregister} only if the backend has {@link Capability#REGISTRATION}. Other backends do not
+     * need to override these methods.
      *
-     * @return the lease that the registry grants
-     * @throws RegistryException CONFLICT if a newer generation is registered
+     * @return the lease that the registry granted
+     * @throws RegistryException of kind CONFLICT if a newer generation is registered
      */
     default Lease register(ServiceInstance instance) {
-        throw new UnsupportedOperationException("register, without Capability.REGISTRATION");
+        throw new UnsupportedOperationException("register() requires Capability.REGISTRATION");
     }
 
     /**
      * Renews the lease of {@code instance} and updates its status.
      *
-     * @return the new lease if the registry changed it; empty if the lease continues as granted
-     * @throws RegistryException NOT_FOUND if the registry does not know the instance, which is then registered again;
-     *     CONFLICT if a newer generation is registered
+     * @return the new lease if the registry changed the lease, or empty if the lease is unchanged
+     * @throws RegistryException of kind NOT_FOUND if the instance is not registered, in which case the SDK registers it
+     *     again; of kind CONFLICT if a newer generation is registered
      */
     default Optional<Lease> renew(ServiceInstance instance) {
-        throw new UnsupportedOperationException("renew, without Capability.REGISTRATION");
+        throw new UnsupportedOperationException("renew() requires Capability.REGISTRATION");
     }
 
     /**
-     * Removes {@code instance}. Succeeds if it is not registered.
+     * Removes {@code instance} from the registry. Does nothing if the instance is not registered.
      *
-     * @throws RegistryException CONFLICT if a newer generation is registered, which stays registered
+     * @throws RegistryException of kind CONFLICT if a newer generation is registered. The newer generation is not
+     *     removed
      */
     default void deregister(ServiceInstance instance) {
-        throw new UnsupportedOperationException("deregister, without Capability.REGISTRATION");
+        throw new UnsupportedOperationException("deregister() requires Capability.REGISTRATION");
     }
 
     /**
-     * Whether the registry still lists {@code instance}. Called periodically, for registries in which a renewal may
-     * succeed although the instance was lost. The default returns true, for registries whose {@link #renew} reports a
-     * lost instance.
+     * Returns whether the registry still lists {@code instance}. The SDK calls this method periodically. Override it if
+     * a renewal can succeed although the registry has lost the instance. The default implementation returns true, which
+     * is correct if {@link #renew} reports lost instances.
      */
     default boolean holds(ServiceInstance instance) {
         return true;
     }
 
     /**
-     * Returns the instances of {@code service}, or empty if {@code known} is still current. A service that the registry
-     * does not know has no instances. Empty without {@code known} means that the registry cannot tell yet: callers
-     * wait.
+     * Returns the instances of {@code service}, or empty if {@code known} is still current. For an unknown service,
+     * returns a view without instances. If {@code known} is null, an empty result means that the registry has no data
+     * yet, and callers wait for the data.
      *
      * @param known the last view that the caller received from this registry, or null
      */
     Optional<ServiceView> fetch(String service, @Nullable ServiceView known);
 
-    /** Returns whether this backend implements {@link #unchanged}. Default: false. */
+    /** Returns whether this backend implements {@link #unchanged}. The default implementation returns false. */
     default boolean supportsBatchCheck() {
         return false;
     }
 
     /**
-     * Returns the names of the services whose view in {@code known} is still current. It asks the registry, without
-     * relying on a watch, and needs far fewer requests than fetching each service. The SDK fetches the services that
-     * are left out. Only called if {@link #supportsBatchCheck()} returns true.
+     * Returns the names of the services whose view in {@code known} is still current. The implementation must query the
+     * registry instead of relying on a watch, and should need far fewer requests than fetching each service. The SDK
+     * fetches every service that is missing from the result. The SDK calls this method only if {@link
+     * #supportsBatchCheck()} returns true.
      *
-     * @param known the last view of each service that the caller received from this registry; each has instances
+     * @param known the last view of each service that the caller received from this registry. Each view has at least
+     *     one instance
      */
     default Set<String> unchanged(List<ServiceView> known) {
-        throw new UnsupportedOperationException("unchanged, without supportsBatchCheck()");
+        throw new UnsupportedOperationException("unchanged() requires supportsBatchCheck()");
     }
 
-    /** Returns the names of all services, sorted. */
+    /** Returns the names of all services in sorted order. */
     List<String> services();
 
     /**
-     * Notifies {@code listener} of the current state of {@code services} and of every change, until the watch is closed
-     * or ends. Returns at once. A backend of a registry without push may poll.
+     * Starts a watch and returns immediately. The watch notifies {@code listener} of the current state of {@code
+     * services}, and then of every change, until the watch is closed or ends. If the registry cannot push changes, the
+     * backend may poll.
      */
     Watch watch(Set<String> services, WatchListener listener);
 
-    /** Ends all watches and releases threads and connections. */
+    /** Stops all watches and releases the backend's threads and connections. */
     @Override
     void close();
 }

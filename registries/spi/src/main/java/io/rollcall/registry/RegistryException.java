@@ -5,15 +5,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request to a registry failed. Applications see it from look-ups and from registrations with fail-fast; backends
- * throw it. The message contains no secrets.
+ * Thrown when a request to a registry fails. Applications receive this exception from service lookups and from
+ * fail-fast registrations. The message contains no secrets.
  *
  * <pre>{@code
  * try {
  *     instance = rollcall.service("user-service").choose();
  * } catch (RegistryException e) {
  *     if (e.kind().isTransient()) {
- *         // nothing is known of the service yet; a later call may succeed
+ *         // No instances have been fetched yet. A later call may succeed.
  *     }
  * }
  * }</pre>
@@ -23,19 +23,19 @@ import org.jspecify.annotations.Nullable;
 public final class RegistryException extends RollcallException {
     private static final long serialVersionUID = 1L;
 
-    /** The kinds of failures, common to all registries. */
+    /** The kind of a failure. All registries use the same kinds. */
     public enum Kind {
-        /** The registry is unreachable or overloaded, or its response is unreadable. Retryable. */
+        /** The registry is unreachable or overloaded, or its response cannot be parsed. The request can be retried. */
         UNAVAILABLE(true),
-        /** There was no response in time. Retryable. */
+        /** The registry did not respond in time. The request can be retried. */
         TIMEOUT(true),
-        /** The registry does not know the instance. */
+        /** The instance is not registered. */
         NOT_FOUND(false),
         /** A newer generation of the instance is registered. */
         CONFLICT(false),
         /** The credentials are missing, invalid or insufficient. */
         UNAUTHORIZED(false),
-        /** The registry rejects the request. */
+        /** The registry rejected the request as invalid. */
         INVALID(false);
 
         private final boolean transientFailure;
@@ -44,7 +44,7 @@ public final class RegistryException extends RollcallException {
             this.transientFailure = transientFailure;
         }
 
-        /** Whether the same request may succeed later, or at another endpoint. */
+        /** Returns whether the same request may succeed later or at another endpoint. */
         public boolean isTransient() {
             return transientFailure;
         }
@@ -53,31 +53,34 @@ public final class RegistryException extends RollcallException {
     private final Kind kind;
     private final transient @Nullable NewerGeneration newerGeneration;
 
-    /** A failure of {@code kind}. */
+    /** Creates an exception with the given kind and message. */
     public RegistryException(Kind kind, String message) {
         this(kind, message, null);
     }
 
-    /** A failure of {@code kind} with its cause. */
+    /** Creates an exception with the given kind, message and cause. */
     public RegistryException(Kind kind, String message, @Nullable Throwable cause) {
         super(message, cause);
         this.kind = kind;
         this.newerGeneration = null;
     }
 
-    /** A {@link Kind#CONFLICT} with the generation that is registered. */
+    /** Creates a {@link Kind#CONFLICT} exception with details of the newer generation that is registered. */
     public RegistryException(String message, NewerGeneration newerGeneration) {
         super(message, null);
         this.kind = Kind.CONFLICT;
         this.newerGeneration = newerGeneration;
     }
 
-    /** The kind of failure. */
+    /** Returns the kind of the failure. */
     public Kind kind() {
         return kind;
     }
 
-    /** The generation that is registered; empty unless this is a {@link Kind#CONFLICT} and the registry reports it. */
+    /**
+     * Returns details of the newer generation that caused a {@link Kind#CONFLICT}. The result is empty for other kinds
+     * of failure, and if the registry reports no details.
+     */
     public Optional<NewerGeneration> newerGeneration() {
         return Optional.ofNullable(newerGeneration);
     }

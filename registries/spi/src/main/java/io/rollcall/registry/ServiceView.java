@@ -9,22 +9,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a service as a registry reported it. Immutable. Create it with {@link #builder}, which stays compatible
- * with later versions; the constructor does not.
+ * The state of a service as reported by a registry. This class is immutable. Create instances with {@link #builder},
+ * because the constructor may change in later versions.
  *
- * @param service the name of the service
- * @param incarnation identifies the registry's data: revisions of different incarnations are not comparable. Null if
- *     the registry's revisions never restart
- * @param revision increases with each change of the service within one incarnation
- * @param instances in any status
- * @param departures how instances left recently, by id; all others left for an unknown reason. Empty for registries
- *     that do not report it
- * @param suspects the ids of instances that are listed although their leases are overdue, because too many leases are
- *     overdue at once or because the registry removes instances later. If a suspect is listed as DOWN, this is the only
- *     reason, and it was UP before
- * @param validator lets the backend make a conditional request, such as an ETag; null for none
- * @param refused entries that are not valid instances, and therefore not in {@code instances}; only the first ones if
- *     there are many
+ * @param service the service name
+ * @param incarnation an identifier that changes when the registry loses or replaces its data, or null if the registry
+ *     never resets its revisions. Revisions from different incarnations cannot be compared
+ * @param revision a number that increases with each change of the service within one incarnation
+ * @param instances all instances of the service, regardless of their status
+ * @param departures the reasons why instances left recently, by instance id. The map may be incomplete, and is empty if
+ *     the registry reports no reasons
+ * @param suspects the ids of instances that are still listed although their leases are overdue. A registry keeps such
+ *     instances if too many leases are overdue at the same time, or if it removes instances with a delay. A suspect
+ *     that is listed as DOWN was UP before its lease became overdue
+ * @param validator a value for conditional requests, such as an ETag, or null
+ * @param refused the invalid entries that were dropped from {@code instances}. The list is truncated if there are many
+ *     invalid entries
  * @since 0.1
  */
 public record ServiceView(
@@ -44,12 +44,15 @@ public record ServiceView(
         refused = List.copyOf(refused);
     }
 
-    /** A builder for a view of {@code service}. By default, the revision is 0 and there is nothing else. */
+    /**
+     * Returns a builder for a view of {@code service}. The revision defaults to 0, and all other values default to
+     * empty or null.
+     */
     public static Builder builder(String service) {
         return new Builder(service);
     }
 
-    /** A builder with all values of this view. */
+    /** Returns a builder that is initialized with the values of this view. */
     public Builder toBuilder() {
         return new Builder(service)
                 .incarnation(incarnation)
@@ -61,12 +64,18 @@ public record ServiceView(
                 .refused(refused);
     }
 
-    /** Whether this view may replace {@code other}: it is newer, or belongs to another incarnation. */
+    /**
+     * Returns whether this view may replace {@code other}. The result is true if this view has a higher revision or a
+     * different incarnation.
+     */
     public boolean supersedes(ServiceView other) {
         return !Objects.equals(incarnation, other.incarnation) || revision > other.revision;
     }
 
-    /** Whether this view differs from {@code before} in more than its revision. */
+    /**
+     * Returns whether this view has a different incarnation, different instances, different suspects or different
+     * invalid entries than {@code before}. Returns true if {@code before} is null.
+     */
     public boolean isNewsAfter(@Nullable ServiceView before) {
         return before == null
                 || !Objects.equals(incarnation, before.incarnation)
@@ -76,7 +85,7 @@ public record ServiceView(
     }
 
     /**
-     * Builds a view. Not threadsafe.
+     * A builder for {@link ServiceView}. This class is not thread-safe.
      *
      * @since 0.1
      */
@@ -136,7 +145,7 @@ public record ServiceView(
             return this;
         }
 
-        /** The view. */
+        /** Builds the view. */
         public ServiceView build() {
             return new ServiceView(service, incarnation, revision, instances, departures, suspects, validator, refused);
         }

@@ -1,15 +1,15 @@
 package io.rollcall.registry;
 
 /**
- * A running watch of a {@link RegistryBackend}. Threadsafe.
+ * A handle to a running watch of a {@link RegistryBackend}. Implementations must be thread-safe.
  *
  * @since 0.1
  */
 public interface Watch extends AutoCloseable {
 
     /**
-     * Ends the watch. After this method has returned, the listener is not called again; a call in progress may still
-     * finish.
+     * Stops the watch. No new listener call starts after this method returns, but a call in progress may still
+     * complete.
      */
     @Override
     void close();

@@ -3,64 +3,72 @@ package io.rollcall.registry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the changes that a registry pushes. Backends call it from one thread at a time; it does not block.
+ * A listener for the changes that a registry watch reports. Backends must not call a listener concurrently. The
+ * listener methods do not block.
  *
  * @since 0.1
  */
 public interface WatchListener {
 
-    /** The current state of a service. It may be unchanged, and it may arrive late. */
+    /**
+     * Reports the current state of a service. The view may be identical to the previous view, and may arrive out of
+     * order.
+     */
     void changed(ServiceView view);
 
     /**
-     * What this watch reported last about {@code service} is still current, by a response of the registry. The SDK
-     * fetches a service that was neither changed nor confirmed for {@code discoveryTtl}, by default a minute. The
-     * default ignores it.
+     * Reports that the registry has confirmed the last view of {@code service}. If a service is neither changed nor
+     * confirmed within {@code discoveryTtl} (one minute by default), the SDK fetches the service. The default
+     * implementation does nothing.
      */
     default void confirmed(String service) {}
 
     /**
-     * The watch is connected. Call it when the connection is established, and whenever it shows activity: without, the
-     * SDK replaces the watch after 35 s.
+     * Reports that the watch is connected. Call this method when the connection is established, and whenever data
+     * arrives. The SDK replaces a watch that shows no activity for 35 seconds.
      */
     void alive();
 
     /**
-     * The watch received invalid data about one service, or the registry refuses to report on it. The watch continues,
-     * for this service and the others; the SDK fetches the service in the meantime. May be called repeatedly. The
-     * default ignores it.
+     * Reports that the watch received invalid data for one service, or that the registry rejected the watch of that
+     * service. The watch continues for all services, and the SDK fetches the affected service in the meantime. A
+     * backend may call this method repeatedly. The default implementation does nothing.
      *
-     * @param service the service; empty if it is unknown
-     * @param cause the problem; if its kind is not {@linkplain RegistryException.Kind#isTransient() transient}, the SDK
-     *     does not fetch the service, because the registry would refuse that as well
+     * @param service the service name, or an empty string if the service is unknown
+     * @param cause the failure. If the failure is not {@linkplain RegistryException.Kind#isTransient() transient}, the
+     *     SDK does not fetch the service, because the registry would also reject the fetch
      */
     default void serviceFailed(String service, RegistryException cause) {}
 
     /**
-     * The watch continues, but the registry's name resolves to another address: a new watch should be opened before
-     * this one is closed, so that no change is missed. May be called repeatedly. The default ignores it.
+     * Reports that the registry's host name now resolves to a different address. The watch continues. The listener
+     * should open a new watch before it closes this watch, so that no change is missed. A backend may call this method
+     * repeatedly. The default implementation does nothing.
      */
     default void moved() {}
 
     /**
-     * Returns whether the application has a listener for {@code service}, or has used it in the last 30 s. A backend
-     * that cannot watch all services should prefer these. Default: true.
+     * Returns whether the application has a listener for {@code service}, or has used the service in the last 30
+     * seconds. A backend that cannot watch all services should prefer the services in use. The default implementation
+     * returns true.
      */
     default boolean isInUse(String service) {
         return true;
     }
 
     /**
-     * Reports that the watch has stopped reporting on a service that is not {@linkplain #isInUse in use}. The SDK then
-     * fetches the service once per {@code discoveryTtl}, and before its next use. The backend must resume within a few
-     * seconds when the service is in use again. Repeat the call while the service stays paused. The default ignores it.
+     * Reports that the watch has stopped reporting changes of a service that is not {@linkplain #isInUse in use}. The
+     * SDK then fetches the service once per {@code discoveryTtl}, and before the next use of the service. Repeat this
+     * call while the service stays paused. When the service is in use again, the backend must resume watching within a
+     * few seconds. The default implementation does nothing.
      */
     default void paused(String service) {}
 
     /**
-     * The watch has ended and will not restart by itself. Called once, and not after {@link Watch#close()}.
+     * Reports that the watch has ended and will not restart by itself. A backend calls this method at most once, and
+     * never after {@link Watch#close()}.
      *
-     * @param cause the failure, or null if the registry ended the watch normally
+     * @param cause the failure, or null if the registry closed the watch normally
      */
     void ended(@Nullable RegistryException cause);
 }

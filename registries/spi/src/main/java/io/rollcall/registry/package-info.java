@@ -1,6 +1,7 @@
 /**
- * The SPI for registries. A new kind of registry implements {@link io.rollcall.registry.RegistryBackend} and
- * {@link io.rollcall.registry.RegistryBackendProvider}.
+ * The service provider interface (SPI) for registries. To support a new kind of registry, implement {@link
+ * io.rollcall.registry.RegistryBackend} and {@link io.rollcall.registry.RegistryBackendProvider}. Start with {@code
+ * RegistryBackend}, which includes an example.
  */
 @NullMarked
 package io.rollcall.registry;

@@ -6,12 +6,12 @@ import java.util.List;
 import org.apache.zookeeper.client.ZKClientConfig;
 
 /**
- * The configuration of ZooKeeper's client. The client reads the system properties for TLS by classes that need Netty,
- * whether TLS is used or not. Here they are read only if {@code zookeeper.client.secure} is true, so that other users
- * do not need Netty.
+ * The configuration of the ZooKeeper client. By default, the client reads its TLS properties through classes that
+ * require Netty, even if TLS is disabled. This class reads those properties only if {@code zookeeper.client.secure} is
+ * true, so Netty is needed only for TLS.
  */
 final class ClientConfig extends ZKClientConfig {
-    /** What the client reads from system properties beside TLS: its login to servers with SASL. */
+    /** The system properties that the client reads for SASL authentication. */
     private static final List<String> OTHERS = List.of(
             KINIT_COMMAND,
             JGSS_NATIVE,
@@ -21,14 +21,18 @@ final class ClientConfig extends ZKClientConfig {
             ENABLE_CLIENT_SASL_KEY,
             ZOOKEEPER_SERVER_REALM);
 
-    /** @param requestTimeout bounds what the client itself waits for: that a session is closed */
+    /**
+     * Creates the configuration.
+     *
+     * @param requestTimeout the timeout for the client's only blocking operation, which is closing a session
+     */
     ClientConfig(Duration requestTimeout) {
         setProperty(ZOOKEEPER_REQUEST_TIMEOUT, Long.toString(requestTimeout.toMillis()));
-        // The default is the size of the largest entry, but lists of names may be longer.
+        // The default buffer fits the largest node, but a list of child names can be larger.
         setProperty(JUTE_MAXBUFFER, Integer.toString(Untrusted.MAX_BODY));
     }
 
-    /** Called by the constructor of the super class. */
+    /** Reads the system properties. The superclass constructor calls this method. */
     @Override
     protected void handleBackwardCompatibility() {
         if (Boolean.getBoolean(SECURE_CLIENT)) {

@@ -4,29 +4,29 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The incarnation of the registry's data. When the data is replaced, the node above all services is created anew.
+ * Tracks the incarnation of the data in ZooKeeper. If the data is replaced, the root node of the services is recreated.
  *
- * <p>The next incarnation begins when that node is missing: what registers then creates the node, and belongs to the
- * same incarnation. So callers keep the instances that ZooKeeper has yet to learn of.
+ * <p>A new incarnation starts as soon as the root node is missing. The next registration recreates the node within that
+ * same incarnation. Callers therefore keep the instances that have not registered again yet.
  *
- * <p>Answers may be evaluated in another order than they were asked for. One that is out of date brings no former
- * incarnation back: callers would take all later views for older ones.
+ * <p>Responses may be processed out of order. A stale response never restores an earlier incarnation, because callers
+ * would then discard all later views as outdated.
  *
- * <p><b>Concurrency.</b> Threadsafe: everything is guarded by this object's monitor.
+ * <p><b>Concurrency.</b> This class is thread-safe. All state is guarded by this object's monitor.
  */
 final class CurrentIncarnation {
     private static final String MISSING = "";
 
     private long newest = Long.MIN_VALUE;
     private String id = "";
-    /** Which node it is; null before the first answer. */
+    /** The identity of the root node, or null before the first response. */
     private @Nullable String root;
 
     /**
-     * The incarnation as of the newest answer, which may be this one.
+     * Records a response, and returns the incarnation according to the newest response so far.
      *
-     * @param revision from before it was asked for
-     * @param answer the state of the node above all services, empty if it does not exist
+     * @param revision the revision from before the request was sent
+     * @param answer the state of the root node, which is empty if the node does not exist
      */
     synchronized String after(long revision, Stat answer) {
         if (revision > newest) {

@@ -16,8 +16,8 @@ import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * Reads the entries of services: many with one request, but not so many that large ones fill the memory. The limit on a
- * request's time applies to each. Threadsafe.
+ * Reads the entries of services. Reads are batched, and the batch size is limited so that large entries cannot exhaust
+ * the memory. The request timeout applies to each batch. This class is thread-safe.
  */
 final class Lists {
     private final Sessions sessions;
@@ -25,14 +25,18 @@ final class Lists {
     private final ClockRevisions revisions;
     private final CurrentIncarnation incarnation = new CurrentIncarnation();
 
-    /** @param root the node above all services */
+    /**
+     * Creates a reader.
+     *
+     * @param root the path of the parent node of all services
+     */
     Lists(Sessions sessions, String root, ClockRevisions revisions) {
         this.sessions = sessions;
         this.root = root;
         this.revisions = revisions;
     }
 
-    /** Lists a service anew, with all that was written before. Returns its view. */
+    /** Reads all entries of a service, including all earlier writes, and returns the view. */
     ServiceView list(String operation, Session session, ServiceEntries service) {
         long revision = revisions.next();
         session.sync(root);
@@ -42,7 +46,7 @@ final class Lists {
         return service.replace(now, revision, nodes(operation, session, service, sessions.await(operation, ids)));
     }
 
-    /** Reads nodes of a service that have changed. Returns its view. */
+    /** Reads the changed nodes of a service, and returns the view. */
     ServiceView update(String operation, Session session, ServiceEntries service, Collection<String> ids) {
         long revision = revisions.next();
         return service.apply(revision, nodes(operation, session, service, ids));
@@ -64,10 +68,10 @@ final class Lists {
     }
 
     /**
-     * Reads services again that are listed: nearly always with one request for all of them. One that may not be read
-     * any more is no longer listed.
+     * Rereads services that were listed before, usually with a single request. A service that is no longer readable is
+     * marked as not listed.
      *
-     * @return a view of each of the others
+     * @return the views of the services that are still readable
      */
     Map<ServiceEntries, ServiceView> listAgain(String operation, Session session, Collection<ServiceEntries> services) {
         long revision = revisions.next();

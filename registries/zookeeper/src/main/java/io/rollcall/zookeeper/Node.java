@@ -6,13 +6,13 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node of an instance as it was read.
+ * A snapshot of an instance's node.
  *
- * @param id its name
- * @param data empty if it has none, or is not there to be read
- * @param version rises with each change of it; negative if it is missing or hidden
- * @param owner the session that it ends with
- * @param zxid the transaction that wrote it last; negative if it is missing or hidden
+ * @param id the node name
+ * @param data the node data, which is empty if the node has no data or could not be read
+ * @param version the data version, which is negative if the node is missing or hidden
+ * @param owner the id of the session that owns the ephemeral node
+ * @param zxid the id of the last transaction that modified the node, which is negative if the node is missing or hidden
  */
 record Node(String id, byte[] data, int version, long owner, long zxid) {
     private static final byte[] NO_DATA = new byte[0];
@@ -24,7 +24,7 @@ record Node(String id, byte[] data, int version, long owner, long zxid) {
                 id, data == null ? NO_DATA : data, stat.getVersion(), stat.getEphemeralOwner(), stat.getMzxid());
     }
 
-    /** The result of reading it. It may be missing, or hidden by its own ACL. */
+    /** Returns the node for a read result. The node may be missing, or hidden by its ACL. */
     static Node of(String id, OpResult read) {
         return read instanceof OpResult.GetDataResult found
                 ? of(id, found.getData(), found.getStat())
@@ -35,7 +35,7 @@ record Node(String id, byte[] data, int version, long owner, long zxid) {
         return new Node(id, NO_DATA, MISSING, 0, MISSING);
     }
 
-    /** One that this user may not read. */
+    /** Returns a placeholder for a node that this user has no permission to read. */
     static Node hidden(String id) {
         return new Node(id, NO_DATA, HIDDEN, 0, HIDDEN);
     }

@@ -7,14 +7,17 @@ import java.util.function.Function;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 
-/** Reads of nodes, in as few requests as ZooKeeper permits. Not threadsafe. */
+/** Batches node reads into as few requests as ZooKeeper permits. This class is not thread-safe. */
 final class Reads {
-    /** A server accepts requests of up to 1 MB. A response is as long only if nodes have grown since they were read. */
+    /**
+     * The batch size limit. A server accepts requests of up to 1 MB. The response exceeds this limit only if nodes have
+     * grown since the last read.
+     */
     private static final int MOST_BYTES = 1 << 19;
 
     /**
-     * The size of a node that was not read before: so many fit into the longest response, even if each is as long as
-     * servers allow.
+     * The assumed size of a node that has not been read yet. With this estimate, a batch fits into the response limit
+     * even if every node has the maximum size.
      */
     static final int UNKNOWN = MOST_BYTES / (Untrusted.MAX_BODY >> 20);
 
@@ -23,12 +26,20 @@ final class Reads {
     private final List<OpResult> results = new ArrayList<>();
     private int bytes;
 
-    /** @param request reads several nodes, and returns their results in the same order */
+    /**
+     * Creates an empty batch.
+     *
+     * @param request a function that executes several reads and returns the results in the same order
+     */
     Reads(Function<List<Op>, List<OpResult>> request) {
         this.request = request;
     }
 
-    /** @param size of the node's data, in bytes, or {@link #UNKNOWN} */
+    /**
+     * Adds a read, first sending the current batch if the batch is full.
+     *
+     * @param size the expected size of the node data in bytes, or {@link #UNKNOWN}
+     */
     void add(Op read, int size) {
         int more = read.getPath().length() + size;
         if (bytes + more > MOST_BYTES) {
@@ -38,7 +49,7 @@ final class Reads {
         bytes += more;
     }
 
-    /** The results of all reads, in their order. */
+    /** Sends any pending reads, and returns all results in the order of the reads. */
     List<OpResult> results() {
         send();
         return results;

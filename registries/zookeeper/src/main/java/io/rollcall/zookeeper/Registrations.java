@@ -18,24 +18,27 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.data.ACL;
 
 /**
- * Registers, renews and removes instances. Each is an ephemeral node: ZooKeeper removes it when its session ends. A
- * node is changed only if nobody else has changed it since it was read, so an older generation can neither replace nor
- * remove a newer one.
+ * Registers, renews and deregisters instances in ZooKeeper. Each instance is an ephemeral node, which ZooKeeper deletes
+ * when the session ends. Writes check the node version, so an older generation can never replace or remove a newer
+ * generation.
  *
- * <p>Nothing is remembered here. So nothing that was removed comes back with a connection, and a node that a former
- * session still owns moves to the present one with its next heartbeat.
+ * <p>This class keeps no state, so a reconnect never restores a deleted node. If a node still belongs to an earlier
+ * session, the next heartbeat moves the node to the current session.
  *
- * <p>Immutable.
+ * <p>This class is immutable.
  */
 final class Registrations {
     private static final int MAX_ATTEMPTS = 5;
     private static final int HEARTBEATS_PER_TTL = 3;
-    /** A node that replaces one with a higher version begins at 0, which is another version as well. */
+    /**
+     * The highest initial version of a recreated node. Above this limit, the new node starts at 0, which also differs
+     * from the old version.
+     */
     private static final int MAX_FIRST_VERSION = 16;
 
     private static final byte[] NO_DATA = new byte[0];
 
-    /** With credentials, only their owner may change the node, and everyone may read it. */
+    /** The ACL that is used with credentials. Only the creator may modify the node, and everyone may read it. */
     private static final List<ACL> PROTECTED = Stream.concat(
                     ZooDefs.Ids.CREATOR_ALL_ACL.stream(), ZooDefs.Ids.READ_ACL_UNSAFE.stream())
             .toList();
@@ -61,8 +64,9 @@ final class Registrations {
     }
 
     /**
-     * Dubbo's callers fail for a whole application if a payload in it is not their own. Dubbo names nodes
-     * {@code host:port}, and this SDK none with a colon.
+     * Fails if Dubbo has registered an application with the same name. Dubbo clients fail for an entire application if
+     * one entry has a foreign payload. Dubbo names its nodes {@code host:port}, whereas Rollcall's node names contain
+     * no colon.
      */
     private void refuseBesideDubbo(String operation, String parent) {
         String foreign = read(operation, Op.getChildren(parent)) instanceof OpResult.GetChildrenResult listed
@@ -80,7 +84,7 @@ final class Registrations {
         }
     }
 
-    /** The result is an error if the node is missing, or may not be read. */
+    /** Executes one read. The result is an error result if the node is missing or unreadable. */
     private OpResult read(String operation, Op one) {
         return sessions.await(operation, sessions.current(operation).read(List.of(one)))
                 .get(0);
@@ -91,7 +95,7 @@ final class Registrations {
         byte[] data = ZookeeperEntry.write(instance, url.isForCurator());
         change(operation, instance, (session, node, generation) -> {
             if (generation < instance.generation()) {
-                throw sessions.failures().failed(Kind.NOT_FOUND, operation, "it is not registered");
+                throw sessions.failures().failed(Kind.NOT_FOUND, operation, "the instance is not registered");
             }
             boolean isCurrent = node.owner() == session.id() && Arrays.equals(node.data(), data);
             return isCurrent ? List.of() : written(session, node, instance, data);
@@ -106,13 +110,19 @@ final class Registrations {
                         node.isMissing() ? List.of() : List.of(Op.delete(path(instance), node.version())));
     }
 
-    /** What to do with the instance's node; nothing to leave it as it is. */
+    /** A change to the node of an instance. */
     private interface Change {
-        /** @param generation of the node's instance; the least number if the node is missing, or of another tool */
+        /**
+         * Returns the operations to apply, or an empty list to leave the node unchanged.
+         *
+         * @param generation the generation in the node, or {@link Long#MIN_VALUE} for a missing or third-party node
+         */
         List<Op> of(Session session, Node node, long generation);
     }
 
-    /** Applies {@code change} to the node as it is now, and returns the session in which that was done. */
+    /**
+     * Reads the node and applies {@code change}, retrying on conflicts. Returns the session that applied the change.
+     */
     private Session change(String operation, ServiceInstance instance, Change change) {
         String parent = url.root() + "/" + instance.service();
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
@@ -132,10 +142,13 @@ final class Registrations {
             }
         }
         throw sessions.failures()
-                .failed(Kind.UNAVAILABLE, operation, "others keep changing its node", "Give each instance its own id.");
+                .failed(Kind.UNAVAILABLE, operation, "other processes keep changing the node", "Give each instance its own id.");
     }
 
-    /** Makes a node for others below it, and those above it. ZooKeeper removes it after the last one below. */
+    /**
+     * Creates a container node and any missing ancestors. ZooKeeper deletes a container after its last child is
+     * deleted.
+     */
     private void create(String operation, Session session, String path) {
         List<Op> container = List.of(Op.create(path, NO_DATA, acl, CreateMode.CONTAINER));
         if (sessions.await(operation, session.write(container)) == Code.NONODE) {
@@ -154,7 +167,8 @@ final class Registrations {
             operations.add(Op.delete(path, node.version()));
         }
         operations.add(Op.create(path, data, acl, CreateMode.EPHEMERAL));
-        // Versions begin anew with the node. It begins above the old one, so that who has read that changes nothing.
+        // A recreated node starts at version 0. Raise the version above the old version, so that writes based on the
+        // old node fail.
         int first = node.version() < MAX_FIRST_VERSION ? node.version() + 1 : 0;
         for (int version = 0; version < first; version++) {
             operations.add(Op.setData(path, data, version));

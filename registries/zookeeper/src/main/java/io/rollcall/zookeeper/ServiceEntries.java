@@ -11,14 +11,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of one service, and the views of them. An entry is parsed once, however often others of its service
- * change. Not threadsafe.
+ * The cached entries of one service, and the view built from them. An entry is parsed again only if its own node
+ * changes. This class is not thread-safe.
  */
 final class ServiceEntries {
     private final String service;
     private final RefusedEntries refusedEntries;
     private final InferredDepartures departures;
-    /** By the names of their nodes. */
+    /** The entries by node name. */
     private final Map<String, Entry> entries = new TreeMap<>();
 
     private String incarnation = "";
@@ -27,15 +27,19 @@ final class ServiceEntries {
     private @Nullable ServiceView view;
 
     /**
-     * One entry.
+     * A cached entry.
      *
-     * @param bytes how many its node has
-     * @param zxid the transaction that wrote its node last
-     * @param instance throws the reason if the entry is invalid
+     * @param bytes the size of the node data
+     * @param zxid the id of the last transaction that modified the node
+     * @param instance a supplier that returns the instance, or throws the parse error if the entry is invalid
      */
     record Entry(int bytes, long zxid, Supplier<ServiceInstance> instance) {}
 
-    /** @param known the last view of the service, or null */
+    /**
+     * Creates an empty cache.
+     *
+     * @param known the last view of the service, or null
+     */
     ServiceEntries(
             String service, RefusedEntries refusedEntries, InferredDepartures departures, @Nullable ServiceView known) {
         this.service = service;
@@ -52,22 +56,22 @@ final class ServiceEntries {
         return entries;
     }
 
-    /** Whether the latest view says something else than the one before. */
+    /** Returns whether the latest view differs from the previous view. */
     boolean isNews() {
         return news;
     }
 
-    /** Whether all entries are known, so that changes can be applied. */
+    /** Returns whether all entries are known, so that incremental changes can be applied. */
     boolean isListed() {
         return listed;
     }
 
-    /** The service may not be read: what is known of it is out of date. */
+    /** Marks the entries as stale because read access was denied. */
     void refused() {
         listed = false;
     }
 
-    /** Replaces all entries. Returns the new view. */
+    /** Replaces all entries and returns the new view. */
     ServiceView replace(String incarnation, long revision, List<Node> all) {
         this.incarnation = incarnation;
         listed = true;
@@ -75,7 +79,7 @@ final class ServiceEntries {
         return apply(revision, all);
     }
 
-    /** Applies nodes that were made, changed or removed. Returns the new view. */
+    /** Applies created, changed and deleted nodes, and returns the new view. */
     ServiceView apply(long revision, List<Node> nodes) {
         for (Node node : nodes) {
             Entry known = entries.get(node.id());
@@ -94,7 +98,7 @@ final class ServiceEntries {
     private Supplier<ServiceInstance> instance(Node node) {
         try {
             if (node.isHidden()) {
-                throw new IllegalArgumentException("acl: it may not be read (expected: the right to read it)");
+                throw new IllegalArgumentException("acl: read access denied (expected: permission to read the node)");
             }
             ServiceInstance instance = ZookeeperEntry.read(service, node.id(), node.data());
             return () -> instance;

@@ -17,15 +17,17 @@ import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 
 /**
- * One watch: follows the nodes of all services in the backend's session, lists them, and then reads those that change.
+ * A watch that subscribes to the nodes of its services, lists the nodes, and then reads each node that changes.
  *
- * <p>Sometimes it lists all again, in case ZooKeeper did not tell of a change: that an entry may be read from now on is
- * none to it.
+ * <p>The watch periodically lists all nodes again, because ZooKeeper does not report every change. For example,
+ * ZooKeeper sends no event when an ACL change makes a node readable.
  *
- * <p>The watch ends with its connection, even if the session goes on: ZooKeeper does not tell what changed in between,
- * and a new watch begins with complete lists. A service that may not be read affects that service only.
+ * <p>The watch ends when the connection is lost, even if the session survives, because ZooKeeper does not replay missed
+ * events. A new watch starts with complete lists. If read access to one service is denied, only that service is
+ * affected.
  *
- * <p><b>Concurrency.</b> It runs on one thread of its own. ZooKeeper's thread only notes what has changed.
+ * <p><b>Concurrency.</b> The watch runs on a dedicated thread. ZooKeeper's event thread only records which nodes have
+ * changed.
  */
 final class ServiceWatch implements StreamWatches.Stream, Watcher {
     private static final String OPERATION = "watching";
@@ -41,11 +43,12 @@ final class ServiceWatch implements StreamWatches.Stream, Watcher {
     private final ZookeeperChanges changes = new ZookeeperChanges();
 
     /**
-     * A watch that does not run yet.
+     * Creates a watch without starting it.
      *
-     * @param root the node above all services
-     * @param services those to watch, by name
-     * @param silence after which it looks whether ZooKeeper still answers; after three of them it lists all again
+     * @param root the path of the parent node of all services
+     * @param services the services to watch, by name
+     * @param silence the idle time after which the watch checks the connection. All nodes are listed again after two to
+     *     three such periods
      */
     ServiceWatch(
             Sessions sessions,
@@ -93,7 +96,9 @@ final class ServiceWatch implements StreamWatches.Stream, Watcher {
         }
     }
 
-    /** By up to a fifth, so that callers that came back together do not ask together. */
+    /**
+     * Subtracts a jitter of up to 20%, so that clients that reconnected together do not send requests at the same time.
+     */
     private Duration shortened(Duration longest) {
         return Duration.ofNanos((long) (longest.toNanos() * (1 - randomness.unit() / 5)));
     }
@@ -121,7 +126,7 @@ final class ServiceWatch implements StreamWatches.Stream, Watcher {
             throw sessions.failures().failed(Kind.UNAVAILABLE, OPERATION, "the connection was lost");
         }
         if (batch.isEmpty() && session.timeout().compareTo(silence.multipliedBy(2)) > 0) {
-            // A client notices a dead connection itself, but only within the session's timeout. Any answer will do.
+            // The client may need the full session timeout to detect a dead connection. Any request detects it sooner.
             sessions.await(OPERATION, session.watched(root));
         }
         services.forEach((name, service) -> {
@@ -134,7 +139,10 @@ final class ServiceWatch implements StreamWatches.Stream, Watcher {
         });
     }
 
-    /** A refusal concerns one service, which is asked for again after a silence. Any other failure ends the watch. */
+    /**
+     * Reads and publishes one service. If the read is rejected, the service is retried after the next idle period. Any
+     * other failure ends the watch.
+     */
     private void publish(ServiceEntries service, Supplier<ServiceView> reading) {
         try {
             publish(service, reading.get());

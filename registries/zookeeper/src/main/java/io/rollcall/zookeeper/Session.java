@@ -25,24 +25,27 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One session: a connection that moves between the servers, and ends when it has been away for longer than the TTL.
- * Requests are answered in their order. What does not exist is an answer, too; anything else that fails is a
- * {@link KeeperException} of the future.
+ * A ZooKeeper session. The session fails over between servers, and expires if it is disconnected for longer than the
+ * TTL. Requests complete in order. A missing node is a normal result, and any other error fails the future with a
+ * {@link KeeperException}.
  *
- * <p><b>Concurrency.</b> Threadsafe. Futures complete, and listeners are called, on the client's thread, which must not
- * be blocked.
+ * <p><b>Concurrency.</b> This class is thread-safe. Futures complete and listeners run on the client's event thread,
+ * which must not be blocked.
  */
 final class Session implements Watcher, AutoCloseable {
-    /** What comes of a conditional write. After any but OK it is decided anew. */
+    /**
+     * The expected results of a conditional write. After any result except OK, the caller reads the node again and
+     * retries.
+     */
     private static final Set<Code> OUTCOMES = EnumSet.of(Code.OK, Code.BADVERSION, Code.NONODE, Code.NODEEXISTS);
 
     private final Set<Watcher> listeners = new CopyOnWriteArraySet<>();
     private final TimeSource clock;
     private final ZooKeeper client;
-    /** Since when it has been without a connection; null while it has one, and before the first. */
+    /** The time of the disconnect in nanoseconds. The value is null while connected and before the first connection. */
     private volatile @Nullable Long awaySince;
 
-    /** Begins to connect. */
+    /** Creates a session and starts connecting in the background. */
     Session(ZookeeperUrl url, BackendContext context) throws IOException {
         this.clock = context.clock();
         int timeout = Math.toIntExact(url.ttl().toMillis());
@@ -53,19 +56,20 @@ final class Session implements Watcher, AutoCloseable {
         }
     }
 
-    /** Its number, once a request has been answered. */
+    /** Returns the session id, which is valid after the first response. */
     long id() {
         return client.getSessionId();
     }
 
-    /** For how long it outlives its connection, as the server decided, once a request has been answered. */
+    /** Returns the session timeout that the server granted, which is valid after the first response. */
     Duration timeout() {
         return Duration.ofMillis(client.getSessionTimeout());
     }
 
     /**
-     * Whether it has expired, was refused, or was closed. Servers that have lost their data never say so: they refuse a
-     * client that has seen newer ones, and the client keeps trying.
+     * Returns whether the session has expired, was rejected or was closed. Expiry is also checked locally, because
+     * servers that lost their data never report it. Such servers reject a client that has seen newer data, and the
+     * client retries indefinitely.
      */
     boolean isOver() {
         Long since = awaySince;
@@ -73,12 +77,12 @@ final class Session implements Watcher, AutoCloseable {
                 || (since != null && clock.nanoTime() - since > timeout().toNanos());
     }
 
-    /** Makes the answers to later requests at least as new as this one: a server may lag behind. */
+    /** Makes a lagging server catch up with the leader before it handles later requests. */
     void sync(String path) {
         client.sync(path, (code, synced, context) -> {}, null);
     }
 
-    /** The node's data, or a missing node. */
+    /** Reads a node. The result is a placeholder if the node does not exist. */
     CompletableFuture<Node> read(String parent, String id) {
         CompletableFuture<Node> answer = new CompletableFuture<>();
         client.getData(
@@ -90,7 +94,7 @@ final class Session implements Watcher, AutoCloseable {
         return answer;
     }
 
-    /** The results of {@code reads}, in their order, with one request. Each may fail by itself. */
+    /** Executes {@code reads} in one request, and returns the results in order. Each read can fail independently. */
     CompletableFuture<List<OpResult>> read(List<Op> reads) {
         CompletableFuture<List<OpResult>> answer = new CompletableFuture<>();
         client.multi(
@@ -106,7 +110,7 @@ final class Session implements Watcher, AutoCloseable {
         return answer;
     }
 
-    /** The names of the nodes below {@code path}; none if it does not exist. */
+    /** Returns the names of the children of {@code path}, or an empty list if the path does not exist. */
     CompletableFuture<List<String>> children(String path) {
         CompletableFuture<List<String>> answer = new CompletableFuture<>();
         client.getChildren(
@@ -114,14 +118,17 @@ final class Session implements Watcher, AutoCloseable {
         return answer;
     }
 
-    /** The state of {@code path} itself, empty if it does not exist. Listeners are told when it is made or removed. */
+    /**
+     * Returns the state of {@code path}, which is empty if the path does not exist. Also notifies the listeners when
+     * the node is created or deleted.
+     */
     CompletableFuture<Stat> watched(String path) {
         CompletableFuture<Stat> answer = new CompletableFuture<>();
         client.exists(path, true, (code, looked, context, stat) -> complete(answer, code, () -> stat, Stat::new), null);
         return answer;
     }
 
-    /** Applies all of {@code operations} or none, and returns which: the reason why, if a condition did not hold. */
+    /** Applies {@code operations} atomically. Returns OK, or the code of the precondition that failed. */
     CompletableFuture<Code> write(List<Op> operations) {
         CompletableFuture<Code> answer = new CompletableFuture<>();
         client.multi(
@@ -153,7 +160,7 @@ final class Session implements Watcher, AutoCloseable {
         return KeeperException.create(code == null ? Code.SYSTEMERROR : code);
     }
 
-    /** Tells {@code listener} of changes of the connection, and of nodes that are followed. */
+    /** Adds a listener for connection state changes and for changes of watched nodes. */
     void listen(Watcher listener) {
         listeners.add(listener);
     }
@@ -162,7 +169,7 @@ final class Session implements Watcher, AutoCloseable {
         listeners.remove(listener);
     }
 
-    /** Follows the nodes below {@code path} for as long as the session lasts. */
+    /** Watches all nodes below {@code path} until the session ends. */
     CompletableFuture<Void> follow(String path) {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         client.addWatch(
@@ -191,7 +198,7 @@ final class Session implements Watcher, AutoCloseable {
         listeners.forEach(listener -> listener.process(event));
     }
 
-    /** Ends it, and with it the nodes that it owns. */
+    /** Closes the session, which deletes its ephemeral nodes. */
     @Override
     public void close() {
         try {

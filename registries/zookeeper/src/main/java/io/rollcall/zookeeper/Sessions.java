@@ -16,15 +16,15 @@ import org.apache.zookeeper.KeeperException.Code;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session of a backend: the first call opens it, and the next one after its end opens another. Nothing is carried
- * over: instances in the old session must be registered again.
+ * Manages the ZooKeeper session of a backend. The first request opens a session, and the first request after an expiry
+ * opens a new session. Instances of the old session must then be registered again.
  *
- * <p><b>Concurrency.</b> Threadsafe. The fields that change are guarded by this object's monitor, under which nothing
- * waits for ZooKeeper.
+ * <p><b>Concurrency.</b> This class is thread-safe. Mutable fields are guarded by this object's monitor, and no thread
+ * waits for ZooKeeper while holding the monitor.
  */
 final class Sessions implements AutoCloseable {
     private static final RegistryFailures.Advice ADVICE = new RegistryFailures.Advice(
-            "Check that ZooKeeper runs and can be reached from here, and name all its servers in the registry's URL.",
+            "Check that ZooKeeper is running and reachable, and list all of its servers in the registry's URL.",
             "Check the registry's URL, and that the servers have version 3.6 or newer.",
             "Check the credentials, basic(user, password), and the ACL of the nodes.");
 
@@ -33,7 +33,7 @@ final class Sessions implements AutoCloseable {
     private final RegistryFailures failures;
     private final Answers answers;
     private @Nullable Session session;
-    /** Sessions that were given up, and may still own instances. */
+    /** The replaced sessions, which may still own the nodes of instances. */
     private final Set<Session> former = new HashSet<>();
 
     private boolean closed;
@@ -64,7 +64,10 @@ final class Sessions implements AutoCloseable {
         return known;
     }
 
-    /** Its instances move to the next session with their heartbeats. Closed at once, it would remove them. */
+    /**
+     * Closes a replaced session after one TTL. The delay lets heartbeats move the instances to the new session before
+     * ZooKeeper deletes them.
+     */
     private void closeLater(Session ended) {
         former.add(ended);
         CompletableFuture.delayedExecutor(url.ttl().toMillis(), TimeUnit.MILLISECONDS)
@@ -80,7 +83,7 @@ final class Sessions implements AutoCloseable {
         ended.close();
     }
 
-    /** Waits for an answer, for as long as a request may take. */
+    /** Waits for a response for up to the request timeout. */
     <T> T await(String operation, CompletableFuture<T> answer) {
         return answers.await(operation, answer, cause -> failed(operation, cause));
     }
@@ -90,11 +93,11 @@ final class Sessions implements AutoCloseable {
         return switch (code) {
             case CONNECTIONLOSS -> failures.failed(Kind.UNAVAILABLE, operation, "no connection");
             case SESSIONEXPIRED, SESSIONMOVED ->
-                failures.failed(Kind.UNAVAILABLE, operation, "the session has ended", "Repeat it: that opens another.");
+                failures.failed(Kind.UNAVAILABLE, operation, "the session has ended", "Retry the request, which opens a new session.");
             case NOAUTH, AUTHFAILED, SESSIONCLOSEDREQUIRESASLAUTH ->
-                failures.failed(Kind.UNAUTHORIZED, operation, "ZooKeeper refuses it (" + code + ")");
+                failures.failed(Kind.UNAUTHORIZED, operation, "ZooKeeper rejected the request (" + code + ")");
             case UNIMPLEMENTED, BADARGUMENTS, MARSHALLINGERROR, INVALIDACL, QUOTAEXCEEDED ->
-                failures.failed(Kind.INVALID, operation, "ZooKeeper refuses it (" + code + ")");
+                failures.failed(Kind.INVALID, operation, "ZooKeeper rejected the request (" + code + ")");
             default -> failures.failed(Kind.UNAVAILABLE, operation, "ZooKeeper failed (" + code + ")");
         };
     }

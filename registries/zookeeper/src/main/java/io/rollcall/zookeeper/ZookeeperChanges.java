@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The changes that a watch must read. A node that changes several times before that is read once.
+ * The pending changes of a watch. Several changes to the same node are coalesced into one read.
  *
- * <p><b>Concurrency.</b> Threadsafe: everything is guarded by this object's monitor.
+ * <p><b>Concurrency.</b> This class is thread-safe. All state is guarded by this object's monitor.
  */
 final class ZookeeperChanges {
     private final Map<String, Set<String>> nodes = new HashMap<>();
@@ -18,11 +18,11 @@ final class ZookeeperChanges {
     private boolean over;
 
     /**
-     * ZookeeperChanges since the last look.
+     * The changes since the last call to {@code take}.
      *
-     * @param nodes the names of nodes, by service
-     * @param everything whether all services have to be listed anew, as at first
-     * @param over whether nothing more will come
+     * @param nodes the names of the changed nodes, by service
+     * @param everything whether all services must be listed, which is always true for the first batch
+     * @param over whether the watch has ended
      */
     record Batch(Map<String, Set<String>> nodes, boolean everything, boolean over) {
         boolean isEmpty() {
@@ -45,7 +45,10 @@ final class ZookeeperChanges {
         notifyAll();
     }
 
-    /** Takes all changes, after waiting for the first one. Empty if nothing comes for {@code silence}. */
+    /**
+     * Waits for a change, and then removes and returns all pending changes. Returns an empty batch if nothing changes
+     * within {@code silence}.
+     */
     synchronized Batch take(Duration silence) {
         try {
             if (nodes.isEmpty() && !everything && !over) {

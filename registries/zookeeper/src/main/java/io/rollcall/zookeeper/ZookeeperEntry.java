@@ -15,17 +15,17 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The data of an instance's node: the JSON of Curator's service discovery, which Spring Cloud uses as well.
+ * Reads and writes the data of an instance's node. The format is the JSON of Curator's service discovery, which Spring
+ * Cloud also uses.
  *
  * <pre>{"name":"order-service","id":"o-1","address":"10.0.0.1","port":8080,…,"rollcall":{…}}</pre>
- *
- * {@code rollcall} has all fields of the instance, as in Rollcall's own contract. Curator ignores it. Entries are read
- * as a tree: {@code @class} names a class of whoever wrote them, and is never looked at.
+ * The {@code rollcall} field holds the complete instance in Rollcall's wire format, and Curator ignores that field.
+ * Entries are parsed as a JSON tree, so the class named in {@code @class} is never loaded.
  */
 final class ZookeeperEntry {
     private static final String OWN = "rollcall";
     private static final String SPRINGS_PAYLOAD = "org.springframework.cloud.zookeeper.discovery.ZookeeperInstance";
-    /** Spring Cloud's key for the status, among the metadata. */
+    /** The metadata key in which Spring Cloud stores the status. */
     private static final String STATUS = "instance_status";
 
     private static final String UP = "UP";
@@ -67,10 +67,11 @@ final class ZookeeperEntry {
     }
 
     /**
-     * Reads an entry.
+     * Parses an entry.
      *
-     * @param id the name of its node
-     * @throws IllegalArgumentException if it is not a valid instance; the message begins with the offending field
+     * @param id the node name
+     * @throws IllegalArgumentException if the instance is invalid. The message starts with the name of the invalid
+     *     field
      */
     static ServiceInstance read(String service, String id, byte[] data) {
         JsonNode json;
@@ -84,12 +85,12 @@ final class ZookeeperEntry {
             return foreign(service, id, json);
         }
         if (!own.path("instanceId").stringValue("").equals(id)) {
-            throw new IllegalArgumentException("instanceId: of another instance (expected: that of its node)");
+            throw new IllegalArgumentException("instanceId: differs from the node name (expected: the node name)");
         }
         return InstanceJson.read(service, own);
     }
 
-    /** Whether {@code data} was written by this SDK, and if so the generation of its instance; else the least one. */
+    /** Returns the generation in {@code data}, or {@link Long#MIN_VALUE} for a third-party entry. */
     static long generation(byte[] data) {
         try {
             return Json.object(data).path(OWN).path("generation").longValue(Long.MIN_VALUE);
@@ -98,7 +99,7 @@ final class ZookeeperEntry {
         }
     }
 
-    /** Whether an instance of Dubbo 3 wrote {@code data}: its payload has a class of Dubbo's. */
+    /** Returns whether Dubbo 3 wrote {@code data}, based on the class name of the payload. */
     static boolean isOfDubbo(byte[] data) {
         return new String(data, UTF_8).contains("\"org.apache.dubbo.");
     }

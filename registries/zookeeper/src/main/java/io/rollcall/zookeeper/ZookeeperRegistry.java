@@ -24,10 +24,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An ensemble of ZooKeeper servers as a registry's endpoint.
+ * The backend for a ZooKeeper ensemble.
  *
- * <p><b>Concurrency.</b> Calls wait on the callers' threads. There is one session, to which ZooKeeper's client gives
- * two threads, and each watch has a thread, whatever the number of services.
+ * <p><b>Concurrency.</b> Requests block the calling thread. The backend has one session, for which the ZooKeeper client
+ * starts two threads. Each watch uses one thread, regardless of the number of services.
  */
 final class ZookeeperRegistry implements RegistryBackend {
     private final ZookeeperUrl url;
@@ -40,12 +40,16 @@ final class ZookeeperRegistry implements RegistryBackend {
     private final Registrations registrations;
     private final StreamWatches watches;
 
-    /** @param silence as of {@link ServiceWatch} */
+    /**
+     * Creates the backend.
+     *
+     * @param silence the idle time after which a {@link ServiceWatch} checks the connection
+     */
     ZookeeperRegistry(ZookeeperUrl url, BackendContext context, Duration silence) {
         Credentials credentials = context.credentials();
         if (credentials != Credentials.none() && !credentials.isBasic()) {
             throw new IllegalArgumentException(
-                    "token: ZooKeeper has none (expected: basic(user, password), or no credentials)");
+                    "token: not supported by ZooKeeper (expected: basic(user, password), or no credentials)");
         }
         if (context.tls() != null) {
             throw new IllegalArgumentException(

@@ -8,16 +8,16 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * Provides {@code zookeeper://host:2181,host:2181}. Found through the {@link java.util.ServiceLoader}; an application
- * only names the URL. Threadsafe.
+ * The backend provider for {@code zookeeper://host:2181,host:2181}. The SDK loads this class through {@link
+ * java.util.ServiceLoader}, so applications only configure the URL. This class is thread-safe.
  *
  * @since 0.1
  */
 public final class ZookeeperRegistryProvider implements RegistryBackendProvider {
-    /** A watch that hears nothing for this long gives a sign of life. The SDK gives up on one after 35 s. */
+    /** The keep-alive interval of an idle watch. The SDK replaces a watch that shows no activity for 35 seconds. */
     private static final Duration SILENCE = Duration.ofSeconds(15);
 
-    /** For the service loader. */
+    /** Creates the provider. {@link java.util.ServiceLoader} calls this constructor. */
     public ZookeeperRegistryProvider() {}
 
     @Override
@@ -26,10 +26,10 @@ public final class ZookeeperRegistryProvider implements RegistryBackendProvider 
     }
 
     /**
-     * A backend for all servers of an ensemble.
+     * Creates one backend for all servers of an ensemble.
      *
-     * @throws IllegalArgumentException if the URL has an unknown query parameter or an illegal value, or the context a
-     *     token or a TLS configuration, which ZooKeeper's client cannot use
+     * @throws IllegalArgumentException if the URL has an unknown query parameter or an invalid value, or if the context
+     *     has a token or a TLS configuration. The ZooKeeper client supports neither
      */
     @Override
     public RegistryBackend create(URI endpoint, BackendContext context) {

@@ -10,24 +10,28 @@ import java.util.stream.Collectors;
 import org.apache.zookeeper.common.PathUtils;
 
 /**
- * A parsed registry URL: all servers of an ensemble, the path below which everything is, and the options.
+ * A parsed ZooKeeper URL, with the servers of the ensemble, the base path and the options.
  *
  * <pre>zookeeper://10.0.0.5:2181,10.0.0.6:2181/shop?format=curator&amp;ttl=30s</pre>
  *
- * @param servers the servers in the form of ZooKeeper's client: {@code host:port,host:port}
- * @param root the node whose children are the services
- * @param isForCurator whether instances are written without the payload that Spring Cloud needs, and that Curator's
- *     clients of another payload refuse; both forms can be read
- * @param ttl how long a session, and with it its instances, outlives its connection
+ * @param servers the ZooKeeper connect string, {@code host:port,host:port}
+ * @param root the path of the parent node of all services
+ * @param isForCurator whether to omit the payload when writing instances. Spring Cloud requires the payload, but
+ *     Curator clients with another payload type reject it. Both formats are always readable
+ * @param ttl the session timeout, which is how long instances stay registered after the connection is lost
  */
 record ZookeeperUrl(String servers, String root, boolean isForCurator, Duration ttl) {
     static final RegistryUrl.Form FORM =
             new RegistryUrl.Form("ZooKeeper", "zookeeper", 2181, 0, Set.of("format", "prefix", "ttl"));
 
-    /** Where Spring Cloud looks by default, and Curator's examples. */
+    /** The default root of Spring Cloud, which Curator's examples also use. */
     private static final String DEFAULT_PREFIX = "/services";
 
-    /** @throws IllegalArgumentException if a part of it is unknown or illegal */
+    /**
+     * Parses a ZooKeeper URL.
+     *
+     * @throws IllegalArgumentException if the URL is invalid
+     */
     static ZookeeperUrl of(URI uri) {
         List<RegistryUrl> servers = RegistryUrl.parseEach(uri, FORM);
         RegistryUrl first = servers.get(0);
@@ -56,7 +60,7 @@ record ZookeeperUrl(String servers, String root, boolean isForCurator, Duration 
         }
     }
 
-    /** Scheme, servers and path: another path is another registry. */
+    /** Returns the scheme, the servers and the path. URLs with different paths identify different registries. */
     @Override
     public String toString() {
         String path = root.endsWith(DEFAULT_PREFIX)

@@ -1,4 +1,7 @@
-/** ZooKeeper as Rollcall's registry: an ephemeral node for each instance, in the form of Curator and Spring Cloud. */
+/**
+ * The ZooKeeper backend. It stores each instance as an ephemeral node in the format of Curator and Spring Cloud. Start
+ * with {@code ZookeeperRegistry}, which delegates to {@code Registrations} and {@code ServiceWatch}.
+ */
 @NullMarked
 package io.rollcall.zookeeper;
 

@@ -39,9 +39,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests with other servers at the registry's address: a proxy without a server behind it, a login page, another
- * application. Their responses must never count as a list, not even as an empty one, and the backend must not wait for
- * ever for a missing response. Extend it for backends over HTTP.
+ * Contract tests for the case that a different server responds at the registry's address, such as a proxy without an
+ * upstream, a login page or another application. A backend must never treat such a response as an instance list, not
+ * even as an empty list. A backend must also time out if no response arrives. Extend this class for every backend that
+ * uses HTTP.
  *
  * @since 0.1
  */
@@ -63,13 +64,17 @@ public abstract class ForeignAnswersContract {
     private RegistryBackend backend;
     private volatile HttpHandler answer = exchange -> {};
 
-    /** For subclasses. */
+    /** Creates the test suite. */
     protected ForeignAnswersContract() {}
 
-    /** The URL of a registry at {@code authority}, a host and port without TLS. */
+    /** Returns the backend's registry URL, without TLS, for the {@code host:port} in {@code authority}. */
     protected abstract URI uri(String authority);
 
-    /** @param length as the head announces it */
+    /**
+     * A canned HTTP response.
+     *
+     * @param length the value of the Content-Length header
+     */
     private record Answer(int status, String type, String body, int length) implements HttpHandler {
         static Answer of(int status, String type, String body) {
             return new Answer(status, type, body, body.getBytes(UTF_8).length);
@@ -182,7 +187,7 @@ public abstract class ForeignAnswersContract {
                         e -> assertThat(e.kind()).isNotEqualTo(RegistryException.Kind.UNAUTHORIZED));
     }
 
-    /** It may not be modified, and fail; but it is no list. */
+    /** Asserts that the fetch either fails or reports "not modified", and never returns an instance list. */
     private void assertNoView(@Nullable ServiceView known) {
         try {
             assertThat(backend.fetch("orders", known)).as("the list").isEmpty();
@@ -216,7 +221,7 @@ public abstract class ForeignAnswersContract {
             assertThat(CompletableFuture.supplyAsync(hasty::services, threads))
                     .failsWithin(Duration.ofSeconds(60))
                     .withThrowableThat()
-                    .as("a request without an answer, with a BackendContext.requestTimeout() of 1 s")
+                    .as("a request without a response, with a BackendContext.requestTimeout() of 1 s")
                     .withCauseInstanceOf(RegistryException.class);
         } finally {
             end.complete(null);
@@ -225,7 +230,7 @@ public abstract class ForeignAnswersContract {
 
     @Test
     @Tag("process")
-    @DisplayName("F67 an answer of 30 KB that unpacks to millions of values does not end the process")
+    @DisplayName("F67 a response of 30 KB that decompresses to millions of values does not crash the process")
     final void compressedAnswerIsBounded() throws Exception {
         List<byte[]> bombs = List.of(
                 unpacksTo("[", "{}"),
@@ -261,7 +266,7 @@ public abstract class ForeignAnswersContract {
         }
     }
 
-    /** An array of as many of these elements as fit into the 32 MiB that are read. */
+    /** Returns a gzipped JSON array that repeats {@code element} up to the 32 MiB body limit. */
     private static byte[] unpacksTo(String beginning, String element) throws IOException {
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
         byte[] some = (element + ",").repeat(1 << 10).getBytes(UTF_8);

@@ -9,7 +9,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ServiceLoader;
 
-/** A process that fetches the service {@code orders} from the registry that it is given, and prints what came. */
+/** A child process that fetches the service {@code orders} from a registry and prints the result. */
 final class ReadingProcess {
     private ReadingProcess() {}
 
@@ -23,7 +23,11 @@ final class ReadingProcess {
         return provider.create(registry, BackendContext.of(TimeSource.system(), requestTimeout));
     }
 
-    /** @param args a registry's URL, and how often to fetch */
+    /**
+     * Runs the fetches.
+     *
+     * @param args the registry URL and the number of fetches
+     */
     public static void main(String[] args) {
         try (RegistryBackend backend = connect(URI.create(args[0]), Duration.ofSeconds(60))) {
             for (int i = 0; i < Integer.parseInt(args[1]); i++) {

@@ -14,7 +14,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the notifications of a watch. Threadsafe.
+ * A {@link WatchListener} that records all notifications, for use in tests. The {@code await} methods time out after 60
+ * seconds. This class is thread-safe.
  *
  * @since 0.1
  */
@@ -29,7 +30,7 @@ public class RecordingListener implements WatchListener {
     private final AtomicInteger moves = new AtomicInteger();
     private volatile @Nullable RegistryException cause;
 
-    /** Has received nothing. */
+    /** Creates a listener with no recorded notifications. */
     public RecordingListener() {}
 
     @Override
@@ -63,14 +64,14 @@ public class RecordingListener implements WatchListener {
         ends.add(String.valueOf(failure));
     }
 
-    /** Waits for a view that matches {@code like}. */
+    /** Waits for a view that matches the predicate, and returns the first such view. */
     public ServiceView awaitView(Predicate<ServiceView> like) {
         return await().atMost(PATIENCE)
                 .until(() -> views.stream().filter(like).findFirst(), java.util.Optional::isPresent)
                 .orElseThrow();
     }
 
-    /** Waits for the end, and returns its cause. */
+    /** Waits until the watch has ended, and returns the failure, or null if the watch ended normally. */
     public @Nullable RegistryException awaitEnd() {
         await().atMost(PATIENCE).until(() -> !ends.isEmpty());
         return cause;
@@ -86,32 +87,34 @@ public class RecordingListener implements WatchListener {
         return Collections.frequency(confirmations, service);
     }
 
-    /** Waits for {@code count} calls of {@link #alive}. */
+    /** Waits until {@link #alive} has been called at least {@code count} times. */
     public void awaitSigns(int count) {
         await().atMost(PATIENCE).until(() -> signs.get() >= count);
     }
 
-    /** The number of calls of {@link #alive}. */
+    /** Returns the number of calls to {@link #alive}. */
     public int signs() {
         return signs.get();
     }
 
-    /** The number of calls of {@link #moved}. */
+    /** Returns the number of calls to {@link #moved}. */
     public int moves() {
         return moves.get();
     }
 
-    /** All views so far. */
+    /** Returns all views received so far, oldest first. */
     public List<ServiceView> views() {
         return List.copyOf(views);
     }
 
-    /** Each failure of a service: its name, or nothing, and the message. */
+    /**
+     * Returns the reported service failures, each formatted as {@code service: message}. The service name may be empty.
+     */
     public List<String> failures() {
         return List.copyOf(failures);
     }
 
-    /** The number of calls of {@link #ended}. */
+    /** Returns the number of calls to {@link #ended}. */
     public int ends() {
         return ends.size();
     }

@@ -30,20 +30,20 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /**
- * The contract of every backend: extend it and implement {@link #connect}. Tests of missing
- * {@linkplain RegistryBackend#capabilities() capabilities} are skipped.
+ * Contract tests that every backend must pass. Extend this class and implement {@link #connect}. Tests are skipped if
+ * the backend lacks the {@linkplain RegistryBackend#capabilities() capability} that they need.
  *
- * <p>If a backend cannot register, override {@link #add} and {@link #remove} to change the registry in its own way, and
- * {@link #kept} to return the stored part of an instance. With a stubbed registry, override {@link #lifecycleOf} and
- * {@link #newerIsRegistered} to prepare the expected requests.
+ * <p>If the backend cannot register instances, override {@link #add} and {@link #remove} to modify the registry
+ * directly. If the registry stores only some fields of an instance, override {@link #kept}. If the registry is a stub,
+ * override {@link #lifecycleOf} and {@link #newerIsRegistered} to set up the expected requests.
  *
- * <p>The tests wait for the end of leases of at most 10 s. Grant a longer one in the test if the backend's connection
- * itself keeps instances registered, as a session of ZooKeeper does.
+ * <p>The lease expiry test runs only if the lease TTL is at most 10 seconds. Some backends keep instances registered
+ * for as long as their connection is open, as a ZooKeeper session does. For such a backend, configure a longer TTL to
+ * skip that test.
  *
  * @since 0.1
  */
 public abstract class RegistryBackendContract {
-    /** The context of every backend. */
     private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofSeconds(60));
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -51,36 +51,45 @@ public abstract class RegistryBackendContract {
 
     private @Nullable RegistryBackend connected;
 
-    /** For subclasses. */
+    /** Creates the test suite. */
     protected RegistryBackendContract() {}
 
-    /** Creates a backend of an empty registry. It is closed after the test. */
+    /** Creates a backend that is connected to an empty registry. The backend is closed after each test. */
     protected abstract RegistryBackend connect(BackendContext context);
 
-    /** Makes the registry list {@code instance}. Default: registers it. */
+    /** Adds {@code instance} to the registry. The default implementation registers the instance through the backend. */
     protected void add(ServiceInstance instance) {
         backend().register(instance);
     }
 
-    /** Makes the registry stop listing {@code instance}. Default: deregisters it. */
+    /**
+     * Removes {@code instance} from the registry. The default implementation deregisters the instance through the
+     * backend.
+     */
     protected void remove(ServiceInstance instance) {
         backend().deregister(instance);
     }
 
-    /** The part of {@code instance} that this kind of registry stores. Default: all of it. */
+    /**
+     * Returns {@code instance} reduced to the fields that the registry stores. The default implementation keeps all
+     * fields.
+     */
     protected ServiceInstance kept(ServiceInstance instance) {
         return instance;
     }
 
-    /** Whether this kind of registry can list its services. Default: yes. */
+    /** Returns whether the registry can list its services. The default implementation returns true. */
     protected boolean listsServices() {
         return true;
     }
 
-    /** Prepares a stub: {@code instance} will be registered, perhaps renewed as DRAINING, and perhaps removed. */
+    /**
+     * Prepares a stubbed registry for the requests of a test. The test registers {@code instance}, and may then renew
+     * it as DRAINING and deregister it. The default implementation does nothing.
+     */
     protected void lifecycleOf(ServiceInstance instance) {}
 
-    /** Puts a newer generation of {@code instance} into the registry. */
+    /** Registers a newer generation of {@code instance}. */
     protected void newerIsRegistered(ServiceInstance instance) {
         backend()
                 .register(instance.toBuilder()
@@ -100,12 +109,12 @@ public abstract class RegistryBackendContract {
         }
     }
 
-    /** The backend of this test. */
+    /** Returns the backend under test. */
     protected final RegistryBackend backend() {
         return Objects.requireNonNull(connected);
     }
 
-    /** An instance in which every field is set. */
+    /** Returns a sample instance with every field set. */
     protected static ServiceInstance orders() {
         return ServiceInstance.named("orders")
                 .id("orders-1")
@@ -126,7 +135,7 @@ public abstract class RegistryBackendContract {
         return backend().fetch("orders", null).orElseThrow();
     }
 
-    /** Registries differ in how soon a change can be read: a DNS server's records have a lifetime. */
+    /** Polls until the view matches, because some registries show changes late. DNS, for example, caches records. */
     private ServiceView awaitFetched(Predicate<ServiceView> like) {
         return await().atMost(PATIENCE).until(this::fetched, like);
     }
@@ -173,7 +182,7 @@ public abstract class RegistryBackendContract {
     }
 
     @Test
-    @DisplayName("F22 an IPv6 address goes there and back without brackets")
+    @DisplayName("F22 an IPv6 address is stored and read back without brackets")
     void carriesIpv6() {
         ServiceInstance six = orders().toBuilder().host("2001:db8::7").build();
         lifecycleOf(six);
@@ -187,7 +196,7 @@ public abstract class RegistryBackendContract {
                 });
     }
 
-    /** As Dubbo's services are called at Nacos, behind their group. */
+    /** Dubbo uses names of this form in Nacos, with the group as a prefix. */
     @Test
     void aServicesNameMayHaveColons() {
         needs(Capability.REGISTRATION);
@@ -222,7 +231,7 @@ public abstract class RegistryBackendContract {
     }
 
     @Test
-    @DisplayName("F08 renewing what the registry does not know is NOT_FOUND")
+    @DisplayName("F08 renewing an unknown instance fails with NOT_FOUND")
     void renewalOfTheUnknownIsNotFound() {
         needs(Capability.REGISTRATION);
 
@@ -260,9 +269,9 @@ public abstract class RegistryBackendContract {
                 .isEqualTo(43L);
     }
 
-    /** Callers count only one of them, and see by its generation which. */
+    /** Callers use only one of two entries with the same address, and choose that entry by its generation. */
     @Test
-    @DisplayName("F79 a process that comes back with another id is listed with that")
+    @DisplayName("F79 a process that restarts with a different id is listed under the new id")
     void listsAProcessUnderItsNewId() {
         needs(Capability.REGISTRATION);
         ServiceInstance again = orders().toBuilder().id("orders-2").build();

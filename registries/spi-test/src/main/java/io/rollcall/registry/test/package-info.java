@@ -1,4 +1,7 @@
-/** Test suites for backends. Extend them; they only need the SDK's SPI. */
+/**
+ * Contract test suites for registry backends. The suites depend only on the registry SPI. Start with {@code
+ * RegistryBackendContract}, which every backend must pass.
+ */
 @NullMarked
 package io.rollcall.registry.test;
 

@@ -13,12 +13,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How this process authenticates to the registry: not at all, with a token, or with a user name and password. They are
- * requested anew for each call, so that they may rotate while the process runs. Neither messages nor
- * {@link #toString()} contain a secret.
+ * The credentials that this process sends to the registry: a token, a user name and password, or nothing. The
+ * credentials are read again for each request, so they can be rotated at runtime. Exception messages and {@link
+ * #toString()} never contain a secret.
  *
- * <p>Applications usually configure credentials through the builder's {@code token}, {@code tokenFile} and
- * {@code basic}. Backends get them from their context and add them to each request:
+ * <p>Applications usually configure credentials with the builder methods {@code token}, {@code tokenFile} and {@code
+ * basic}. Backends get the credentials from their context and add them to each request:
  *
  * <pre>{@code
  * String authorization = context.credentials().authorization();
@@ -27,20 +27,20 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Threadsafe.
+ * <p>This class is thread-safe.
  *
  * @since 0.1
  */
 public final class Credentials {
     private static final Credentials NONE = new Credentials("none", null, null, () -> {});
-    /** The characters that are safe in a header: no line break, and no space, which would end the token. */
+    /** Matches tokens that are safe in an HTTP header. Line breaks and spaces are not allowed. */
     private static final Pattern TOKEN = Pattern.compile("[\\x21-\\x7e]{1,16384}");
 
     private final String kind;
     private final @Nullable Supplier<String> token;
     private final @Nullable Function<Credentials, String> basic;
     private final Runnable renewal;
-    /** The user's last passwords, which are not forgotten, however many tokens are issued for them. */
+    /** The recently used passwords. They are stored separately so that new tokens cannot evict them. */
     private final SentSecrets password = new SentSecrets();
 
     private final SentSecrets tokens = new SentSecrets();
@@ -56,25 +56,31 @@ public final class Credentials {
         this.renewal = renewal;
     }
 
-    /** No authentication. */
+    /** Returns credentials that send no authentication. */
     public static Credentials none() {
         return NONE;
     }
 
-    /** A token that {@code source} supplies for each request. The source must be fast and threadsafe. */
+    /**
+     * Returns credentials that get a token from {@code source} for each request. The source must be fast and
+     * thread-safe.
+     */
     public static Credentials token(Supplier<String> source) {
         return token(source, () -> {});
     }
 
-    /** The same for a source that keeps its token: {@code renewal} is called when the registry has rejected that. */
+    /**
+     * Returns credentials that get a token from a caching {@code source} for each request. When the registry rejects
+     * the token, {@code renewal} is called so that the source can refresh its cache.
+     */
     public static Credentials token(Supplier<String> source, Runnable renewal) {
         return new Credentials("token", source, null, renewal);
     }
 
     /**
-     * The token in {@code file}, without surrounding white space. The file is read again for a request at most once a
-     * second, and immediately when the registry has rejected the token. While it is unreadable or empty, the previous
-     * token stays in force.
+     * Returns credentials that read a token from {@code file}, ignoring surrounding white space. The file is reread at
+     * most once per second, and immediately after the registry rejects the token. While the file is unreadable or
+     * empty, the previous token is used.
      */
     public static Credentials tokenFile(Path file, TimeSource time) {
         TokenFile source = new TokenFile(file, time);
@@ -82,21 +88,25 @@ public final class Credentials {
     }
 
     /**
-     * A user name and password (RFC 7617).
+     * Returns credentials for HTTP Basic authentication (RFC 7617).
      *
-     * @throws IllegalArgumentException if the name contains a colon, or either contains a control character
+     * @throws IllegalArgumentException if the user name contains a colon, or if the user name or password contains a
+     *     control character
      */
     public static Credentials basic(String user, String password) {
         Credentials credentials = basic(() -> user, () -> password);
         try {
-            credentials.authorization(); // From now on, no message shows them.
+            credentials.authorization(); // This also registers the password for redaction.
         } catch (CredentialsException e) {
             throw new IllegalArgumentException(e.getMessage());
         }
         return credentials;
     }
 
-    /** The same, supplied for each request. The sources must be fast and threadsafe. */
+    /**
+     * Returns credentials for HTTP Basic authentication that get the user name and password from suppliers for each
+     * request. The suppliers must be fast and thread-safe.
+     */
     public static Credentials basic(Supplier<String> user, Supplier<String> password) {
         return new Credentials("basic", null, own -> own.pair(user.get(), password.get()), () -> {});
     }
@@ -115,7 +125,7 @@ public final class Credentials {
         return "Basic " + pair;
     }
 
-    /** The decoded user info of {@code url}, or {@link #none()} if there is none. */
+    /** Returns Basic credentials from the user info of {@code url}, or {@link #none()} if the URL has no user info. */
     public static Credentials in(URI url) {
         String authority = Objects.requireNonNullElse(url.getRawAuthority(), "");
         int end = authority.lastIndexOf('@');
@@ -131,9 +141,9 @@ public final class Credentials {
     }
 
     /**
-     * The current token, or null for other kinds of credentials.
+     * Returns the current token, or null if these credentials are not token credentials.
      *
-     * @throws CredentialsException if the token is unavailable, or not valid in a header
+     * @throws CredentialsException if the token is unavailable or is not a valid header value
      */
     public @Nullable String token() {
         if (token == null) {
@@ -144,39 +154,40 @@ public final class Credentials {
         return now;
     }
 
-    /** The registry has issued {@code token} for these credentials: it is a secret, too. */
+    /** Records a token that the registry issued for these credentials, so that the token is redacted from messages. */
     public void issued(String token) {
         tokens.add(token);
     }
 
     /**
-     * Returns {@code text} with an ellipsis in place of each secret. Registries repeat requests in their errors. For
-     * messages that {@link io.rollcall.registry.support.RegistryFailures} does not make.
+     * Returns {@code text} with each secret replaced by an ellipsis. Some registries echo the request in their error
+     * responses. Use this method for messages that are not created by {@link
+     * io.rollcall.registry.support.RegistryFailures}.
      */
     public String hiddenIn(String text) {
         return tokens.hiddenIn(password.hiddenIn(text));
     }
 
     /**
-     * The current value of the HTTP {@code Authorization} header, or null for {@link #none()}.
+     * Returns the current value of the HTTP {@code Authorization} header, or null for {@link #none()}.
      *
-     * @throws CredentialsException if they are unavailable, or not valid in a header
+     * @throws CredentialsException if the credentials are unavailable or are not a valid header value
      */
     public @Nullable String authorization() {
         String now = token();
         return now != null ? "Bearer " + now : basic == null ? null : basic.apply(this);
     }
 
-    /** Whether these are a user name and password, which some registries do not support. */
+    /** Returns whether these credentials are a user name and password. Some registries support only tokens. */
     public boolean isBasic() {
         return basic != null;
     }
 
     /**
-     * Requests the token again. Call it when the registry has rejected these credentials.
+     * Refreshes the token. Call this method after the registry has rejected these credentials.
      *
-     * @param rejected the {@link #authorization()} that was rejected
-     * @return whether it has changed, so that a retry is worthwhile
+     * @param rejected the {@link #authorization()} value that was rejected
+     * @return true if the value has changed, so that a retry may succeed
      * @throws CredentialsException if the token is unavailable
      */
     public boolean renewedAfter(@Nullable String rejected) {
@@ -193,7 +204,7 @@ public final class Credentials {
         return token;
     }
 
-    /** The kind of credentials, never the secret. */
+    /** Returns the kind of the credentials. The result never contains a secret. */
     @Override
     public String toString() {
         return "Credentials[" + kind + "]";

@@ -4,15 +4,15 @@ import io.rollcall.model.RollcallException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Credentials are unavailable: a token source failed, or returned a value that cannot be sent. The message contains no
- * secrets. Backends convert it into a {@code RegistryException} of kind UNAUTHORIZED.
+ * Thrown when a credentials source fails or returns an invalid value. The message contains no secrets. Backends convert
+ * this exception to a {@code RegistryException} of kind UNAUTHORIZED.
  *
  * @since 0.1
  */
 public final class CredentialsException extends RollcallException {
     private static final long serialVersionUID = 1L;
 
-    /** A failure with its cause, if there is one. */
+    /** Creates an exception with the given message and an optional cause. */
     public CredentialsException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

@@ -7,7 +7,10 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 
-/** Creates each socket with the context that is in force then. Threadsafe if {@code context} is. */
+/**
+ * A socket factory that gets the current {@code SSLContext} for each new socket. This class is thread-safe if the
+ * supplier is thread-safe.
+ */
 final class CurrentTlsSockets extends SSLSocketFactory {
     private final Supplier<SSLContext> context;
 

@@ -6,12 +6,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What is made of files that may be replaced: it is made again when their content has changed. While that cannot be
- * read or used, the previous value stays in force, which is logged once for each reason.
+ * A value that is loaded from files, and reloaded when their content changes. If the new content is unreadable or
+ * invalid, the previous value is kept. Each distinct failure is logged once.
  *
- * <p><em>Concurrency:</em> threadsafe; the files are read under this object's monitor.
+ * <p><em>Concurrency:</em> thread-safe. The files are read while this object's monitor is held.
  *
- * @param <F> their content, compared by {@code equals}
+ * @param <F> the type of the file content, which is compared with {@code equals}
  */
 final class LastGood<F, T> implements Supplier<T> {
     private static final Logger LOG = LoggerFactory.getLogger(LastGood.class);
@@ -24,10 +24,10 @@ final class LastGood<F, T> implements Supplier<T> {
     private String problem = "";
 
     /**
-     * Reads the files for the first time. Both functions throw an {@link IllegalArgumentException} if a file is
-     * unreadable or unusable.
+     * Loads the initial value. Both functions must throw {@link IllegalArgumentException} if a file is unreadable or
+     * invalid.
      *
-     * @param name of the value, in the singular, for the log
+     * @param name a singular noun that describes the value in log messages
      */
     LastGood(String name, Supplier<F> files, Function<F, T> maker) {
         this.name = name;
@@ -37,7 +37,7 @@ final class LastGood<F, T> implements Supplier<T> {
         this.value = maker.apply(content);
     }
 
-    /** Reads the files again, and returns the newest usable value. */
+    /** Rereads the files, and returns the latest valid value. */
     @Override
     public synchronized T get() {
         try {
@@ -54,7 +54,7 @@ final class LastGood<F, T> implements Supplier<T> {
         return value;
     }
 
-    /** The last value, without reading again. */
+    /** Returns the latest valid value without rereading the files. */
     synchronized T current() {
         return value;
     }
@@ -62,7 +62,7 @@ final class LastGood<F, T> implements Supplier<T> {
     private void report(String why) {
         if (!why.equals(problem)) {
             problem = why;
-            LOG.warn("The previous {} stays in force: {}", name, why);
+            LOG.warn("Failed to reload the {}; keeping the previous version: {}", name, why);
         }
     }
 }

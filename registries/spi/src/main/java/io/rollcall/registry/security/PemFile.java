@@ -21,18 +21,18 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of a PEM file (RFC 7468). Certificates and keys are parsed by the JDK; messages name the file, never its
- * content. Immutable.
+ * The content of a PEM file (RFC 7468). The JDK parses the certificates and keys. Error messages include the file name
+ * but never the content. This class is immutable.
  *
- * @param name the file's path, or what the text is if it comes from elsewhere
+ * @param name the file path, or a description if the content does not come from a file
  */
 record PemFile(String name, String content) {
     private static final int MAX_BYTES = 1 << 20;
     private static final Pattern CERTIFICATE = block("CERTIFICATE");
     private static final Pattern KEY = block("PRIVATE KEY");
-    /** The formats of OpenSSL before version 3, and of most tools around Kubernetes. */
+    /** Matches the key formats of OpenSSL before version 3, which most Kubernetes tools also use. */
     private static final Pattern TRADITIONAL_KEY = block("(?:RSA|EC) PRIVATE KEY");
-    /** Others, and those with a password. */
+    /** Matches all other key formats, including encrypted keys. */
     private static final Pattern OTHER_KEY = Pattern.compile("-----BEGIN ([A-Z]+ PRIVATE KEY)-----");
 
     private static Pattern block(String label) {
@@ -47,7 +47,7 @@ record PemFile(String name, String content) {
             }
             return new PemFile(name, Files.readString(path, StandardCharsets.ISO_8859_1));
         } catch (IOException e) {
-            throw unusable(name, "it cannot be read (" + e.getClass().getSimpleName() + ")", e);
+            throw unusable(name, "the file cannot be read (" + e.getClass().getSimpleName() + ")", e);
         }
     }
 
@@ -61,15 +61,15 @@ record PemFile(String name, String content) {
                 certificates.add((X509Certificate) factory.generateCertificate(new ByteArrayInputStream(der)));
             }
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw unusable(name, "a certificate in it cannot be read", null);
+            throw unusable(name, "the file contains a malformed certificate", null);
         }
         if (certificates.isEmpty()) {
-            throw unusable(name, "it has no certificate (expected: -----BEGIN CERTIFICATE-----)", null);
+            throw unusable(name, "the file has no certificate (expected: -----BEGIN CERTIFICATE-----)", null);
         }
         return certificates;
     }
 
-    /** Its certificates, to be trusted. */
+    /** Returns a trust store that contains the certificates in this file. */
     KeyStore keyStore() {
         try {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
@@ -79,17 +79,21 @@ record PemFile(String name, String content) {
             }
             return store;
         } catch (IOException | GeneralSecurityException e) {
-            throw unusable(name, "its certificates cannot be trusted (" + e.getMessage() + ")", e);
+            throw unusable(name, "failed to add the certificates to a trust store (" + e.getMessage() + ")", e);
         }
     }
 
-    /** @param publicKey the certificate's */
+    /**
+     * Parses the private key in this file.
+     *
+     * @param publicKey the public key of the matching certificate
+     */
     PrivateKey key(PublicKey publicKey) {
         String algorithm = publicKey.getAlgorithm();
         try {
             return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8(publicKey)));
         } catch (GeneralSecurityException e) {
-            throw unusable(name, "its key cannot be read as the certificate's, which is " + algorithm, null);
+            throw unusable(name, "the key is malformed or does not use the certificate's algorithm, which is " + algorithm, null);
         }
     }
 
@@ -109,13 +113,13 @@ record PemFile(String name, String content) {
         try {
             return Base64.getMimeDecoder().decode(block.group(1));
         } catch (IllegalArgumentException e) {
-            throw unusable(name, "its key is not in base64", null);
+            throw unusable(name, "the key is not valid Base64", null);
         }
     }
 
     private String describeContent() {
         Matcher other = OTHER_KEY.matcher(content);
-        String found = other.find() ? "it has a key in the format " + other.group(1) : "it has no key";
+        String found = other.find() ? "the file has a key in the format " + other.group(1) : "the file has no key";
         return found
                 + " (expected: -----BEGIN PRIVATE KEY-----, PKCS #8 without a password). Next: openssl pkcs8 -topk8"
                 + " -nocrypt -in " + name + " -out key.pem";
@@ -125,7 +129,7 @@ record PemFile(String name, String content) {
         return new IllegalArgumentException("tls: " + name + ": " + why, e);
     }
 
-    /** Only the name, because the content may be a key. */
+    /** Returns only the name, because the content may be a private key. */
     @Override
     public String toString() {
         return name;

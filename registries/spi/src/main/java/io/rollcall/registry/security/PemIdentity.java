@@ -12,23 +12,27 @@ import javax.net.ssl.X509KeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client certificate and key of two PEM files. Sent whatever authorities the server names, because some do not name
- * all. Immutable.
+ * A client certificate and its private key, loaded from PEM files. The certificate is sent even if the server does not
+ * list its issuer, because some servers send an incomplete issuer list. This class is immutable.
  */
 record PemIdentity(List<X509Certificate> chain, PrivateKey key) implements X509KeyManager {
     private static final String ALIAS = "own";
 
-    /** @throws IllegalArgumentException if they do not belong together: one may be half of a renewal */
+    /**
+     * Loads a certificate chain and its key.
+     *
+     * @throws IllegalArgumentException if the key does not match the certificate, for example during a rotation
+     */
     static PemIdentity of(PemFile chainPem, PemFile keyPem) {
         List<X509Certificate> chain = chainPem.certificates();
         PrivateKey key = keyPem.key(chain.get(0).getPublicKey());
         if (!matches(chain.get(0), key)) {
-            throw PemFile.unusable(keyPem.name(), "it is not the key of the first certificate in " + chainPem, null);
+            throw PemFile.unusable(keyPem.name(), "the key does not match the first certificate in " + chainPem, null);
         }
         return new PemIdentity(chain, key);
     }
 
-    /** Whether the certificate verifies a signature of the key. */
+    /** Returns whether the key matches the certificate, by signing and verifying a test message. */
     private static boolean matches(X509Certificate certificate, PrivateKey key) {
         String algorithm = switch (key.getAlgorithm()) {
             case "RSA" -> "SHA256withRSA";
@@ -69,19 +73,19 @@ record PemIdentity(List<X509Certificate> chain, PrivateKey key) implements X509K
         return key;
     }
 
-    /** None: this process is the client. */
+    /** Returns no aliases, because this key manager is used only by clients. */
     @Override
     public String[] getServerAliases(String keyType, Principal @Nullable [] issuers) {
         return new String[0];
     }
 
-    /** None: this process is the client. */
+    /** Returns null, because this key manager is used only by clients. */
     @Override
     public @Nullable String chooseServerAlias(String keyType, Principal @Nullable [] issuers, @Nullable Socket socket) {
         return null;
     }
 
-    /** Without the key. */
+    /** Returns a string that does not reveal the key. */
     @Override
     public String toString() {
         return ALIAS;

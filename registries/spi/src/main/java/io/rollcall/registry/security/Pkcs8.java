@@ -4,25 +4,29 @@ import java.io.ByteArrayOutputStream;
 import java.security.PublicKey;
 
 /**
- * Private keys in the format that the JDK reads: PKCS #8 (RFC 5208) is the older formats' content (RFC 8017, RFC 5915)
- * behind the name of its algorithm, which the public key states as well.
+ * Converts traditional RSA (RFC 8017) and EC (RFC 5915) private keys to PKCS #8 (RFC 5208), which the JDK requires.
+ * PKCS #8 prefixes the key with an algorithm identifier, which this class copies from the public key.
  */
 final class Pkcs8 {
     private static final int INTEGER = 0x02;
     private static final int OCTETS = 0x04;
     private static final int SEQUENCE = 0x30;
-    /** Lengths from here on are written as the number of their bytes, and then these. */
+    /** The smallest length that DER encodes in the long form. */
     private static final int LONG = 0x80;
 
     private Pkcs8() {}
 
-    /** @param traditional the content of an RSA PRIVATE KEY or an EC PRIVATE KEY */
+    /**
+     * Wraps a traditional key in a PKCS #8 structure.
+     *
+     * @param traditional the decoded content of an RSA PRIVATE KEY or EC PRIVATE KEY block
+     */
     static byte[] of(byte[] traditional, PublicKey publicKey) {
         byte[] version = element(INTEGER, new byte[] {0});
         return element(SEQUENCE, version, algorithm(publicKey.getEncoded()), element(OCTETS, traditional));
     }
 
-    /** The first element of an encoded public key. */
+    /** Returns the algorithm identifier, which is the first element of an encoded public key. */
     private static byte[] algorithm(byte[] encoded) {
         int lengthBytes = (encoded[1] & LONG) == 0 ? 0 : encoded[1] & LONG - 1;
         int start = 2 + lengthBytes;

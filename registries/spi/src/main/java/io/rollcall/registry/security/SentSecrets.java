@@ -8,19 +8,21 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The secrets that some credentials have sent lately, in the forms in which they travel. Texts that were cut off end
- * with an ellipsis, and perhaps with the begin of a secret. Threadsafe.
+ * Redacts recently sent secrets from strings, including their URL-encoded and JSON-escaped forms. If a string was
+ * truncated with an ellipsis, a secret prefix before the ellipsis is also redacted. This class is thread-safe.
  */
 final class SentSecrets {
     private static final String HIDDEN = "…";
-    /** The begin of a secret that tells something of it, and the longest that is left of a text. */
+    /**
+     * The shortest secret prefix that is redacted. The next constant is the longest prefix that can survive truncation.
+     */
     private static final int SHORTEST_BEGIN = 4;
 
     private static final int LONGEST_BEGIN = 300;
 
     private static final int MOST = 8;
 
-    /** By secret, the one that was sent longest ago first. */
+    /** The encoded forms of each secret, with the least recently sent secret first. */
     private final Map<String, Set<String>> forms = new LinkedHashMap<>(MOST, 1, true);
 
     synchronized void add(String secret) {

@@ -14,9 +14,9 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The TLS configuration of the connection to a registry: trusted authorities and, for mutual TLS, the client
- * certificate. Needed for a private certificate authority or mutual TLS; without it {@code https} uses the JVM's
- * defaults. The host name of the registry is always verified.
+ * The TLS configuration for connections to a registry. It consists of the trusted certificate authorities and an
+ * optional client certificate. Use this class for a private certificate authority or for mutual TLS. Otherwise, {@code
+ * https} uses the JVM's defaults. The host name of the registry is always verified.
  *
  * <pre>{@code
  * Tls tls = Tls.builder()
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Rollcall rollcall = Rollcall.builder().registry("https://registry:8848").tls(tls).build();
  * }</pre>
  *
- * <p>Immutable and threadsafe.
+ * <p>This class is immutable and thread-safe.
  *
  * @since 0.1
  */
@@ -40,49 +40,56 @@ public final class Tls {
     }
 
     /**
-     * TLS with an existing context.
+     * Returns a configuration that uses an existing SSL context.
      *
-     * @param context an initialised context
-     * @param trust the trust manager with which the context was initialised
+     * @param context an initialized context
+     * @param trust the trust manager that the context was initialized with
      */
     public static Tls of(SSLContext context, X509TrustManager trust) {
         return new Tls(() -> context, trust);
     }
 
     /**
-     * TLS whose certificates are renewed while the process runs.
+     * Returns a configuration that supports certificate rotation at runtime.
      *
-     * @param current returns the context for a new connection, from any thread
-     * @param trust the trust manager with which the first context was initialised
+     * @param current a thread-safe supplier that returns the context for each new connection
+     * @param trust the trust manager that the first context was initialized with
      */
     public static Tls of(Supplier<SSLContext> current, X509TrustManager trust) {
         return new Tls(current, trust);
     }
 
-    /** A builder for TLS from PEM files. */
+    /** Returns a builder that loads certificates and keys from PEM files. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** For backends: creates sockets. Host names are not verified by the sockets but by the HTTP client. */
+    /**
+     * Returns the socket factory for a backend's connections. The sockets do not verify host names, so the HTTP client
+     * must verify them.
+     */
     public SSLSocketFactory socketFactory() {
         return new CurrentTlsSockets(context);
     }
 
-    /** For backends: an HTTP client wants it beside the sockets, which decide which certificates are trusted. */
+    /**
+     * Returns the trust manager, which some HTTP clients require in addition to the socket factory. The socket factory
+     * determines which certificates are trusted.
+     */
     public X509TrustManager trustManager() {
         return trust;
     }
 
-    /** Nothing about keys. */
+    /** Returns a fixed string that reveals no key material. */
     @Override
     public String toString() {
         return "Tls";
     }
 
     /**
-     * Builds a {@link Tls} from PEM files. They are read again for each new connection, so certificates may be renewed
-     * in place; while a changed file is unusable, its previous content stays in force. Not threadsafe.
+     * A builder that creates a {@link Tls} from PEM files. The files are reread for each new connection, so
+     * certificates can be rotated in place. While a changed file is invalid, its previous content is used. This class
+     * is not thread-safe.
      *
      * @since 0.1
      */
@@ -93,23 +100,26 @@ public final class Tls {
 
         private Builder() {}
 
-        /** The certificates of the trusted authorities; no others are trusted. Default: the JVM's. */
+        /**
+         * Sets the PEM file with the trusted CA certificates. No other authorities are trusted. By default, the JVM's
+         * trust store is used.
+         */
         public Builder trust(Path certificates) {
             trusted = () -> PemFile.read(certificates);
             return this;
         }
 
-        /** The same as text, for certificates without a file. */
+        /** Sets the trusted CA certificates from a PEM string. No other authorities are trusted. */
         public Builder trustPem(String certificates) {
             trusted = () -> new PemFile("trusted certificates", certificates);
             return this;
         }
 
         /**
-         * The client certificate, for mutual TLS. Default: none.
+         * Sets the client certificate for mutual TLS. By default, no client certificate is sent.
          *
-         * @param certificateChain the chain, with this process's certificate first
-         * @param privateKey its key, without a password; may be the same file
+         * @param certificateChain the PEM file with the certificate chain, starting with the client certificate
+         * @param privateKey the PEM file with the unencrypted private key, which may be the same file as the chain
          */
         public Builder identity(Path certificateChain, Path privateKey) {
             chain = () -> PemFile.read(certificateChain);
@@ -117,7 +127,7 @@ public final class Tls {
             return this;
         }
 
-        /** The same as text, for a certificate and a key without files. */
+        /** Sets the client certificate chain and the unencrypted private key for mutual TLS from PEM strings. */
         public Builder identityPem(String certificateChain, String privateKey) {
             chain = () -> new PemFile("client certificate", certificateChain);
             key = () -> new PemFile("client key", privateKey);
@@ -125,10 +135,10 @@ public final class Tls {
         }
 
         /**
-         * Reads the files.
+         * Reads the files and builds the configuration.
          *
-         * @throws IllegalArgumentException if a file is unreadable or unusable; the message names the file, but does
-         *     not quote it
+         * @throws IllegalArgumentException if a file is unreadable or invalid. The message includes the file name but
+         *     not the content
          */
         public Tls build() {
             Supplier<X509TrustManager> authorities = authorities();
@@ -153,7 +163,11 @@ public final class Tls {
                             new KeyManager[] {PemIdentity.of(files.get(0), files.get(1))});
         }
 
-        /** @param store the trusted certificates, or null for the JVM's */
+        /**
+         * Creates a trust manager.
+         *
+         * @param store the trusted certificates, or null to use the JVM's trust store
+         */
         private static X509TrustManager trustManager(@Nullable KeyStore store) {
             try {
                 TrustManagerFactory factory =
@@ -165,7 +179,10 @@ public final class Tls {
             }
         }
 
-        /** One for each connection: a session that is resumed would send no renewed certificate. */
+        /**
+         * Creates a new context for each connection, because a resumed TLS session would not send a rotated
+         * certificate.
+         */
         private static SSLContext context(KeyManager[] identity, X509TrustManager authorities) {
             try {
                 SSLContext context = SSLContext.getInstance("TLS");

@@ -12,10 +12,10 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A token in a file that may be replaced. The content is compared, not the time of modification: mounted secrets are
- * replaced by symbolic links, whose times are not meaningful.
+ * Reads a token from a file that may be replaced at runtime. Changes are detected by content, because Kubernetes
+ * updates mounted secrets through symbolic links with unreliable modification times.
  *
- * <p><em>Concurrency:</em> guarded by this object's monitor, which is held while the small file is read.
+ * <p><em>Concurrency:</em> guarded by this object's monitor, which is held while the file is read.
  */
 final class TokenFile implements Supplier<String> {
     private static final Duration MIN_READ_INTERVAL = Duration.ofSeconds(1);
@@ -57,7 +57,7 @@ final class TokenFile implements Supplier<String> {
         }
     }
 
-    /** Makes the next call read the file. */
+    /** Forces the next call to reread the file. */
     synchronized void expire() {
         readNanos = clock.nanoTime() - MIN_READ_INTERVAL.toNanos();
     }

@@ -10,20 +10,22 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * Waits for answers that a client library or another thread receives. For backends. Immutable.
+ * Waits for asynchronous registry responses, and converts failures to {@link RegistryException}. This class is
+ * immutable.
  *
- * @param timeout for how long the registry may be silent
+ * @param timeout the maximum time to wait for a response
  * @since 0.1
  */
 public record Answers(RegistryFailures failures, Duration timeout) {
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /**
-     * Waits for an answer.
+     * Waits for a response and returns it.
      *
-     * @param operation such as {@code registering order-service/o-1}
-     * @param failed converts the failure of {@code answer}, unless that is a {@link RegistryException}
-     * @throws RegistryException if there is no answer
+     * @param operation a description for error messages, such as {@code registering order-service/o-1}
+     * @param failed a function that converts any failure of {@code answer} that is not already a {@link
+     *     RegistryException}
+     * @throws RegistryException if the request fails or times out, or if the thread is interrupted
      */
     public <T> T await(String operation, Future<T> answer, Function<Throwable, RegistryException> failed) {
         try {
@@ -31,7 +33,7 @@ public record Answers(RegistryFailures failures, Duration timeout) {
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RegistryException known ? known : failed.apply(e.getCause());
         } catch (TimeoutException e) {
-            throw failures.failed(Kind.TIMEOUT, operation, "no answer within " + timeout.toMillis() + " ms");
+            throw failures.failed(Kind.TIMEOUT, operation, "no response within " + timeout.toMillis() + " ms");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw failures.failed(Kind.TIMEOUT, operation, "interrupted");
@@ -39,10 +41,11 @@ public record Answers(RegistryFailures failures, Duration timeout) {
     }
 
     /**
-     * As {@link Future#get(long, TimeUnit)}, but it times the other side. A container that has used up its share of a
-     * processor stands still for most of each tenth of a second: that counts as 10 ms.
+     * Waits like {@link Future#get(long, TimeUnit)}, but excludes the time during which this process is paused. For
+     * example, CPU throttling can pause a container for most of every 100 ms. Each such pause counts as only 10 ms of
+     * the timeout.
      *
-     * @throws TimeoutException if there is no answer within {@code timeout}
+     * @throws TimeoutException if no response arrives within {@code timeout}
      */
     public static <T> T await(Future<T> answer, Duration timeout)
             throws ExecutionException, InterruptedException, TimeoutException {

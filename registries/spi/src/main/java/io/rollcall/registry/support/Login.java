@@ -6,20 +6,20 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user and a password, for registries that exchange them for a token instead of reading them from each request. For
- * backends. Immutable; {@link #toString()} has no secret.
+ * A user name and password, for registries that exchange them for a token. This class is immutable, and {@link
+ * #toString()} omits the password.
  *
- * @param user the name, without a colon
- * @param password the secret
+ * @param user the user name, which contains no colon
+ * @param password the password
  * @since 0.1
  */
 public record Login(String user, String password) {
     private static final String SCHEME = "Basic ";
 
     /**
-     * The present user and password in {@code credentials}, or null for another kind of credentials.
+     * Returns the current user name and password from {@code credentials}, or null for other kinds of credentials.
      *
-     * @throws io.rollcall.registry.RegistryException UNAUTHORIZED if they are unavailable
+     * @throws io.rollcall.registry.RegistryException of kind UNAUTHORIZED if the credentials are unavailable
      */
     public static @Nullable Login of(Credentials credentials) {
         String authorization = credentials.isBasic() ? RegistryFailures.authorized(credentials::authorization) : null;

@@ -10,10 +10,10 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * All watches of a backend whose registry does not push changes. Each watch fetches its services periodically, on its
- * own thread, and ends with the first failure. The backend ends them when it is closed.
+ * Implements watches by polling, for registries that do not push changes. Each watch fetches its services periodically
+ * on a dedicated thread, and ends at the first failure. The backend must call {@link #end} when it is closed.
  *
- * <p>Threadsafe.
+ * <p>This class is thread-safe.
  *
  * @since 0.1
  */
@@ -21,21 +21,21 @@ public final class PollingWatches {
     private final Polls polls;
 
     /**
-     * Starts without watches.
+     * Creates an instance with no watches.
      *
-     * @param endpoint the endpoint's name, for the threads' names
-     * @param period between two polls, on average; it varies by a tenth, so that callers do not poll at the same time
+     * @param endpoint the endpoint name, used in thread names
+     * @param period the average polling interval. A jitter of 10% prevents clients from polling at the same time
      */
     public PollingWatches(String endpoint, Duration period) {
         this.polls = new Polls(endpoint, period);
     }
 
-    /** Starts a watch that fetches each of {@code services} from {@code backend}. */
+    /** Starts a watch that periodically fetches {@code services} from {@code backend}. */
     public Watch start(RegistryBackend backend, Set<String> services, WatchListener listener) {
         return polls.start(new FetchingPoll(backend, services), listener);
     }
 
-    /** Ends all watches because of {@code cause}. */
+    /** Ends all watches, and reports {@code cause} to their listeners. */
     public void end(RegistryException cause) {
         polls.end(cause);
     }

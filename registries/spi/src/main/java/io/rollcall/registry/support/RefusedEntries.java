@@ -13,16 +13,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drops invalid entries from a registry's lists. Their number is reported for each response, and each kind of error is
- * logged once, so that a list that stays wrong does not fill the log. For backends that parse lists of instances or
- * service names. Threadsafe.
+ * Drops invalid entries from the instance lists and service lists that a registry returns. The number of dropped
+ * entries is reported for each response. Each kind of error is logged only once, so a permanently invalid entry does
+ * not flood the log. This class is thread-safe.
  *
  * @since 0.1
  */
 public final class RefusedEntries {
     private static final Logger LOG = LoggerFactory.getLogger(RefusedEntries.class);
     private static final int MAX_LOGGED = 32;
-    /** The maximum number of invalid entries that are kept per list: they are small, and there may be millions. */
+    /** The maximum number of invalid entries recorded per list. A response can contain millions of invalid entries. */
     private static final int MAX_LISTED = 32;
 
     private final String endpoint;
@@ -30,11 +30,12 @@ public final class RefusedEntries {
     private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
     /**
-     * Drops entries of one endpoint.
+     * Creates a filter for one endpoint.
      *
-     * @param endpoint its name in the log
-     * @param reporter receives the service and the number of dropped entries for each list that has any; an empty
-     *     service for the list of services. See {@link io.rollcall.registry.BackendContext#refusedEntries()}
+     * @param endpoint the endpoint name, used in log messages
+     * @param reporter the callback that receives the service name and the number of dropped entries for each list with
+     *     invalid entries. The service name is empty for the list of services. See {@link
+     *     io.rollcall.registry.BackendContext#refusedEntries()}
      */
     public RefusedEntries(String endpoint, ObjIntConsumer<String> reporter) {
         this.endpoint = endpoint;
@@ -42,20 +43,20 @@ public final class RefusedEntries {
     }
 
     /**
-     * The entries of a list.
+     * The result of parsing a list.
      *
-     * @param legal the valid entries, in their order
+     * @param legal the valid entries, in their original order
      * @param refused the first 32 invalid entries
      * @since 0.1
      */
     public record Entries<T>(List<T> legal, List<RefusedEntry> refused) {}
 
     /**
-     * Reads a list of {@code service}. An invalid entry does not affect the others.
+     * Parses the entries of {@code service}. An invalid entry does not affect the other entries.
      *
-     * @param read throws an {@link IllegalArgumentException} for an invalid entry; the message begins with the
-     *     offending field, and may end with what to do next
-     * @param id the registry's id for an entry, or an empty text
+     * @param read the parser, which throws {@link IllegalArgumentException} for an invalid entry. The exception message
+     *     must start with the name of the invalid field, and may end with advice
+     * @param id a function that returns the registry's id for an entry, or an empty string
      */
     public <E, T> Entries<T> read(
             String service,
@@ -85,7 +86,7 @@ public final class RefusedEntries {
         return new Entries<>(legal, refused);
     }
 
-    /** Returns the valid entries of a list, like {@link #read}. */
+    /** Parses a list like {@link #read}, and returns only the valid entries. */
     public <E, T> List<T> legal(String service, Iterable<E> entries, Function<? super E, ? extends T> read) {
         return this.<E, T>read(service, entries, read, entry -> "").legal();
     }
@@ -103,11 +104,11 @@ public final class RefusedEntries {
         String kind = reason.split("[.: ]", 2)[0];
         if (logged.size() < MAX_LOGGED && logged.add(kind)) {
             LOG.warn(
-                    "{}: an entry of {} was dropped: {}. Further ones of this kind are not logged.{}",
+                    "{}: an entry of {} was dropped: {}. Further errors of this kind are not logged.{}",
                     endpoint,
                     service.isEmpty() ? "the list of services" : service,
                     reason,
-                    reason.contains("Next: ") ? "" : " Next: correct it in the registry.",
+                    reason.contains("Next: ") ? "" : " Next: correct the entry in the registry.",
                     error instanceof IllegalArgumentException ? null : error);
         }
     }

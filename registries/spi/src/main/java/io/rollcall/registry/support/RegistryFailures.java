@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the exceptions of one endpoint, with messages that name the endpoint, the operation, the reason and what to
- * do next. For backends, whatever their protocol. Immutable.
+ * A factory for the exceptions of one registry endpoint. Each message includes the endpoint, the operation, the reason
+ * and advice for the user. This class works with any protocol and is immutable.
  *
  * @since 0.1
  */
@@ -24,20 +24,20 @@ public final class RegistryFailures {
     private final Credentials credentials;
 
     /**
-     * What to do next, where that differs between registries. Each is one or more sentences.
+     * Registry-specific advice that is appended to error messages. Each value consists of one or more full sentences.
      *
-     * @param unreachable the advice if there is no response
-     * @param wrongUrl the advice if the response is not from this kind of registry
-     * @param unauthorized the advice if the credentials are rejected
+     * @param unreachable the advice if the registry does not respond
+     * @param wrongUrl the advice if the response does not come from this kind of registry
+     * @param unauthorized the advice if the registry rejects the credentials
      * @since 0.1
      */
     public record Advice(String unreachable, String wrongUrl, String unauthorized) {}
 
     /**
-     * The failures of one endpoint.
+     * Creates an exception factory for one endpoint.
      *
-     * @param endpoint its name, without secrets
-     * @param credentials what it is asked with, which no message shows, even if the registry repeats it
+     * @param endpoint the endpoint name, without secrets
+     * @param credentials the credentials to redact from messages, in case the registry echoes them
      */
     public RegistryFailures(String endpoint, Advice advice, Credentials credentials) {
         this.endpoint = endpoint;
@@ -46,9 +46,9 @@ public final class RegistryFailures {
     }
 
     /**
-     * Maps the HTTP status of an unsuccessful response.
+     * Returns the failure kind for an HTTP error status.
      *
-     * @param missing the meaning of a 404: an unknown instance, or a wrong URL
+     * @param missing the kind for 404 and 410, which can mean either an unknown instance or a wrong URL
      */
     public static Kind kindOf(int status, Kind missing) {
         return switch (status) {
@@ -61,31 +61,34 @@ public final class RegistryFailures {
         };
     }
 
-    /** How operations name an instance, such as {@code order-service/o-1}. */
+    /** Returns the name of an instance for use in messages, such as {@code order-service/o-1}. */
     public static String named(ServiceInstance instance) {
         return instance.service() + "/" + instance.id();
     }
 
     /**
-     * A failure with the advice for its kind.
+     * Returns an exception with the default advice for {@code kind}.
      *
-     * @param operation such as {@code registering order-service/o-1}
+     * @param operation a description of the operation, such as {@code registering order-service/o-1}
      */
     public RegistryException failed(Kind kind, String operation, String reason) {
         return advised(kind, operation, reason, adviceFor(kind), null);
     }
 
-    /** A failure that a client library reports as {@code cause}, with the advice for its kind. */
+    /** Returns an exception that wraps the failure of a client library, with the default advice for {@code kind}. */
     public RegistryException failed(Kind kind, String operation, Throwable cause) {
         return advised(kind, operation, reason(cause), adviceFor(kind), cause);
     }
 
-    /** A failure with its own advice, a sentence. */
+    /** Returns an exception with the custom advice {@code next}, which must be a full sentence. */
     public RegistryException failed(Kind kind, String operation, String reason, String next) {
         return failed(kind, operation, reason, next, null);
     }
 
-    /** {@code own} is refused, because a newer generation of the instance is registered. */
+    /**
+     * Returns the CONFLICT exception for a request with generation {@code own} when the newer generation {@code
+     * registered} exists.
+     */
     public RegistryException superseded(String operation, long registered, long own) {
         return failed(Kind.CONFLICT, operation, "generation " + registered + " is registered, newer than " + own);
     }
@@ -95,12 +98,12 @@ public final class RegistryFailures {
             case UNAVAILABLE, TIMEOUT -> advice.unreachable;
             case UNAUTHORIZED -> advice.unauthorized;
             case NOT_FOUND -> "Register the instance again.";
-            case CONFLICT -> "A newer process owns this instance id: stop this one, or give it its own id.";
+            case CONFLICT -> "A newer process owns this instance id. Stop this process, or give it a unique id.";
             case INVALID -> advice.wrongUrl;
         };
     }
 
-    /** There was no response, or a successful one that is unreadable: the request was valid, so a retry may help. */
+    /** Returns a retryable exception for a missing response, or for a successful response that cannot be parsed. */
     public RegistryException broken(String operation, Throwable cause) {
         if (cause instanceof ProxyRejections.Rejected) {
             String next = "Check the access rules of the proxy in front of the registry.";
@@ -117,9 +120,9 @@ public final class RegistryFailures {
     }
 
     /**
-     * What {@code credentials} supply for a request.
+     * Returns the value of the {@code credentials} supplier.
      *
-     * @throws RegistryException UNAUTHORIZED if they are unavailable
+     * @throws RegistryException of kind UNAUTHORIZED if the supplier throws a {@link CredentialsException}
      */
     public static <T extends @Nullable Object> T authorized(Supplier<T> credentials) {
         try {
@@ -129,18 +132,21 @@ public final class RegistryFailures {
         }
     }
 
-    /** A request was made after the client was closed. */
+    /** Returns the exception for a request that was made after the client was closed. */
     public RegistryException closed(String operation) {
         return failed(Kind.UNAVAILABLE, operation, "the client is closed", "Connect again.");
     }
 
-    /** A failure with its own advice, a sentence, and its cause. */
+    /** Returns an exception with a cause and the custom advice {@code next}, which must be a full sentence. */
     public RegistryException failed(
             Kind kind, String operation, String reason, String next, @Nullable Throwable cause) {
         return advised(kind, operation, reason, credentials.hiddenIn(next), cause);
     }
 
-    /** The advice is Rollcall's own, and stays readable if a password is a word of it. */
+    /**
+     * Builds the exception. Built-in advice is not redacted, so it stays readable if a password happens to be one of
+     * its words.
+     */
     private RegistryException advised(
             Kind kind, String operation, String reason, String own, @Nullable Throwable cause) {
         String said = endpoint + ": " + operation + " failed: " + credentials.hiddenIn(reason) + ". Next: " + own;

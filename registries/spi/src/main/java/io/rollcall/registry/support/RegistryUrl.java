@@ -13,10 +13,10 @@ import okhttp3.HttpUrl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The URL of a registry with its own scheme, such as {@code consul://10.0.0.5:8500?dc=dc1}, for any protocol. Unknown
- * and repeated parameters are refused. For backends. Immutable.
+ * A parsed registry URL with a registry-specific scheme, such as {@code consul://10.0.0.5:8500?dc=dc1}. Unknown and
+ * repeated query parameters are rejected. This class works with any protocol and is immutable.
  *
- * <p>Messages of the exceptions begin with {@code registry:}, and contain the names of parameters but not their values,
+ * <p>Exception messages start with {@code registry:}. The messages include parameter names but not parameter values,
  * which may be secrets.
  *
  * @since 0.1
@@ -30,14 +30,14 @@ public final class RegistryUrl {
     private final Form form;
 
     /**
-     * The form of the URLs of one kind of registry.
+     * The URL syntax of one kind of registry.
      *
-     * @param product the registry's name in messages, such as {@code Consul}
-     * @param scheme the scheme for HTTP, in lower case; with an {@code s} appended, it means HTTPS
-     * @param port the default port for HTTP; 0 if the registry has none, such as a folder
-     * @param securePort the default port for HTTPS; 0 if the registry does not support HTTPS
-     * @param parameters the names of the query parameters
-     * @param needsHost whether a URL must name a host; without a host, as in {@code dns:}, the machine's own
+     * @param product the registry name used in messages, such as {@code Consul}
+     * @param scheme the lower-case scheme for HTTP. Appending {@code s} to the scheme selects HTTPS
+     * @param port the default HTTP port, or 0 if the registry has no port, as with a directory
+     * @param securePort the default HTTPS port, or 0 if the registry does not support HTTPS
+     * @param parameters the names of the supported query parameters
+     * @param needsHost whether the URL must include a host. For a URL without a host, such as {@code dns:}, the system
      *     configuration applies
      * @since 0.1
      */
@@ -47,12 +47,12 @@ public final class RegistryUrl {
             parameters = Set.copyOf(parameters);
         }
 
-        /** A form in which every URL names a host. */
+        /** Creates a syntax that requires a host. */
         public Form(String product, String scheme, int port, int securePort, Set<String> parameters) {
             this(product, scheme, port, securePort, parameters, true);
         }
 
-        /** One scheme, or both. */
+        /** Returns the plain scheme, and also the TLS scheme if the registry supports HTTPS. */
         public Set<String> schemes() {
             return securePort == 0 ? Set.of(scheme) : Set.of(scheme, scheme + "s");
         }
@@ -64,7 +64,11 @@ public final class RegistryUrl {
         }
     }
 
-    /** @param authority null if it names no host, and {@code url} one that means nothing */
+    /**
+     * Creates a parsed URL.
+     *
+     * @param authority the authority, or null if the URL has no host. In that case, {@code url} has a placeholder host
+     */
     private RegistryUrl(HttpUrl url, @Nullable String authority, Form form) {
         HttpUrl.Builder bare = url.newBuilder().query(null).username("").password("");
         int usual = url.isHttps() ? form.securePort : form.port;
@@ -77,7 +81,11 @@ public final class RegistryUrl {
         this.form = form;
     }
 
-    /** @throws IllegalArgumentException if it is not of this form */
+    /**
+     * Parses a registry URL.
+     *
+     * @throws IllegalArgumentException if {@code uri} does not match {@code form}
+     */
     public static RegistryUrl parse(URI uri, Form form) {
         String scheme = Objects.requireNonNullElse(uri.getScheme(), "").toLowerCase(Locale.ROOT);
         String rest = uri.toString().substring(scheme.length());
@@ -91,7 +99,7 @@ public final class RegistryUrl {
                 || (authority == null && form.needsHost)
                 || !form.schemes().contains(scheme)) {
             throw new IllegalArgumentException("registry: not a URL of " + form.product + " (expected: " + form
-                    + ", with no query parameter but " + new TreeSet<>(form.parameters) + ")");
+                    + ", with only the query parameters " + new TreeSet<>(form.parameters) + ")");
         }
         for (String name : url.queryParameterNames()) {
             if (!form.parameters.contains(name)) {
@@ -103,10 +111,10 @@ public final class RegistryUrl {
     }
 
     /**
-     * The URLs in one with several hosts, such as {@code zookeeper://host:2181,host:2181}. They differ in nothing but
-     * host and port.
+     * Parses a URL with comma-separated hosts, such as {@code zookeeper://host:2181,host:2181}, into one URL per host.
+     * The results differ only in host and port.
      *
-     * @throws IllegalArgumentException if one is not of this form, or has no host between commas
+     * @throws IllegalArgumentException if a host is empty, or if a URL does not match {@code form}
      */
     public static List<RegistryUrl> parseEach(URI uri, Form form) {
         String authority = Objects.requireNonNullElse(uri.getRawAuthority(), "");
@@ -122,49 +130,56 @@ public final class RegistryUrl {
     }
 
     /**
-     * Whether the URL has a user or a password; {@link io.rollcall.registry.BackendContext#credentials} contains them,
-     * too.
+     * Returns whether the URL includes a user name or password. Both are also available from {@link
+     * io.rollcall.registry.BackendContext#credentials}.
      */
     public boolean hasUserInfo() {
         return !url.username().isEmpty() || !url.password().isEmpty();
     }
 
-    /** Whether the URL names a host. */
+    /** Returns whether the URL includes a host. */
     public boolean hasHost() {
         return hasHost;
     }
 
-    /** The host: a name, which may contain an underscore, or an IP address. Meaningless if the URL names none. */
+    /**
+     * Returns the host name or IP address. A host name may contain underscores. The result is undefined if {@link
+     * #hasHost()} is false.
+     */
     public String host() {
         return base.host();
     }
 
-    /** The port of the URL, or else the default one. */
+    /** Returns the port of the URL, or the default port if the URL has none. */
     public int port() {
         return base.port();
     }
 
     /**
-     * The address for HTTP, without user info and query. If there is no host, only its path has a meaning. Read the
-     * host and the port from {@link #host()} and {@link #port()}: a {@code URI} has none for a name with an underscore,
-     * or for HTTP's own port.
+     * Returns the HTTP or HTTPS base URI, without user info and query. If the URL has no host, only the path is
+     * meaningful. Use {@link #host()} and {@link #port()} instead of the accessors of the result. {@code URI} reports
+     * no host for a name with an underscore, and no port for the default HTTP port.
      */
     public URI base() {
         return base.uri();
     }
 
     /**
-     * The address of the registry's API, without a slash at the end: with the URL's path, or {@code usual} if it has
-     * none.
+     * Returns the URI of the registry's API, without a trailing slash. If the URL has no path, {@code usual} is used as
+     * the path.
      *
-     * @param usual one segment of plain letters
+     * @param usual the default path, which must be a single segment of letters
      */
     public URI api(String usual) {
         String address = base().toString();
         return URI.create(base.encodedPath().equals("/") ? address + usual : address.replaceFirst("/$", ""));
     }
 
-    /** The value of a parameter, or null if it is absent or blank. */
+    /**
+     * Returns the value of a query parameter, or null if the parameter is absent or blank.
+     *
+     * @throws IllegalArgumentException if the parameter is repeated
+     */
     public @Nullable String parameter(String name) {
         List<@Nullable String> values = url.queryParameterValues(name);
         if (values.size() > 1) {
@@ -175,9 +190,11 @@ public final class RegistryUrl {
     }
 
     /**
-     * The value of a parameter that must match a regular expression, or null if it is absent or blank.
+     * Returns the value of a query parameter, or null if the parameter is absent or blank.
      *
-     * @param rule what matches, in words
+     * @param legal the regular expression that the value must match
+     * @param rule a description of the valid values, used in the error message
+     * @throws IllegalArgumentException if the parameter is repeated or does not match
      */
     public @Nullable String parameter(String name, String legal, String rule) {
         String value = parameter(name);
@@ -187,7 +204,7 @@ public final class RegistryUrl {
         return value;
     }
 
-    /** The values of a parameter that may be repeated, without blank ones. */
+    /** Returns the non-blank values of a repeatable query parameter. */
     public List<String> parameters(String name) {
         return url.queryParameterValues(name).stream()
                 .filter(Objects::nonNull)
@@ -196,9 +213,10 @@ public final class RegistryUrl {
     }
 
     /**
-     * The value of a parameter such as {@code 500ms}, {@code 30s} or {@code 5m}.
+     * Returns the value of a duration parameter, such as {@code 500ms}, {@code 30s} or {@code 5m}.
      *
      * @param absent the default value
+     * @throws IllegalArgumentException if the value is malformed or is not between {@code least} and {@code most}
      */
     public Duration duration(String name, Duration absent, Duration least, Duration most) {
         String value = parameter(name);
@@ -214,9 +232,10 @@ public final class RegistryUrl {
     }
 
     /**
-     * The value of a parameter that is a number from 1 on.
+     * Returns the value of a positive integer parameter.
      *
      * @param absent the default value
+     * @throws IllegalArgumentException if the value is not between 1 and {@code most}
      */
     public int number(String name, int absent, int most) {
         String value = parameter(name);
@@ -234,7 +253,7 @@ public final class RegistryUrl {
                 : millis % 1_000 == 0 ? millis / 1_000 + "s" : millis + "ms";
     }
 
-    /** Scheme, host, port and path: without secrets, and the same in every process. */
+    /** Returns the scheme, host, port and path. The result contains no secrets and is identical in every process. */
     @Override
     public String toString() {
         String name =

@@ -17,14 +17,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the views of a registry without revision numbers, such as Eureka and Nacos. The revision of a view is the time
- * at which its list was requested.
+ * Builds service views for registries that have no revision numbers, such as Eureka and Nacos. The revision of a view
+ * is the time when the instance list was requested.
  *
- * <p>Such a registry may lose its instances when it restarts, and they return one by one. If a request has failed and
- * instances are missing afterwards, it has restarted. So the backend {@linkplain #request requests} lists through this
- * class. It reports a restart that it notices by other means.
+ * <p>Such a registry may lose all instances when it restarts, after which the instances register again gradually. This
+ * class assumes a restart if instances are missing after a failed request. The backend must therefore send list
+ * requests through {@link #request}. If the backend detects a restart in another way, it must call {@link
+ * #restarted()}.
  *
- * <p>Threadsafe.
+ * <p>This class is thread-safe.
  *
  * @since 0.1
  */
@@ -32,26 +33,29 @@ public final class TimedViews {
     private static final String ALL = "";
 
     private final ClockRevisions revisions;
-    /** All services restart together, so there is one incarnation for all. */
+    /** A restart affects all services, so all services share one incarnation. */
     private final Incarnations incarnations = new Incarnations();
 
     private final InferredDepartures departures = new InferredDepartures();
-    /** The revision at which a request failed last, and the one of these that was taken for a restart last. */
+    /**
+     * The revision of the last failed request. {@code restarted} holds the last such revision that was treated as a
+     * restart.
+     */
     private long failed;
 
     private long restarted;
 
-    /** For one endpoint. */
+    /** Creates a view builder for one endpoint. */
     public TimedViews(TimeSource time) {
         this.revisions = new ClockRevisions(time);
     }
 
-    /** The revision of a list that is requested now. */
+    /** Returns the revision for a request that starts now. */
     public long revision() {
         return revisions.next();
     }
 
-    /** Makes a request for a list. If it fails, the registry may have restarted. */
+    /** Runs a list request and returns its result. A transient failure is recorded as a possible registry restart. */
     public <T> T request(Supplier<T> request) {
         try {
             return request.get();
@@ -66,27 +70,27 @@ public final class TimedViews {
     }
 
     /**
-     * Whether a request has failed since a service was listed: then the next list shows whether the registry has
-     * restarted, so a view is needed even if nothing else has changed.
+     * Returns whether a request has failed since the service was last listed. If so, build a new view even if nothing
+     * has changed, because the next list shows whether the registry has restarted.
      *
-     * @param known the service's previous view
+     * @param known the previous view of the service
      */
     public synchronized boolean mayHaveRestarted(ServiceView known) {
         ServiceView last = Objects.requireNonNullElse(departures.latest(known.service()), known);
         return Math.max(known.revision(), last.revision()) < failed && restarted < failed;
     }
 
-    /** The registry has restarted without its instances: from now on, views belong to a new incarnation. */
+    /** Records that the registry has restarted and lost its instances. Later views belong to a new incarnation. */
     public void restarted() {
         incarnations.restarted(ALL);
     }
 
     /**
-     * The view of a list, with its instances sorted, and departures as far as they can be inferred.
+     * Builds a view with the instances sorted by id, and with any departure reasons that can be inferred.
      *
-     * @param revision the revision from before the list was requested
-     * @param suspects see {@link ServiceView#suspects()}
-     * @param known the previous view, or null for the latest one made here
+     * @param revision the result of {@link #revision()} from before the list was requested
+     * @param suspects the value for {@link ServiceView#suspects()}
+     * @param known the previous view, or null to use the latest view that this object built
      */
     public synchronized ServiceView view(
             String service,

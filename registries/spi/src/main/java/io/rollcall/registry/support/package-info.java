@@ -1,15 +1,14 @@
 /**
- * Helpers for backends.
+ * Helper classes for implementing a backend. Most backends start with {@code RegistryUrl} and {@code RegistryFailures}.
  *
  * <ul>
- *   <li>The registry's URL, its parameters and its name in logs: {@link io.rollcall.registry.support.RegistryUrl}.
- *   <li>A user and a password, for registry clients that need them separately:
- *       {@link io.rollcall.registry.support.Login}.
- *   <li>Failures with a reason and the next step: {@link io.rollcall.registry.support.RegistryFailures}.
- *   <li>Instances as text: {@link io.rollcall.registry.text.InstanceText}; entries that are not valid instances:
- *       {@link io.rollcall.registry.support.RefusedEntries}.
- *   <li>Views of a registry without revision numbers: {@link io.rollcall.registry.support.TimedViews}.
- *   <li>Watches of a registry that does not push changes: {@link io.rollcall.registry.support.PollingWatches}.
+ *   <li>{@link io.rollcall.registry.support.RegistryUrl} parses the registry URL and its query parameters.
+ *   <li>{@link io.rollcall.registry.support.Login} provides the user name and password as separate values.
+ *   <li>{@link io.rollcall.registry.support.RegistryFailures} creates exceptions with a reason and advice.
+ *   <li>{@link io.rollcall.registry.text.InstanceText} converts instances to and from strings.
+ *   <li>{@link io.rollcall.registry.support.RefusedEntries} drops invalid entries from responses.
+ *   <li>{@link io.rollcall.registry.support.TimedViews} builds views for registries without revision numbers.
+ *   <li>{@link io.rollcall.registry.support.PollingWatches} implements watches for registries that do not push changes.
  * </ul>
  */
 @Experimental

@@ -7,24 +7,24 @@ import io.rollcall.registry.internal.json.UnreadableException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * An instance as JSON, with the fields of Rollcall's own wire contract: for registries that store any text, such as a
- * table or a key-value store. For backends.
+ * Converts an instance to and from a JSON string in the format of Rollcall's wire protocol. Use this class for
+ * registries that store arbitrary strings, such as a database table or a key-value store.
  *
  * @since 0.1
  */
 public final class InstanceText {
     private InstanceText() {}
 
-    /** Writes {@code instance} completely. */
+    /** Returns {@code instance} as a JSON string that includes all fields. */
     public static String of(ServiceInstance instance) {
         return new String(Json.write(InstanceJson.write(instance)), StandardCharsets.UTF_8);
     }
 
     /**
-     * Reads an instance of {@code service}. Unknown fields are ignored.
+     * Parses an instance of {@code service}. Unknown fields are ignored.
      *
-     * @throws IllegalArgumentException if {@code text} is not a valid instance of this service; the message begins with
-     *     the offending field, as {@link io.rollcall.registry.support.RefusedEntries} expects
+     * @throws IllegalArgumentException if {@code text} is not a valid instance of the service. The message starts with
+     *     the name of the invalid field, as {@link io.rollcall.registry.support.RefusedEntries} requires
      */
     public static ServiceInstance read(String service, String text) {
         try {

@@ -1,4 +1,7 @@
-/** Instances as text, for backends of registries that store any text. */
+/**
+ * Serialization of instances for registries that store arbitrary strings. See {@link
+ * io.rollcall.registry.text.InstanceText}.
+ */
 @NullMarked
 package io.rollcall.registry.text;
 

@@ -11,25 +11,30 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 
 /**
- * The HTTP client of one endpoint, and the exceptions for what fails there. For backends.
+ * The base class of a backend's HTTP client for one registry endpoint. It converts failures to {@link
+ * RegistryException}.
  *
- * <p><b>Concurrency.</b> Threadsafe. {@code closed} is written once. Calls run on the callers' threads.
+ * <p><b>Concurrency.</b> This class is thread-safe. {@code closed} is written once. HTTP calls run on the calling
+ * thread.
  */
 public abstract class EndpointClient implements AutoCloseable {
     private static final Duration LOGIN = Duration.ofMinutes(1);
 
-    /** The client with the context's settings. Clients that are derived from it share its connections and its end. */
+    /**
+     * The HTTP client, configured from the backend context. Derived clients share its connections and are closed with
+     * it.
+     */
     protected final OkHttpClient client;
 
-    /** Creates the exceptions of this endpoint. */
+    /** The exception factory for this endpoint. */
     protected final RegistryFailures failures;
 
     private volatile boolean closed;
 
     /**
-     * A client with its own connections.
+     * Creates a client with a dedicated connection pool.
      *
-     * @param endpoint its name, without secrets
+     * @param endpoint the name of the endpoint, without secrets
      * @param api any URL of the registry
      */
     protected EndpointClient(String endpoint, RegistryFailures.Advice advice, BackendContext context, HttpUrl api) {
@@ -42,9 +47,9 @@ public abstract class EndpointClient implements AutoCloseable {
     }
 
     /**
-     * A call that is yet to begin.
+     * Creates an HTTP call without starting it.
      *
-     * @param by {@link #client}, or one derived from it
+     * @param by {@link #client} or a client derived from it
      * @throws RegistryException if this client is closed
      */
     protected final Call newCall(OkHttpClient by, String operation, Request request) {
@@ -54,24 +59,27 @@ public abstract class EndpointClient implements AutoCloseable {
         return by.newCall(request);
     }
 
-    /** A call that logs in. It has more time than others: after a restart, a registry may have many to check. */
+    /**
+     * Creates a login call. Logins have a longer timeout, because a restarted registry may have many passwords to
+     * check.
+     */
     protected final Call newLogin(Request request) {
         OkHttpClient patient =
                 client.newBuilder().callTimeout(LOGIN).readTimeout(LOGIN).build();
         return newCall(patient, "login", request);
     }
 
-    /** There was no response, or one that cannot be read: perhaps because this client was closed meanwhile. */
+    /** Returns the exception for a missing or unreadable response. If this client is closed, the exception says so. */
     public final RegistryException broken(String operation, Throwable cause) {
         return closed ? failures.closed(operation) : failures.broken(operation, cause);
     }
 
-    /** A response has not the expected form. */
+    /** Returns the exception for a response that has an unexpected format. */
     public final RegistryException unreadable(String operation, String reason) {
         return broken(operation, new UnreadableException(reason));
     }
 
-    /** Cancels all calls. Later ones fail. */
+    /** Cancels all calls in progress and makes later calls fail. */
     @Override
     public void close() {
         closed = true;

@@ -12,24 +12,23 @@ import okhttp3.HttpUrl;
 import okhttp3.OkHttpClient;
 
 /**
- * The HTTP client of a backend, with the context's time limits and TLS. It does not follow redirects, because they
- * would receive the credentials. Threadsafe.
+ * A factory for HTTP clients with the timeouts and TLS settings of a backend context. The clients do not follow
+ * redirects, because the redirect target would receive the credentials. This class is thread-safe.
  */
 public final class HttpClients {
     private static final int MAX_IDLE = 32;
     /**
-     * The timeouts of a whole request, which includes the time in which this process loads its classes, or does not run
-     * at all. A new JVM with a seventh of a processor needs several.
+     * The call timeout as a multiple of the request timeout. The call timeout also covers class loading and process
+     * pauses. A new JVM that is limited to about 15% of a CPU needs several request timeouts for its first call.
      */
     private static final int LONGEST = 5;
 
     private HttpClients() {}
 
     /**
-     * A builder with its own connections. The backend must add credentials.
+     * Returns a client builder with a dedicated connection pool. The backend must add the credentials itself.
      *
-     * @param api any URL of the registry: without HTTPS, the client is built without TLS, which saves the time to read
-     *     the JVM's trusted certificates
+     * @param api any URL of the registry. For an HTTP URL, TLS is disabled to avoid loading the JVM's trust store
      */
     public static OkHttpClient.Builder builder(BackendContext context, HttpUrl api) {
         Duration timeout = context.requestTimeout();

@@ -6,8 +6,8 @@ import okhttp3.Interceptor;
 import okhttp3.Response;
 
 /**
- * Gives a caller that is interrupted while it connects an {@link IOException}. OkHttp 5 throws
- * {@link InterruptedException}, which it does not declare, so that nobody catches it. Stateless.
+ * An interceptor that converts an interrupt during connect to an {@link IOException}. OkHttp 5 throws an undeclared
+ * {@link InterruptedException} in this case, which callers would not catch. This class is stateless.
  */
 public final class Interruptions implements Interceptor {
 
@@ -21,7 +21,11 @@ public final class Interruptions implements Interceptor {
         }
     }
 
-    /** @throws InterruptedIOException if {@code thrown} is an interruption; the thread remains interrupted */
+    /**
+     * Converts an {@link InterruptedException} and restores the thread's interrupt flag.
+     *
+     * @throws InterruptedIOException if {@code thrown} is an {@code InterruptedException}
+     */
     public static void check(Throwable thrown) throws InterruptedIOException {
         if (thrown instanceof InterruptedException) {
             Thread.currentThread().interrupt();

@@ -19,14 +19,15 @@ import okhttp3.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The token that requests carry: the configured one, or one that the registry issues for a user and a password, and
- * that is renewed before it ends. For backends.
+ * Supplies the token for a backend's requests. The token is either configured, or issued by the registry in exchange
+ * for a user name and password. An issued token is renewed before it expires.
  *
- * <p>To check a password costs a server 100 ms of processor time, and after its restart a whole fleet may ask. So one
- * login runs at a time, on a thread of its own. A request waits for it as long as a request may take, and the next one
- * waits for the same login.
+ * <p>A password check costs the server about 100 ms of CPU time, and all clients may log in concurrently after a server
+ * restart. Therefore only one login runs at a time, on a dedicated thread. A request waits for the login for up to the
+ * request timeout. Later requests wait for the same login.
  *
- * <p><b>Concurrency.</b> Threadsafe. {@code running} is guarded by this object's monitor, under which nothing waits.
+ * <p><b>Concurrency.</b> This class is thread-safe. {@code running} is guarded by this object's monitor, and no thread
+ * blocks while holding the monitor.
  */
 public final class LoginToken {
     private static final String HEADER = "Authorization";
@@ -42,13 +43,13 @@ public final class LoginToken {
     private @Nullable CompletableFuture<Void> running;
 
     /**
-     * No token yet.
+     * Creates an instance that has not logged in yet.
      *
-     * @param prefix what the registry expects before the token in the header, such as {@code "Bearer "}
-     * @param fresh for how long the registry refuses an issued token only because its user lacks the permission, so
-     *     that another one would not help
-     * @param spread each login but the first begins at random within this time, because a registry that has forgotten
-     *     its tokens refuses them all at once
+     * @param prefix the string that precedes the token in the header, such as {@code "Bearer "}
+     * @param fresh the time after a login during which a rejection is attributed to missing permissions, and does not
+     *     trigger a new login
+     * @param spread the maximum random delay before each login except the first. The delay spreads the load when a
+     *     registry loses all tokens
      */
     public LoginToken(
             BackendContext context, RegistryFailures failures, String prefix, Duration fresh, Duration spread) {
@@ -63,10 +64,12 @@ public final class LoginToken {
     private record Issued(@Nullable String token, long nanos, long renewedAfterNanos) {}
 
     /**
-     * Call it before each request. Begins a login if that is needed, and waits for it if there is no token.
+     * Starts a login if necessary, and waits for the login if no token is available. Call this method before each
+     * request.
      *
-     * @param request logs in, and reports the token to {@link #issued}
-     * @throws RegistryException if the login fails, or takes longer than a request may; then it goes on
+     * @param request the action that logs in and passes the token to {@link #issued}
+     * @throws RegistryException if the login fails or exceeds the request timeout. After a timeout, the login continues
+     *     in the background
      */
     public void await(Consumer<Login> request) {
         CompletableFuture<Void> login = login(request);
@@ -79,15 +82,15 @@ public final class LoginToken {
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RegistryException failure ? failure : failures.broken(OPERATION, e);
         } catch (TimeoutException e) {
-            String reason = "no answer within " + timeout.toMillis() + " ms";
-            throw failures.failed(Kind.TIMEOUT, OPERATION, reason, "Wait, as it goes on: the registry may be busy.");
+            String reason = "no response within " + timeout.toMillis() + " ms";
+            throw failures.failed(Kind.TIMEOUT, OPERATION, reason, "Wait for the login to complete; the registry may be busy.");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw failures.failed(Kind.TIMEOUT, OPERATION, "interrupted");
         }
     }
 
-    /** The login to wait for, or null if there is a token, or none is needed. */
+    /** Returns the login to wait for, or null if a token is available or not required. */
     private synchronized @Nullable CompletableFuture<Void> login(Consumer<Login> request) {
         Issued now = issued;
         boolean isValid = now != null && age(now) < now.renewedAfterNanos;
@@ -119,18 +122,25 @@ public final class LoginToken {
         return context.clock().nanoTime() - token.nanos;
     }
 
-    /** @param ttl for how long it is valid; it is renewed when a fifth of that is left */
+    /**
+     * Stores a token that the registry has issued.
+     *
+     * @param ttl the lifetime of the token. The token is renewed after 80% of its lifetime
+     */
     public void issued(String token, Duration ttl) {
         credentials.issued(token);
         issued = new Issued(token, context.clock().nanoTime(), ttl.toNanos() / 5 * 4);
     }
 
-    /** Records that the registry has authentication disabled. Requests carry no token until it rejects one of them. */
+    /**
+     * Records that authentication is disabled in the registry. Requests carry no token until the registry rejects a
+     * request.
+     */
     public void notRequired() {
         issued = new Issued(null, context.clock().nanoTime(), Long.MAX_VALUE);
     }
 
-    /** Returns {@code request} with the token, if there is one. */
+    /** Returns {@code request} with the Authorization header added, or unchanged if there is no token. */
     public Request addTo(Request request) {
         String token = value();
         return token == null
@@ -138,7 +148,7 @@ public final class LoginToken {
                 : request.newBuilder().header(HEADER, prefix + token).build();
     }
 
-    /** The token alone, or null if there is none. */
+    /** Returns the token without the prefix, or null if there is no token. */
     public @Nullable String value() {
         Issued now = issued;
         if (credentials.isBasic()) {
@@ -147,7 +157,7 @@ public final class LoginToken {
         return RegistryFailures.authorized(credentials::token);
     }
 
-    /** {@code refused} was refused. Returns whether there is, or may be, another token by now. */
+    /** Handles a rejected request. Returns true if a different token is available or can be obtained for a retry. */
     public boolean isRenewedAfter(Request refused) {
         String header = refused.header(HEADER);
         String used = header == null ? null : header.substring(prefix.length());

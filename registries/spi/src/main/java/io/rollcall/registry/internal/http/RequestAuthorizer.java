@@ -9,9 +9,9 @@ import okhttp3.Route;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds credentials to requests, in the header {@code Authorization}. As a client's authenticator, it immediately
- * retries an unauthorized request once, if the credentials have changed since, because tokens rotate. For backends that
- * use HTTP. Threadsafe.
+ * Adds the {@code Authorization} header to a backend's HTTP requests. This class is also an OkHttp authenticator that
+ * supports token rotation. If the credentials have changed after a 401 response, it retries the request once. This
+ * class is thread-safe.
  */
 public final class RequestAuthorizer implements Authenticator {
     private static final String HEADER = "Authorization";
@@ -19,15 +19,15 @@ public final class RequestAuthorizer implements Authenticator {
 
     private final Credentials credentials;
 
-    /** Reads {@code credentials} for each request. */
+    /** Creates an authorizer that reads {@code credentials} for each request. */
     public RequestAuthorizer(Credentials credentials) {
         this.credentials = credentials;
     }
 
     /**
-     * Returns {@code request} with the present credentials.
+     * Returns {@code request} with the current credentials added.
      *
-     * @throws io.rollcall.registry.RegistryException UNAUTHORIZED if they are unavailable
+     * @throws io.rollcall.registry.RegistryException of kind UNAUTHORIZED if the credentials are unavailable
      */
     public Request on(Request request) {
         String authorization = RegistryFailures.authorized(credentials::authorization);

@@ -5,7 +5,10 @@ import java.net.InetAddress;
 import java.net.Socket;
 import javax.net.SocketFactory;
 
-/** Creates the sockets that OkHttp connects itself, as {@link #createSocket()} says; others are plain ones. */
+/**
+ * A socket factory whose subclasses customize only {@link #createSocket()}, the method that OkHttp uses. The other
+ * methods create plain sockets.
+ */
 public abstract class UnconnectedSockets extends SocketFactory {
     @Override
     public abstract Socket createSocket() throws IOException;

@@ -1,4 +1,4 @@
-/** HTTP for the backends of this project. */
+/** HTTP clients and authentication for the built-in backends. Start with {@code EndpointClient}. */
 @NullMarked
 package io.rollcall.registry.internal.http;
 

@@ -5,7 +5,7 @@ import io.rollcall.model.ServiceInstance;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** One instance as JSON, with the fields of Rollcall's own contract. Unknown fields are ignored. */
+/** Converts an instance to and from the JSON format of Rollcall's wire protocol. Unknown fields are ignored. */
 public final class InstanceJson {
     private InstanceJson() {}
 
@@ -27,14 +27,14 @@ public final class InstanceJson {
     }
 
     /**
-     * Reads an instance of {@code service}.
+     * Parses an instance of {@code service}.
      *
-     * @throws IllegalArgumentException if it is not a valid instance, or belongs to another service; the message begins
-     *     with the offending field
+     * @throws IllegalArgumentException if the instance is invalid or belongs to another service. The message starts
+     *     with the name of the invalid field
      */
     public static ServiceInstance read(String service, JsonNode json) {
         if (!json.path("serviceName").stringValue(service).equals(service)) {
-            throw new IllegalArgumentException("serviceName: of another service (expected: that of the list)");
+            throw new IllegalArgumentException("serviceName: a different service (expected: the requested service)");
         }
         ServiceInstance.Builder builder = ServiceInstance.named(service)
                 .id(json.path("instanceId").stringValue(""))
@@ -51,7 +51,11 @@ public final class InstanceJson {
         return builder.build();
     }
 
-    /** @throws IllegalArgumentException if there is none of this name */
+    /**
+     * Returns the status with the given name.
+     *
+     * @throws IllegalArgumentException if the name is unknown
+     */
     public static InstanceStatus status(String name) {
         try {
             return InstanceStatus.valueOf(name);

@@ -20,17 +20,17 @@ import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * JSON as trees, with limits. No class has to be open to reflection. Threadsafe.
+ * Reads and writes JSON trees with size limits and without reflection. This class is thread-safe.
  *
- * <p>It does without Jackson's mapper, whose first use loads 800 classes: that took longer than everything else that a
- * process does for its first request.
+ * <p>This class avoids Jackson's {@code ObjectMapper}, which loads 800 classes on first use. Loading those classes took
+ * longer than the rest of a process's first request.
  */
 public final class Json {
     private static final int MAX_DEPTH = 16;
     private static final int MAX_STRING = 64 << 10;
     /**
-     * A bracket, a name or a value takes up to 80 bytes in a tree and as little as one in a text, and less if that is
-     * compressed. So many take at most 40 % of the heap; with 512 MiB, 10,000 instances have 260 of them each.
+     * The token limit that keeps a parsed tree below 40% of the heap. A token can take one byte of input but up to 80
+     * bytes in the tree. With a 512 MiB heap, the limit allows 10,000 instances of 260 tokens each.
      */
     private static final long MAX_TOKENS = Runtime.getRuntime().maxMemory() / 200;
 
@@ -53,13 +53,13 @@ public final class Json {
     /**
      * Parses a single JSON object.
      *
-     * @throws UnreadableException if it is something else, or exceeds the bounds
+     * @throws UnreadableException if the input is not a JSON object or exceeds a limit
      */
     public static JsonNode object(byte[] json) throws UnreadableException {
         return read(FACTORY, json, JsonNodeType.OBJECT);
     }
 
-    /** The same for an object with texts that are documents themselves, and may be as long as a body. */
+    /** Parses a JSON object whose strings contain embedded documents. Each string may be as long as a response body. */
     public static JsonNode envelope(byte[] json) throws UnreadableException {
         return read(ENVELOPES, json, JsonNodeType.OBJECT);
     }
@@ -67,7 +67,7 @@ public final class Json {
     /**
      * Parses a single JSON array.
      *
-     * @throws UnreadableException if it is something else, or exceeds the bounds
+     * @throws UnreadableException if the input is not a JSON array or exceeds a limit
      */
     public static JsonNode array(byte[] json) throws UnreadableException {
         return read(FACTORY, json, JsonNodeType.ARRAY);
@@ -79,28 +79,28 @@ public final class Json {
             read = single(parser);
         } catch (JacksonException e) {
             String why = Untrusted.line(String.valueOf(e.getOriginalMessage()));
-            throw new UnreadableException("it is not JSON, or truncated (" + why + ")");
+            throw new UnreadableException("the content is not JSON, or truncated (" + why + ")");
         }
         if (read.getNodeType() != expected) {
-            throw new UnreadableException("it is " + read.getNodeType() + " (expected: a JSON "
+            throw new UnreadableException("the content is " + read.getNodeType() + " (expected: a JSON "
                     + expected.name().toLowerCase(Locale.ROOT) + ")");
         }
         return read;
     }
 
-    /** The only value of a text, which is missing if the text is empty. */
+    /** Parses the single top-level value. Returns a missing node if the input is empty. */
     private static JsonNode single(JsonParser parser) {
         if (parser.nextToken() == null) {
             return MissingNode.getInstance();
         }
         JsonNode value = tree(parser);
         if (parser.nextToken() != null) {
-            throw new StreamReadException(parser, "something is behind its end");
+            throw new StreamReadException(parser, "unexpected content after the JSON value");
         }
         return value;
     }
 
-    /** The value at which {@code parser} is, and with it the parser moves to its end. */
+    /** Parses the value at the current token, and advances {@code parser} to the end of that value. */
     private static JsonNode tree(JsonParser parser) {
         return switch (parser.currentToken()) {
             case START_OBJECT -> object(parser);
@@ -119,8 +119,8 @@ public final class Json {
         while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
             String name = parser.currentName();
             parser.nextToken();
-            if (object.replace(name, tree(parser)) != null) { // which of them counts would depend on the reader
-                throw new StreamReadException(parser, "a field stands twice");
+            if (object.replace(name, tree(parser)) != null) { // Parsers disagree on which duplicate wins.
+                throw new StreamReadException(parser, "duplicate field");
             }
         }
         return object;
@@ -143,7 +143,8 @@ public final class Json {
     }
 
     /**
-     * The text of {@code field} of an object that may be damaged behind it; empty if there is none before the damage.
+     * Returns a string field from a JSON object that may be malformed. Returns an empty string if the field does not
+     * appear before the first syntax error.
      */
     public static String firstText(byte[] json, String field) {
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), json)) {
@@ -165,7 +166,7 @@ public final class Json {
         return NODES.objectNode();
     }
 
-    /** Writes {@code json} as UTF-8. */
+    /** Serializes {@code json} as UTF-8. */
     public static byte[] write(ObjectNode json) {
         try (ByteArrayBuilder bytes = new ByteArrayBuilder()) {
             try (JsonGenerator generator = FACTORY.createGenerator(ObjectWriteContext.empty(), bytes)) {

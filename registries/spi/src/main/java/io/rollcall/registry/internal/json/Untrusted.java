@@ -5,9 +5,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import okio.BufferedSource;
 
-/** Reads external content within limits, and sanitizes it for messages. For backends. Threadsafe. */
+/**
+ * Reads external content with size limits, and sanitizes external strings for use in messages. This class is
+ * thread-safe.
+ */
 public final class Untrusted {
-    /** The largest body that is read, in bytes. */
+    /** The maximum size of a response body, in bytes. */
     public static final int MAX_BODY = 32 << 20;
 
     private static final int MAX_LINE = 300;
@@ -15,9 +18,9 @@ public final class Untrusted {
     private Untrusted() {}
 
     /**
-     * Reads all of {@code content}.
+     * Reads {@code content} to the end.
      *
-     * @throws UnreadableException if it has more than {@code max} bytes
+     * @throws UnreadableException if the content is larger than {@code max} bytes
      */
     public static byte[] bytes(InputStream content, int max) throws IOException {
         byte[] bytes = content.readNBytes(max);
@@ -28,10 +31,10 @@ public final class Untrusted {
     }
 
     /**
-     * Reads the next line of a stream that stays open, without its end.
+     * Reads the next line from a long-lived stream, and returns the line without its line feed.
      *
-     * @throws UnreadableException if it is longer than {@link #MAX_BODY}
-     * @throws java.io.EOFException if the stream ends before the line does
+     * @throws UnreadableException if the line is longer than {@link #MAX_BODY}
+     * @throws java.io.EOFException if the stream ends in the middle of the line
      */
     public static byte[] nextLine(BufferedSource stream) throws IOException {
         long length = stream.indexOf((byte) '\n', 0, MAX_BODY);
@@ -47,8 +50,8 @@ public final class Untrusted {
     }
 
     /**
-     * Returns {@code text} in a form that is safe to log: at most 300 characters on one line, without the secrets of
-     * this process, and without characters that control what a viewer shows.
+     * Returns {@code text} as a single line that is safe to log. Control and formatting characters are replaced with
+     * spaces, and the result is truncated after 300 characters.
      */
     public static String line(String text) {
         String line = text.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]+", " ").strip();

@@ -12,8 +12,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * YAML as the tree that JSON has. All values are texts, so that a version 1.10 stays one. Bounded in depth and in what
- * aliases repeat.
+ * Parses YAML into a JSON tree. All scalars are read as strings, so the version {@code 1.10} does not become {@code
+ * 1.1}. The nesting depth and the number of aliases are limited.
  */
 public final class Yaml {
     private static final int MAX_DEPTH = 16;
@@ -22,10 +22,10 @@ public final class Yaml {
     private Yaml() {}
 
     /**
-     * Reads one document.
+     * Parses a single YAML document.
      *
-     * @throws UnreadableException if it is not YAML
-     * @throws NoClassDefFoundError if the library that reads it, an optional dependency, is not there
+     * @throws UnreadableException if the input is not valid YAML
+     * @throws NoClassDefFoundError if the optional SnakeYAML Engine dependency is missing
      */
     public static JsonNode read(byte[] yaml) throws UnreadableException {
         return tree(document(yaml), MAX_DEPTH);
@@ -38,14 +38,14 @@ public final class Yaml {
                 .build();
         try {
             return new Load(settings).loadFromInputStream(new ByteArrayInputStream(yaml));
-        } catch (RuntimeException e) { // The engine lets others than its own through, for recursive aliases.
-            throw new UnreadableException("it is not YAML: " + e.getMessage());
+        } catch (RuntimeException e) { // For recursive aliases, SnakeYAML Engine also throws standard runtime exceptions.
+            throw new UnreadableException("the content is not YAML: " + e.getMessage());
         }
     }
 
     private static JsonNode tree(@Nullable Object value, int depth) throws UnreadableException {
         if (depth == 0) {
-            throw new UnreadableException("it is nested deeper than " + MAX_DEPTH + " levels");
+            throw new UnreadableException("the content is nested deeper than " + MAX_DEPTH + " levels");
         }
         ObjectNode object = Json.newObject();
         if (value instanceof Map<?, ?> map) {

@@ -1,4 +1,4 @@
-/** Reads external content within limits: bytes, JSON and YAML. */
+/** Reads untrusted bytes, JSON and YAML with size limits. Start with {@code Json}. */
 @NullMarked
 package io.rollcall.registry.internal.json;
 

@@ -13,24 +13,29 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renews the leases of all instances of this process in one request, when the first of them is due. The others are then
- * told that theirs was renewed. An instance whose status has changed sends its own heartbeat, and so does one that the
- * registry refuses in a joint one. One that has not asked for a whole lease was abandoned: the others do not keep it
- * alive.
+ * Batches the heartbeats of all instances in this process. When the first heartbeat is due, one request renews all
+ * leases, and the other instances skip their next heartbeat.
  *
- * <p><b>Concurrency.</b> A lock is held while a request is sent: no change of an instance overtakes a joint heartbeat,
- * and whoever waits for it need not send another.
+ * <p>An instance sends a separate heartbeat if its status has changed, or if the registry rejected the instance in a
+ * batch. An instance that requests no renewal for a full TTL is considered abandoned, and is removed from the batch.
+ *
+ * <p><b>Concurrency.</b> A lock is held while a batch is sent. The lock prevents an instance update from overtaking the
+ * batch. A thread that waited for the lock does not need to send another batch.
  */
 public final class JointHeartbeats {
-    /** Their names fit into a request. */
+    /** The maximum batch size, chosen so that the instance names fit into one request. */
     private static final int MOST_TOGETHER = 150;
 
-    /** After that, an old registry may have been replaced by a newer one. */
+    /**
+     * The delay before batching is tried again with a registry that did not support it. The registry may have been
+     * upgraded by then.
+     */
     private static final Duration UNSUPPORTED = Duration.ofMinutes(10);
 
     public interface Sender {
         /**
-         * Returns the keys of the refused instances; null if the registry does not know joint heartbeats.
+         * Sends a batch, and returns the keys of the rejected instances, or null if the registry does not support
+         * batches.
          *
          * @throws RegistryException if the request fails
          */
@@ -38,9 +43,10 @@ public final class JointHeartbeats {
         Set<String> send(List<ServiceInstance> instances);
 
         /**
-         * An abandoned instance is not renewed with others any more. Overridden where its lease goes on nevertheless.
+         * Called when an abandoned instance is removed from the batch. Override this method if the lease would
+         * otherwise stay alive.
          *
-         * @return false to be called again
+         * @return false to keep the instance and be called again later
          */
         default boolean end(ServiceInstance abandoned) {
             return true;
@@ -53,12 +59,12 @@ public final class JointHeartbeats {
     private final TreeMap<String, Kept> kept = new TreeMap<>();
     private long retryAfter;
 
-    /** An instance as the registry has it. */
+    /** The state of an instance as last sent to the registry. */
     private static final class Kept {
         final ServiceInstance instance;
         final Lease lease;
         long renewed;
-        /** When its own heartbeat was due last. */
+        /** The time when this instance last requested a renewal, in nanoseconds. */
         long due;
 
         Kept(ServiceInstance instance, Lease lease, long renewed) {
@@ -77,8 +83,8 @@ public final class JointHeartbeats {
         }
 
         /**
-         * Its heartbeat is due. Returns false if the last one for it was so recent that its lease lasts until the next,
-         * though periods vary by a tenth.
+         * Records a renewal request, and returns whether a heartbeat must be sent. No heartbeat is needed if a recent
+         * batch keeps the lease valid until the next request, allowing for 10% jitter.
          */
         boolean isDue(long now) {
             Duration period =
@@ -90,19 +96,19 @@ public final class JointHeartbeats {
         }
     }
 
-    /** None yet. */
+    /** Creates an empty batch. */
     public JointHeartbeats(TimeSource time, Sender sender) {
         this.time = time;
         this.retryAfter = time.nanoTime();
         this.sender = sender;
     }
 
-    /** What a {@link Sender} calls an instance. */
+    /** Returns the key that identifies {@code instance} in the result of a {@link Sender}. */
     public static String key(ServiceInstance instance) {
         return instance.service() + "/" + instance.id();
     }
 
-    /** Registers an instance, whose lease is renewed with the others from then on. */
+    /** Registers an instance and adds it to the batch. */
     public Lease register(ServiceInstance instance, Supplier<Lease> registering) {
         forget(instance);
         long now = time.nanoTime();
@@ -111,7 +117,10 @@ public final class JointHeartbeats {
         return lease;
     }
 
-    /** Sends an instance's own heartbeat. If that fails, the others keep renewing what the registry has of it. */
+    /**
+     * Sends a separate heartbeat for one instance. If the heartbeat fails, the batch keeps renewing the previous state
+     * of the instance.
+     */
     public void renewAlone(ServiceInstance instance, Runnable sending) {
         Kept before = remove(instance);
         long now = time.nanoTime();
@@ -138,7 +147,7 @@ public final class JointHeartbeats {
         }
     }
 
-    /** The instance is not renewed with others any more. A joint heartbeat in progress has ended when this returns. */
+    /** Removes the instance from the batch. If a batch is being sent, this method waits for the request to complete. */
     public void forget(ServiceInstance instance) {
         remove(instance);
     }
@@ -152,7 +161,10 @@ public final class JointHeartbeats {
         }
     }
 
-    /** Renews the lease with all others that are due soon; false if the instance has to send its own heartbeat. */
+    /**
+     * Renews the lease of {@code instance} as part of a batch. Returns false if the instance must send a separate
+     * heartbeat.
+     */
     public boolean renew(ServiceInstance instance) {
         lock.lock();
         try {

@@ -1,4 +1,4 @@
-/** Heartbeats of several instances in one request. */
+/** Batches the heartbeats of several instances into one request. See {@code JointHeartbeats}. */
 @NullMarked
 package io.rollcall.registry.internal.lease;
 

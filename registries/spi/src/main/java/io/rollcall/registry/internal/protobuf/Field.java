@@ -5,13 +5,14 @@ import java.io.IOException;
 import okio.Buffer;
 
 /**
- * One field of a message.
+ * A field of a Protocol Buffers message.
  *
- * @param content the bytes of a text, a message or a {@code double}; empty for other numbers
+ * @param content the bytes of a string, a nested message or a {@code double}. The buffer is empty for other numeric
+ *     types
  * @see <a href="https://protobuf.dev/programming-guides/encoding/">Encoding</a>
  */
 public record Field(int number, Buffer content) {
-    /** How a field is written: as a number, or as bytes with their length in front. */
+    /** The wire type of a varint. The following constants are the other wire types. */
     private static final int NUMBER = 0;
 
     private static final int EIGHT_BYTES = 1;
@@ -19,9 +20,9 @@ public record Field(int number, Buffer content) {
     private static final int FOUR_BYTES = 5;
 
     /**
-     * Reads the next field of a message that is not exhausted.
+     * Reads the next field from {@code message}.
      *
-     * @throws IOException if there is none, or it is broken
+     * @throws IOException if the message has no more fields or is malformed
      */
     public static Field next(Buffer message) throws IOException {
         long tag = readNumber(message);
@@ -31,12 +32,15 @@ public record Field(int number, Buffer content) {
             case EIGHT_BYTES -> message.readFully(content, Long.BYTES);
             case BYTES -> message.readFully(content, Math.max(0, readNumber(message)));
             case FOUR_BYTES -> message.skip(Integer.BYTES);
-            default -> throw new UnreadableException("a message has a field of an unknown kind");
+            default -> throw new UnreadableException("a protobuf message has a field with an unknown wire type");
         }
         return new Field((int) (tag >>> 3), content);
     }
 
-    /** The content of a field of the message that is this field's content; empty if it has none. */
+    /**
+     * Parses this field as a nested message, and returns the content of field number {@code wanted}. Returns an empty
+     * buffer if that field is absent.
+     */
     public Buffer part(int wanted) throws IOException {
         Buffer found = new Buffer();
         Buffer rest = content.clone();
@@ -47,7 +51,7 @@ public record Field(int number, Buffer content) {
         return found;
     }
 
-    /** The number of a {@code double}; 0 if this is none. */
+    /** Decodes {@code content} as a {@code double}. Returns 0 if the content is not 8 bytes long. */
     public static double real(Buffer content) throws IOException {
         return content.size() == Long.BYTES ? Double.longBitsToDouble(content.readLongLe()) : 0;
     }
@@ -62,6 +66,6 @@ public record Field(int number, Buffer content) {
                 return number;
             }
         }
-        throw new UnreadableException("a message has a number that does not end");
+        throw new UnreadableException("a protobuf message has a malformed varint");
     }
 }

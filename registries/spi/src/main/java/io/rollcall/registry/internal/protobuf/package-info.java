@@ -1,4 +1,4 @@
-/** Reads the few messages of protocol buffers that backends and calls meet, without a library for them. */
+/** A minimal Protocol Buffers decoder, which avoids a dependency on the protobuf library. See {@code Field}. */
 @NullMarked
 package io.rollcall.registry.internal.protobuf;
 

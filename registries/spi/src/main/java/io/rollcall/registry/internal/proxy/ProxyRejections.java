@@ -6,22 +6,22 @@ import okhttp3.Interceptor;
 import okhttp3.Response;
 
 /**
- * Turns a 403 that a proxy sent into an exception, so that no backend mistakes it for rejected credentials. A proxy
- * responds with an HTML page or a fixed phrase. Any other text may be the registry's: Consul explains a 403 in plain
- * text, and so does Nacos 2 after a wrong password. Threadsafe.
+ * An interceptor that converts a 403 response from a proxy to an exception, so that backends do not report it as an
+ * authentication failure. A proxy is recognized by an HTML body or by a known phrase. Any other body may come from the
+ * registry, because Consul and Nacos 2 send plain text with a 403. This class is thread-safe.
  */
 public final class ProxyRejections implements Interceptor {
     private static final int FORBIDDEN = 403;
     private static final int PEEKED_BYTES = 256;
-    /** The responses of Traefik and of Envoy. */
+    /** The 403 response bodies of Traefik and Envoy. */
     private static final Set<String> PHRASES = Set.of("Forbidden", "RBAC: access denied");
 
-    /** A proxy in front of the registry has rejected the request. */
+    /** Thrown when a proxy in front of the registry rejects the request. */
     public static final class Rejected extends IOException {
         private static final long serialVersionUID = 1;
 
         private Rejected() {
-            super("status 403, in a response that is not the registry's");
+            super("status 403 from a server that is not the registry");
         }
     }
 

@@ -1,4 +1,4 @@
-/** Recognizes the responses of a proxy in front of a registry. */
+/** Detects responses that come from a proxy in front of a registry. See {@code ProxyRejections}. */
 @NullMarked
 package io.rollcall.registry.internal.proxy;
 

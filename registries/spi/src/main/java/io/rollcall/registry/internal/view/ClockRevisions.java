@@ -3,20 +3,23 @@ package io.rollcall.registry.internal.view;
 import io.rollcall.time.TimeSource;
 
 /**
- * Revisions for a registry without revision numbers, such as Eureka and DNS: the time at which a list was requested, on
- * a clock that does not go back. For backends. Immutable.
+ * Generates revisions for registries that have no revision numbers, such as Eureka and DNS. A revision is the time of
+ * the request on a monotonic clock. This class is immutable.
  */
 public final class ClockRevisions {
     private final TimeSource time;
     private final long epochNanos;
 
-    /** Revisions that continue the revisions of earlier processes. */
+    /**
+     * Creates a generator that starts at the wall-clock time, so its revisions are higher than those of earlier
+     * processes.
+     */
     public ClockRevisions(TimeSource time) {
         this.time = time;
         this.epochNanos = time.currentTimeMillis() * 1_000_000 - time.nanoTime();
     }
 
-    /** The revision of a list that is requested now. */
+    /** Returns the revision for a request that starts now. */
     public long next() {
         return epochNanos + time.nanoTime();
     }

@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/** Instances that another tool registered, where ids and metadata are free text. For backends. */
+/**
+ * Converts the ids and metadata of instances that third-party tools registered. Such tools allow values that are
+ * invalid in Rollcall.
+ */
 public final class ForeignInstance {
     private static final int MAX_READABLE = 80;
     private static final int MAX_ENTRIES = 63;
@@ -14,8 +17,8 @@ public final class ForeignInstance {
     private ForeignInstance() {}
 
     /**
-     * Returns {@code foreign} if it is a valid id; otherwise a readable form of it, followed by its digest. Two
-     * instances never share an id, and an instance keeps its id.
+     * Returns {@code foreign} if it is a valid instance id. Otherwise, returns a sanitized form of the id followed by a
+     * hash. The mapping is stable, and different inputs produce different ids.
      */
     public static String id(String foreign) {
         if (isLegal(instance -> instance.id(foreign))) {
@@ -28,8 +31,8 @@ public final class ForeignInstance {
     }
 
     /**
-     * Adds the first 63 valid entries of {@code foreign}, which leaves room for a weight. Calls to the instance do not
-     * need the others.
+     * Adds the first 63 valid metadata entries of {@code foreign} to the builder, which leaves room for the weight. The
+     * remaining entries are dropped, because calls to the instance do not need them.
      */
     public static void addMetadata(Map<String, String> foreign, ServiceInstance.Builder to) {
         foreign.entrySet().stream()

@@ -5,23 +5,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Distinguishes the incarnations of a registry's data, for registries that have no id for them, such as Consul and
- * etcd. An index rises with each change and never falls, unless the data was replaced: a server without a data
- * directory has restarted, or a snapshot was restored. Incarnations are counted here for each service: {@code "0"},
- * then {@code "1"}, {@code "2"}.
+ * Detects when a registry such as Consul or etcd has lost or replaced its data. The registry's index normally only
+ * increases. The index decreases if a server restarts without its data directory or restores a snapshot. Each decrease
+ * starts a new incarnation of the service, numbered {@code "0"}, {@code "1"} and so on.
  *
- * <p>A server that lags behind returns a lower index too. So a fall has to be confirmed by a consistent read that
- * follows it.
+ * <p>A lagging server also returns a lower index. A consistent read must therefore confirm each decrease.
  *
- * <p>Threadsafe. Keeps the most recently queried services, at most 10,000.
+ * <p>This class is thread-safe. It tracks the 10,000 most recently queried services.
  */
 public final class Incarnations {
     private final Map<String, Mark> marks = new RecentlyUsed<>();
 
     /**
-     * The highest known index of a service in its present incarnation.
+     * The highest index seen for a service in its current incarnation.
      *
-     * @param incarnation its number, from 0
+     * @param incarnation the incarnation number, starting at 0
      * @since 0.1
      */
     public record Mark(int incarnation, long index) {
@@ -36,12 +34,15 @@ public final class Incarnations {
         }
     }
 
-    /** The known index of {@code service}. Read it before sending a query. */
+    /** Returns the highest index seen for {@code service}. Call this method before sending a query. */
     public synchronized Mark of(String service) {
         return marks.getOrDefault(service, Mark.NONE);
     }
 
-    /** The same, updated from a view that may come from another agent's backend. */
+    /**
+     * Returns the highest index seen for {@code service}, including the revision of {@code known}. The view may come
+     * from the backend of another endpoint.
+     */
     public synchronized Mark of(String service, @Nullable ServiceView known) {
         if (known != null) {
             int incarnation = numberOf(known.incarnation());
@@ -55,7 +56,7 @@ public final class Incarnations {
         return of(service);
     }
 
-    /** From now on, {@code service} belongs to another incarnation: its instances are gone at once. */
+    /** Starts a new incarnation of {@code service} because all of its instances disappeared at the same time. */
     public synchronized void restarted(String service) {
         Mark mark = of(service);
         marks.put(service, new Mark(mark.incarnation + 1, mark.index));
@@ -66,11 +67,11 @@ public final class Incarnations {
     }
 
     /**
-     * The incarnation of a response.
+     * Determines the incarnation that a response belongs to.
      *
-     * @param before the known index before the query
-     * @param consistent whether it was a consistent query
-     * @return the incarnation, or null if a consistent query has to decide
+     * @param before the highest index seen before the query was sent
+     * @param consistent whether the query was a consistent read
+     * @return the incarnation, or null if the caller must repeat the query as a consistent read
      */
     public synchronized @Nullable String incarnation(String service, long index, Mark before, boolean consistent) {
         Mark now = of(service);
@@ -79,7 +80,8 @@ public final class Incarnations {
             return null;
         }
         if (now.incarnation != before.incarnation) {
-            // Another response has found the new incarnation meanwhile: this one belongs to it, or to the one before.
+            // A concurrent response has already started a new incarnation. This response belongs to the new incarnation
+            // only if its index also decreased.
             return fell ? now.id() : before.id();
         }
         Mark after = fell ? new Mark(now.incarnation + 1, index) : now.raisedTo(index);

@@ -11,28 +11,29 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How instances left a registry that does not report it, such as etcd and Eureka. The SDK drains an instance before it
- * removes it. If an instance left without draining, its lease is assumed to have expired. Where all of several left at
- * once, nothing is assumed of them: the registry may have lost its data.
+ * Infers why instances left a registry that reports no reason, such as etcd or Eureka. The SDK always drains an
+ * instance before deregistering it. An instance that disappears without draining is therefore assumed to have an
+ * expired lease. If all instances of a multi-instance service disappear together, no expiry is assumed, because the
+ * registry may have lost its data.
  *
- * <p>The latest view of each service is remembered. A new watch knows none before its first, and who left while the
- * connection was down would have left without a reason. For backends. Threadsafe.
+ * <p>This class stores the latest view of each service. A new watch uses that view to classify the instances that left
+ * while the connection was down. This class is thread-safe.
  */
 public final class InferredDepartures {
     private static final int MAX = 1_000;
 
     private final Map<String, ServiceView> latest = new RecentlyUsed<>();
 
-    /** The latest view of {@code service} that was completed here, or null. */
+    /** Returns the latest result of {@link #complete} for {@code service}, or null if there is none. */
     public synchronized @Nullable ServiceView latest(String service) {
         return latest.get(service);
     }
 
     /**
-     * The same view with its departures.
+     * Returns a copy of {@code view} with the inferred departures.
      *
-     * @param before the previous view, or null for the latest one. If it belongs to another incarnation, it is ignored:
-     *     the registry has lost its instances
+     * @param before the previous view, or null to use the latest stored view. A view from another incarnation is
+     *     ignored, because the registry has lost its data since then
      */
     public synchronized ServiceView complete(ServiceView view, @Nullable ServiceView before) {
         ServiceView last = before == null ? latest.get(view.service()) : before;

@@ -4,17 +4,18 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A map of the most recently used entries, so that names which others choose do not fill the memory. Not threadsafe.
+ * A map that evicts the least recently used entry, so that externally supplied keys cannot exhaust the memory. This
+ * class is not thread-safe.
  */
 public final class RecentlyUsed<K, V> extends LinkedHashMap<K, V> {
     private final int most;
 
-    /** An empty map, for up to 10,000 entries. */
+    /** Creates an empty map that holds up to 10,000 entries. */
     public RecentlyUsed() {
         this(10_000);
     }
 
-    /** An empty map, for up to {@code most} entries. */
+    /** Creates an empty map that holds up to {@code most} entries. */
     public RecentlyUsed(int most) {
         super(16, 0.75f, true);
         this.most = most;

@@ -1,4 +1,7 @@
-/** Helps to build views for registries that lack some of the data. */
+/**
+ * Derives the revisions, incarnations and departure reasons that some registries do not provide. Start with {@code
+ * Incarnations}.
+ */
 @NullMarked
 package io.rollcall.registry.internal.view;
 

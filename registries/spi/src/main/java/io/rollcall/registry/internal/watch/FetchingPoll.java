@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Fetches several services, one after the other. If the registry refuses one service, the others are not affected. For
- * backends.
+ * A poll that fetches several services sequentially. If the registry rejects the request for one service, the other
+ * services are still fetched.
  *
- * <p>Not threadsafe: used by the thread of one watch.
+ * <p>This class is not thread-safe. Only the thread of one watch uses it.
  */
 public final class FetchingPoll implements PollingWatch.Poll {
     private final RegistryBackend backend;
@@ -40,7 +40,7 @@ public final class FetchingPoll implements PollingWatch.Poll {
         }
     }
 
-    /** Publishes a view of one of the services. Also for views that the registry has pushed. */
+    /** Publishes a fetched or pushed view. Views of unwatched services are ignored. */
     public void received(ServiceView view, WatchEvents events) {
         if (services.contains(view.service())) {
             known.put(view.service(), view);

@@ -6,11 +6,11 @@ import okhttp3.Call;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch that reads changes from HTTP responses that stay open, one after the other. Ending it cancels the call in
- * progress. For backends.
+ * A watch that reads changes from a sequence of long-lived HTTP responses. Closing the watch cancels the call in
+ * progress.
  *
- * <p><b>Concurrency.</b> {@link #run} calls {@link #opened}; {@link #close} and {@link #interrupt} are called from any
- * thread.
+ * <p><b>Concurrency.</b> {@link #run} calls {@link #opened} on the watch thread. Any thread may call {@link #close} and
+ * {@link #interrupt}.
  */
 public abstract class HttpStream implements StreamWatches.Stream {
     protected final WatchEvents events;
@@ -22,7 +22,7 @@ public abstract class HttpStream implements StreamWatches.Stream {
         this.events = events;
     }
 
-    /** Call it with each HTTP call before that begins. */
+    /** Registers an HTTP call so that it can be canceled. Call this method before executing each call. */
     protected final void opened(Call stream) {
         call = stream;
         if (events.isOver()) {
@@ -30,7 +30,7 @@ public abstract class HttpStream implements StreamWatches.Stream {
         }
     }
 
-    /** Waits before the next call; not once the watch is closed or interrupted. */
+    /** Waits before the next call. Returns early if the watch is closed or interrupted. */
     protected final void pause(Duration atMost) {
         paused = Thread.currentThread();
         if (!events.isOver()) {

@@ -10,13 +10,13 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The watch of a registry that does not push changes: it polls periodically, on one thread for all services. It ends
- * with the first failure, like every watch. For backends.
+ * A watch that polls a registry periodically, using one thread for all services. Like every watch, it ends at the first
+ * failure.
  *
- * <p>Threadsafe.
+ * <p>This class is thread-safe.
  */
 public final class PollingWatch implements Watch {
-    /** Between signs of life: without one for 35 s, the SDK replaces a watch. */
+    /** The keep-alive interval. The SDK replaces a watch that shows no activity for 35 seconds. */
     private static final Duration SIGNS = Duration.ofSeconds(5);
 
     private final Poll poll;
@@ -27,9 +27,10 @@ public final class PollingWatch implements Watch {
 
     public interface Poll {
         /**
-         * Publishes the views of services that have changed, of all at first, and reports what failed for one service.
+         * Publishes the views of the changed services, and reports failures of individual services. The first poll
+         * publishes all services.
          *
-         * @throws RegistryException ends the watch
+         * @throws RegistryException to end the watch
          */
         void run(WatchEvents events);
     }
@@ -37,8 +38,8 @@ public final class PollingWatch implements Watch {
     /**
      * Starts a watch.
      *
-     * @param name the endpoint's name, for the thread's name
-     * @param period between two polls, on average; it varies by a tenth, so that callers do not poll at the same time
+     * @param name the endpoint name, used in the thread name
+     * @param period the average polling interval. A jitter of 10% prevents clients from polling at the same time
      */
     PollingWatch(String name, Duration period, Poll poll, WatchListener listener) {
         this.poll = poll;
@@ -58,7 +59,7 @@ public final class PollingWatch implements Watch {
         rest((long) (period.toNanos() * (0.9 + 0.2 * randomness.unit())));
     }
 
-    /** Waits for the next poll, with signs of life. */
+    /** Schedules the next poll, and reports keep-alives until then. */
     private void rest(long nanos) {
         long left = nanos - SIGNS.toNanos();
         Runnable next = left <= 0
@@ -79,10 +80,7 @@ public final class PollingWatch implements Watch {
         }
     }
 
-    /**
-     * Runs {@code poll} once, in addition to the periodic polls and on the same thread: for a registry that also pushes
-     * some changes.
-     */
+    /** Schedules one additional poll on the watch thread. Use this method if the registry also pushes some changes. */
     public void schedule(Poll once, Duration delay) {
         later(() -> thread.schedule(() -> run(once), delay.toNanos(), TimeUnit.NANOSECONDS));
     }
@@ -91,11 +89,11 @@ public final class PollingWatch implements Watch {
         try {
             submission.run();
         } catch (RejectedExecutionException e) {
-            // The watch has ended.
+            // The watch is already closed, so the task is not needed.
         }
     }
 
-    /** Ends the watch because of {@code cause}, unless it has ended. */
+    /** Ends the watch with the given failure. Does nothing if the watch has already ended. */
     public void end(RuntimeException cause) {
         events.end(cause);
         close();

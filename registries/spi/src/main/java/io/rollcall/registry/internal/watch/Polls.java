@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * All watches of a backend whose registry does not push changes. The backend ends them when it is closed.
+ * Tracks the polling watches of a backend, so that the backend can end them when it is closed.
  *
- * <p>Threadsafe.
+ * <p>This class is thread-safe.
  */
 public final class Polls {
     private final String endpoint;
@@ -17,10 +17,10 @@ public final class Polls {
     private final Set<PollingWatch> watches = ConcurrentHashMap.newKeySet();
 
     /**
-     * Watches that poll like {@link PollingWatch}.
+     * Creates an empty set of {@linkplain PollingWatch polling watches}.
      *
-     * @param endpoint the endpoint's name, for the threads' names
-     * @param period between two polls, on average
+     * @param endpoint the endpoint name, used in thread names
+     * @param period the average polling interval
      */
     public Polls(String endpoint, Duration period) {
         this.endpoint = endpoint;

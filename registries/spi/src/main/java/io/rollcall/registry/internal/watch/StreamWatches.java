@@ -5,23 +5,27 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * All watches of a backend that reads changes from streams, each on its own thread. For backends.
+ * Tracks the streaming watches of a backend, and runs each watch on a dedicated thread.
  *
- * <p>Threadsafe.
+ * <p>This class is thread-safe.
  */
 public final class StreamWatches {
     private final String endpoint;
     private final Set<Stream> watches = ConcurrentHashMap.newKeySet();
 
     public interface Stream extends Watch {
-        /** Reads until the watch has ended, and reports its end. */
+        /** Reads the stream until the watch ends, and then notifies the listener. */
         void run();
 
-        /** Cancels the request in progress. Called when the backend was closed, so that the watch ends. */
+        /** Cancels the request in progress. The backend calls this method when it is closed, to end the watch. */
         void interrupt();
     }
 
-    /** @param endpoint the endpoint's name, for the threads' names */
+    /**
+     * Creates an empty set of watches.
+     *
+     * @param endpoint the endpoint name, used in thread names
+     */
     public StreamWatches(String endpoint) {
         this.endpoint = endpoint;
     }

@@ -6,10 +6,10 @@ import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.WatchListener;
 
 /**
- * Notifies the listener of one watch: one event at a time, of the end once, and never after the end. For backends.
+ * Delivers the events of one watch to its listener, one event at a time. The end of the watch is reported once, and
+ * later events are discarded.
  *
- * <p><b>Concurrency.</b> Threadsafe. The listener is called under this object's monitor, which also guards the only
- * field that changes.
+ * <p><b>Concurrency.</b> This class is thread-safe. The listener is called while this object's monitor is held.
  */
 public final class WatchEvents {
     private final WatchListener listener;
@@ -19,17 +19,23 @@ public final class WatchEvents {
         this.listener = listener;
     }
 
-    /** Publishes a view. A failure of the listener concerns that service only, and is reported as such. */
+    /**
+     * Publishes a view. If the listener throws an exception, the exception is reported as a failure of that service
+     * only.
+     */
     public void changed(ServiceView view) {
         try {
             publish(view);
         } catch (RuntimeException e) {
             serviceFailed(
-                    view.service(), new RegistryException(Kind.UNAVAILABLE, "The view cannot be used: " + e + ".", e));
+                    view.service(), new RegistryException(Kind.UNAVAILABLE, "Failed to apply the service update: " + e + ".", e));
         }
     }
 
-    /** Publishes a view, and passes on the listener's exceptions: for backends that then request the service again. */
+    /**
+     * Publishes a view and propagates any exception from the listener, so that the backend can request the service
+     * again.
+     */
     public synchronized void publish(ServiceView view) {
         if (!over) {
             listener.changed(view);
@@ -55,14 +61,14 @@ public final class WatchEvents {
         }
     }
 
-    /** Reports a sign of life. */
+    /** Reports that the watch is still connected. */
     public synchronized void alive() {
         if (!over) {
             listener.alive();
         }
     }
 
-    /** Reports a failure that concerns one service. */
+    /** Reports a failure that affects only one service. */
     public synchronized void serviceFailed(String service, RegistryException cause) {
         if (!over) {
             listener.serviceFailed(service, cause);
@@ -70,7 +76,8 @@ public final class WatchEvents {
     }
 
     /**
-     * Ends the watch because of {@code cause}, unless it is over. Errors of the backend itself are reported as such.
+     * Ends the watch with the given failure, unless the watch has already ended. An unexpected exception is reported as
+     * a bug in the backend.
      */
     public synchronized void end(RuntimeException cause) {
         if (!over) {
@@ -79,11 +86,11 @@ public final class WatchEvents {
                     cause instanceof RegistryException known
                             ? known
                             : new RegistryException(
-                                    Kind.INVALID, "The watch failed: " + cause + ". Next: report this.", cause));
+                                    Kind.INVALID, "The watch failed: " + cause + ". Next: report this as a bug.", cause));
         }
     }
 
-    /** Ends the watch without an event, because the listener's side has closed it. */
+    /** Marks the watch as closed by its owner. The listener is not notified. */
     public void close() {
         over = true;
     }

@@ -1,4 +1,7 @@
-/** Watches that poll, and watches that read a stream. */
+/**
+ * Base classes for polling and streaming watches. Start with {@code WatchEvents}, which both kinds use to notify the
+ * listener.
+ */
 @NullMarked
 package io.rollcall.registry.internal.watch;
 
