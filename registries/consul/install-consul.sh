@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Puts the Consul that this module's tests run against into a folder of its own and prints its path.
+# Installs Consul for this module's tests, and prints the path of the executable.
 #
-#   ROLLCALL_CONSUL_DIR   where to (default: ~/.cache/rollcall/consul-1.8.7)
-#   ROLLCALL_CONSUL_SUITE the Debian suite that has it (default: bullseye)
+#   ROLLCALL_CONSUL_DIR   the installation directory (default: ~/.cache/rollcall/consul-1.8.7)
+#   ROLLCALL_CONSUL_SUITE the Debian suite to download from (default: bullseye)
 set -euo pipefail
 
 dir=${ROLLCALL_CONSUL_DIR:-$HOME/.cache/rollcall/consul-1.8.7}

@@ -11,7 +11,7 @@
 
   <artifactId>rollcall-backend-consul</artifactId>
   <name>Rollcall Consul Backend</name>
-  <description>Consul as Rollcall's registry: consul://host:8500.</description>
+  <description>Consul backend for Rollcall (consul://host:8500).</description>
 
   <dependencies>
     <dependency>

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Puts the DNS server knot that this module's tests run against into a folder of its own and prints its path.
+# Installs the Knot DNS server for this module's tests, and prints the path of the executable.
 #
-#   ROLLCALL_KNOT_DIR   where to (default: ~/.cache/rollcall/knot-3.2)
+#   ROLLCALL_KNOT_DIR   the installation directory (default: ~/.cache/rollcall/knot-3.2)
 set -euo pipefail
 
 dir=${ROLLCALL_KNOT_DIR:-$HOME/.cache/rollcall/knot-3.2}

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Installs the resolver unbound for this module's tests into its own folder, and prints its path.
+# Installs the Unbound resolver for this module's tests, and prints the path of the executable.
 #
-#   ROLLCALL_UNBOUND_DIR   the folder (default: ~/.cache/rollcall/unbound-1.17)
+#   ROLLCALL_UNBOUND_DIR   the installation directory (default: ~/.cache/rollcall/unbound-1.17)
 set -euo pipefail
 
 dir=${ROLLCALL_UNBOUND_DIR:-$HOME/.cache/rollcall/unbound-1.17}

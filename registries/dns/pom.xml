@@ -11,7 +11,7 @@
 
   <artifactId>rollcall-backend-dns</artifactId>
   <name>Rollcall DNS Backend</name>
-  <description>DNS as Rollcall's registry, for discovery: dns://10.0.0.2:53?domain=service.consul.</description>
+  <description>DNS discovery backend for Rollcall (dns://10.0.0.2:53?domain=service.consul).</description>
 
   <dependencies>
     <dependency>

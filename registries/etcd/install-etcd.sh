@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Puts the etcd that this module's tests run against into a folder of its own and prints its path.
+# Installs etcd for this module's tests, and prints the path of the executable.
 #
-#   ROLLCALL_ETCD_DIR   where to (default: ~/.cache/rollcall/etcd-3.4)
-#   ROLLCALL_ETCD_SUITE the Debian suite that has it (default: bookworm, with 3.4; trixie has 3.5)
+#   ROLLCALL_ETCD_DIR   the installation directory (default: ~/.cache/rollcall/etcd-3.4)
+#   ROLLCALL_ETCD_SUITE the Debian suite to download from (default: bookworm, with 3.4; trixie has 3.5)
 set -euo pipefail
 
 dir=${ROLLCALL_ETCD_DIR:-$HOME/.cache/rollcall/etcd-3.4}

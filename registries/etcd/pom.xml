@@ -11,7 +11,7 @@
 
   <artifactId>rollcall-backend-etcd</artifactId>
   <name>Rollcall etcd Backend</name>
-  <description>etcd as Rollcall's registry: etcd://host:2379.</description>
+  <description>etcd backend for Rollcall (etcd://host:2379).</description>
 
   <dependencies>
     <dependency>

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Puts the Serf agent that this module's tests gossip with into a folder of its own and prints its path.
+# Installs the Serf agent for this module's tests, and prints the path of the executable.
 #
-#   ROLLCALL_SERF_DIR   where to (default: ~/.cache/rollcall/serf-0.9)
+#   ROLLCALL_SERF_DIR   the installation directory (default: ~/.cache/rollcall/serf-0.9)
 set -euo pipefail
 
 dir=${ROLLCALL_SERF_DIR:-$HOME/.cache/rollcall/serf-0.9}

@@ -11,7 +11,7 @@
 
   <artifactId>rollcall-backend-gossip</artifactId>
   <name>Rollcall Gossip Backend</name>
-  <description>A fleet as its own registry, by the gossip of Serf and Consul: gossip://10.0.0.1:7946.</description>
+  <description>Gossip backend for Rollcall that is compatible with Serf and needs no registry server (gossip://10.0.0.1:7946).</description>
 
   <dependencies>
     <dependency>

@@ -1,13 +1,18 @@
 #!/usr/bin/env bash
-# in-cluster.sh COMMAND…: runs a command in a whole Kubernetes cluster, which begins and ends with it. KUBECONFIG and kubectl
-# are the administrator's. The cluster has two nodes, n1 and n2, in the zones eu-1a and eu-1b, addresses of IPv4 and IPv6, and no
-# DNS. The command reaches its pods and services, but no other network: Maven needs -o. The only image, rollcall.local/host:1,
-# links to what this machine has, such as its JDK: containers mount the host's folder /run/rollcall-cluster/host at /host.
+# Usage: in-cluster.sh COMMAND…
+# Starts a temporary Kubernetes cluster, runs the command, and stops the cluster. The command gets kubectl and an
+# administrator's KUBECONFIG. The cluster has the nodes n1 and n2 in the zones eu-1a and eu-1b. It supports IPv4 and IPv6, but
+# has no DNS. The command can reach only the cluster's pods and services, so run Maven with -o.
 #
-# Needs root on Linux, as in a container with --privileged. Kubernetes 1.34 comes from conda-forge, by micromamba, or from
-#   ROLLCALL_KUBERNETES_DIR   a folder with the unpacked files of a release, kubernetes-server-linux-….tar.gz
-# The rest is Debian's. All is put into ~/.cache/rollcall, 700 MB. Tried on Debian 12 with cgroups of version 1; with
-# version 2, only lend and sweep were.
+# The only image, rollcall.local/host:1, contains links to the host's files, such as the JDK. To use the links, a container
+# must mount the host directory /run/rollcall-cluster/host at /host.
+#
+# The script requires root on Linux, for example in a container with --privileged. It installs Kubernetes 1.34 from conda-forge
+# with micromamba, unless this variable is set:
+#   ROLLCALL_KUBERNETES_DIR   a directory with an unpacked release, kubernetes-server-linux-….tar.gz
+# All other tools come from Debian packages. The downloads take 700 MB in ~/.cache/rollcall.
+#
+# The script was tested on Debian 12 with cgroup v1. With cgroup v2, only the functions lend and sweep were tested.
 set -euo pipefail
 
 root=$(cd "$(dirname "$0")/../.." && pwd)
@@ -28,36 +33,36 @@ fetch() {
   local libraries="libjansson4 libmnl0 libnftables1 libnftnl11 libseccomp2"
   "$root/.ci/unpack-debian" "containerd runc containernetworking-plugins busybox-static nftables $libraries" bookworm "$debian" \
     busybox nft host-local loopback ptp runc ctr containerd-shim-runc-v2 containerd
-  # With 3.4, which bookworm has, watches get no bookmarks while nothing changes.
+  # Use trixie's etcd, because idle watches get no bookmarks with bookworm's etcd 3.4.
   "$root/.ci/unpack-debian" etcd-server trixie "$debian" etcd
 }
 
-# Groups are all that the kernel keeps of a cluster that has ended.
+# Removes the cgroups of a stopped cluster. The kernel releases all other resources automatically.
 sweep() {
   local left
   for _ in {1..300}; do
     left=$(find /sys/fs/cgroup{,/*}/"$group" -depth -type d 2>/dev/null) || true
     [ -n "$left" ] || break
-    # shellcheck disable=SC2086 # a path a line
+    # shellcheck disable=SC2086 # one path per line
     rmdir $left 2>/dev/null || sleep 0.1
   done
   cd /sys/fs/cgroup
-  if [ -d rollcall-others ]; then # See lend. Fails while another cluster runs, whose end will do it.
+  if [ -d rollcall-others ]; then # Undoes lend. If another cluster is running, this fails and that cluster cleans up later.
     sed 's/[a-z]\+/-&/g' cgroup.subtree_control >cgroup.subtree_control || return 0
     move rollcall-others .
     rmdir rollcall-others
   fi 2>/dev/null
 }
 
-# Moves the processes of one group into another.
+# Moves all processes from cgroup $1 to cgroup $2.
 move() {
   local process
   for process in $(cat "$1/cgroup.procs"); do
-    echo "$process" >"$2/cgroup.procs" || true # It has ended.
+    echo "$process" >"$2/cgroup.procs" || true # The process may have exited.
   done 2>/dev/null
 }
 
-# Gives the groups within a group of version 2 its controllers. A container's own group has processes, and so cannot.
+# Enables the controllers of a v2 cgroup for its children. If the cgroup contains processes, they are moved to a child first.
 lend() {
   local all
   all=$(sed 's/[a-z]\+/+&/g' "$1/cgroup.controllers")
@@ -68,7 +73,7 @@ lend() {
   }
 }
 
-# Makes a group of processes for the pods of each node.
+# Creates a cgroup for the pods of each node.
 allot() (
   cd /sys/fs/cgroup
   if [ -e cgroup.controllers ]; then
@@ -79,12 +84,12 @@ allot() (
     for own in "$group" "$group"/n{1,2}; do
       for controller in */; do mkdir -p "$controller$own"; done
       for file in cpus mems; do cat "cpuset/cpuset.$file" >"cpuset/$own/cpuset.$file"; done
-      echo 8192 >"cpu/$own/cpu.shares" # Otherwise all pods together weigh as much as one process.
+      echo 8192 >"cpu/$own/cpu.shares" # By default, all pods together get the CPU share of one process.
     done
   fi
 )
 
-# Keeps from the machine what the cluster would write outside of its folder: files at fixed places, and the kernel's settings.
+# Isolates the host from the cluster's writes to fixed paths and to kernel settings.
 seclude() {
   mount -t tmpfs run /run
   mkdir -p "$run/host" /run/netns
@@ -117,7 +122,7 @@ connect() {
   echo 1 >/proc/sys/net/ipv6/conf/all/forwarding
 }
 
-# A test takes the API server away by killing the process in api.pid. It is back after 20 s.
+# Runs the API server. A test can kill the process in api.pid, and the server restarts after 20 seconds.
 serve() {
   while :; do
     kube-apiserver --etcd-servers=http://127.0.0.1:2379 --advertise-address=10.99.0.1 --cert-dir=api --token-auth-file=tokens \
@@ -152,7 +157,7 @@ YAML
   LD_LIBRARY_PATH=$debian kube-proxy --config=proxy.yaml >proxy.log 2>&1 &
 }
 
-# Nothing but links to the machine's files, and a program that holds a pod's namespaces.
+# Builds an image with links to the host's files, and with a pause program that holds a pod's namespaces.
 image() {
   mkdir -p image/{dev,etc,host,proc,run,sys,var} layers
   cp "$debian/busybox" image/
@@ -231,15 +236,15 @@ await() {
     sleep 0.5
   done
   tail -n 5 ./*.log >&2
-  fail "the cluster does not start: $* failed for five minutes. See the last lines of its logs above"
+  fail "the cluster failed to start: $* did not succeed within five minutes. Next: check the logs above"
 }
 
 if [ "${1:-}" != --inside ]; then
   [ $# -gt 0 ] || fail "no command (expected: in-cluster.sh COMMAND…)"
-  [ "$(id -u)" = 0 ] || fail "not root, who alone may make namespaces, mounts and groups of processes"
+  [ "$(id -u)" = 0 ] || fail "must run as root to create namespaces, mounts and cgroups"
   fetch
   group=rollcall-$$
-  # The other end of its input closes with this process, even if that is killed.
+  # The cleanup process waits on a pipe that closes when this process exits, even if it is killed.
   exec {alive}> >(setsid bash -c "$(declare -f sweep move); cat; group=$group; sweep")
   sweeper=$!
   allot
@@ -256,11 +261,11 @@ fi
 
 group=$2
 shift 2
-before=$PWD run=/run/rollcall-cluster # Also in the tests.
+before=$PWD run=/run/rollcall-cluster # The tests use the same path.
 bin=$(dirname "$(find -L "$kubernetes" -name kubelet -print -quit)")
 export PATH=$bin:$debian:$PATH
 for program in kube-{apiserver,controller-manager,scheduler,proxy} kubelet kubectl; do
-  [ -x "$bin/$program" ] || fail "$kubernetes: no $program in it"
+  [ -x "$bin/$program" ] || fail "$kubernetes: $program not found"
 done
 seclude
 connect
@@ -274,6 +279,6 @@ await kubectl get serviceaccount default
 cd "$before"
 code=0
 "$@" || code=$?
-# Where the nightly build's workflow collects reports.
+# On failure, copy the logs to the directory from which the nightly workflow collects reports.
 [ $code = 0 ] || cp "$run"/*.log "$root/registries/kubernetes/target/surefire-reports/" 2>/dev/null || true
-exit $code # The first process of the cluster ends here, and with it all others.
+exit $code # This is PID 1 of the cluster, so exiting stops all other processes.

@@ -11,7 +11,7 @@
 
   <artifactId>rollcall-backend-kubernetes</artifactId>
   <name>Rollcall Kubernetes Backend</name>
-  <description>Kubernetes as Rollcall's registry, for discovery by EndpointSlices: kubernetes:</description>
+  <description>Kubernetes discovery backend for Rollcall, based on EndpointSlices (kubernetes:).</description>
 
   <dependencies>
     <dependency>

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# install-nacos.sh [2.3|3.1]…: puts the Nacos servers that this module's slow tests run against into folders of their
-# own, and prints their paths. They come as libraries from Maven's repositories, so that nothing else is needed.
+# Usage: install-nacos.sh [2.3|3.1]…
+# Installs Nacos servers for this module's slow tests, and prints their directories. The servers are downloaded as Maven
+# artifacts, so no other tool is needed.
 #
-#   ROLLCALL_NACOS_DIR   where to (default: ~/.cache/rollcall/nacos, with a folder for each version)
+#   ROLLCALL_NACOS_DIR   the installation directory, with one subdirectory per version (default: ~/.cache/rollcall/nacos)
 set -euo pipefail
 
 here=$(cd "$(dirname "$0")" && pwd)
@@ -13,7 +14,7 @@ for version in "$@"; do
   [ -f "$here/servers/nacos-$version.xml" ] || { echo "$version: unknown (expected: 2.3 or 3.1)" >&2; exit 1; }
   dir=$home/$version
   if [ ! -d "$dir" ]; then
-    # Complete or not there: a run beside this one never sees half of it.
+    # Install into a temporary directory first, so that a concurrent run never sees a partial installation.
     mkdir -p "$home"
     new=$(mktemp -d "$home/new-XXXXXX")
     trap 'rm -rf "$new"' EXIT

@@ -11,7 +11,7 @@
 
   <artifactId>rollcall-backend-nacos</artifactId>
   <name>Rollcall Nacos Backend</name>
-  <description>Nacos as Rollcall's registry: nacos://host:8848.</description>
+  <description>Nacos backend for Rollcall (nacos://host:8848).</description>
 
   <properties>
     <nacos-client.version>3.1.1</nacos-client.version>

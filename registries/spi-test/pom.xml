@@ -11,7 +11,7 @@
 
   <artifactId>rollcall-registry-spi-test</artifactId>
   <name>Rollcall Registry SPI Test</name>
-  <description>The contract of backends as JUnit classes to extend.</description>
+  <description>JUnit contract tests for Rollcall registry backends.</description>
 
   <dependencies>
     <dependency>

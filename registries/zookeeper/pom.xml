@@ -11,7 +11,7 @@
 
   <artifactId>rollcall-backend-zookeeper</artifactId>
   <name>Rollcall ZooKeeper Backend</name>
-  <description>ZooKeeper as Rollcall's registry: zookeeper://host:2181.</description>
+  <description>ZooKeeper backend for Rollcall (zookeeper://host:2181).</description>
 
   <properties>
     <zookeeper.version>3.9.5</zookeeper.version>

@@ -32,7 +32,7 @@ class SecretsTest {
                         "failed: 500",
                         "The token … is unknown",
                         "another origin",
-                        "it is not JSON",
+                        "is not JSON",
                         "not shown",
                         "BEGIN PRIVATE KEY",
                         "RegistryCallEvent[operation=REGISTER");

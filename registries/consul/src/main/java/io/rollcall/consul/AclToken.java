@@ -26,14 +26,6 @@ final class AclToken implements Interceptor {
         this.credentials = credentials;
     }
 
-    /**
-     * Returns whether a response rejects the token as unknown or unauthorized. The body is also checked, because some
-     * Consul versions use other status codes.
-     */
-    static boolean isRefusal(int status, String text) {
-        return status == 401 || status == 403 || text.contains("Permission denied") || text.contains("ACL not found");
-    }
-
     /** Returns the current token, or null to use the anonymous token. */
     @Nullable
     String current() {
@@ -49,7 +41,7 @@ final class AclToken implements Interceptor {
     public Response intercept(Chain chain) throws IOException {
         Response response = chain.proceed(chain.request());
         if (response.code() < 400
-                || !isRefusal(response.code(), response.peekBody(MAX_REFUSAL).string())) {
+                || !ConsulErrors.isTokenRejected(response.code(), response.peekBody(MAX_REFUSAL).string())) {
             return response;
         }
         Request renewed = renewed(chain.request());

@@ -158,10 +158,10 @@ final class Agent extends EndpointClient {
     }
 
     private static Kind kindOf(int status, String text, Kind missing) {
-        if (text.contains("does not have associated TTL") || text.contains("Unknown check")) {
+        if (ConsulErrors.isUnknownCheck(text)) {
             return Kind.NOT_FOUND;
         }
-        return AclToken.isRefusal(status, text) ? Kind.UNAUTHORIZED : RegistryFailures.kindOf(status, missing);
+        return ConsulErrors.isTokenRejected(status, text) ? Kind.UNAUTHORIZED : RegistryFailures.kindOf(status, missing);
     }
 
     /** Returns the current ACL token, or null if there is no token. */

@@ -39,7 +39,7 @@ record AgentResponse(int status, long index, boolean filtered, byte[] body) {
 
     /** Returns whether the agent rejected the connection because of {@code http_max_conns_per_client}. */
     boolean isConnectionLimit() {
-        return status == 429 && new String(body, StandardCharsets.UTF_8).contains("too many concurrent connections");
+        return status == 429 && ConsulErrors.isConnectionLimit(new String(body, StandardCharsets.UTF_8));
     }
 
     /**

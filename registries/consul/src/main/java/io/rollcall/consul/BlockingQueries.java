@@ -44,7 +44,7 @@ final class BlockingQueries implements Watch {
     final Randomness randomness = Randomness.perThread();
     final WatchEvents events;
     private final Map<ServiceQuery, Call> calls = new ConcurrentHashMap<>();
-    final Refusals refusals = new Refusals();
+    final RejectedQueries refusals = new RejectedQueries();
     private final List<String> services = new ArrayList<>();
     private final Map<String, ServiceQuery> queries = new HashMap<>();
     private int blockingQueries;

@@ -48,7 +48,7 @@ final class Catalog {
      *     immediately
      * @param before the incarnation and the highest index known when the query was created
      */
-    record Query(String service, long index, boolean consistent, Incarnations.Mark before) {}
+    record Query(String service, long index, boolean consistent, Incarnations.HighestIndex before) {}
 
     /** Returns a non-blocking query for the current instance list. */
     Query query(String service, @Nullable ServiceView known) {

@@ -32,7 +32,7 @@ final class ServiceQuery implements Callback {
     private final String service;
     private final String operation;
     private final boolean polled;
-    private final Pace pace = new Pace();
+    private final QueryBackoff pace = new QueryBackoff();
     private @Nullable ServiceView lastView;
     private Catalog.@Nullable Query query;
     private boolean needsConsistent;

@@ -8,7 +8,7 @@ import java.time.Duration;
 
 /** What tests through the public API begin with. */
 final class Connected {
-    static final Duration PATIENCE = Duration.ofSeconds(20);
+    static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(20);
 
     private Connected() {}
 

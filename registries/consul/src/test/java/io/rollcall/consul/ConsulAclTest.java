@@ -1,7 +1,7 @@
 package io.rollcall.consul;
 
 import static io.rollcall.consul.Backend.assertKind;
-import static io.rollcall.consul.Connected.PATIENCE;
+import static io.rollcall.consul.Connected.AWAIT_TIMEOUT;
 import static io.rollcall.consul.Connected.orders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -77,9 +77,9 @@ class ConsulAclTest {
     void theDocumentedPolicyIsEnough() {
         String token = secret(newToken());
         try (Rollcall rollcall = Connected.to(agent.uri("token=" + token)).build()) {
-            rollcall.register(orders(8080)).awaitUp(PATIENCE);
+            rollcall.register(orders(8080)).awaitUp(AWAIT_TIMEOUT);
 
-            assertThat(rollcall.service("orders").awaitInstances(1, PATIENCE).instances())
+            assertThat(rollcall.service("orders").awaitInstances(1, AWAIT_TIMEOUT).instances())
                     .hasSize(1);
             assertThat(rollcall.services()).contains("orders");
         }
@@ -121,17 +121,17 @@ class ConsulAclTest {
                 .tokenFile(file)
                 .listener(listener)
                 .build()) {
-            rollcall.register(orders(8080)).awaitUp(PATIENCE);
-            rollcall.service("orders").awaitInstances(1, PATIENCE);
+            rollcall.register(orders(8080)).awaitUp(AWAIT_TIMEOUT);
+            rollcall.service("orders").awaitInstances(1, AWAIT_TIMEOUT);
 
             Files.writeString(file, secret(newToken()));
             delete(old);
 
             await().during(Duration.ofSeconds(7))
-                    .atMost(PATIENCE)
+                    .atMost(AWAIT_TIMEOUT)
                     .until(() -> agent.get("/v1/health/service/orders?passing").size() == 1);
             agent.registerForeign("{\"Name\":\"orders\",\"Port\":81}");
-            rollcall.service("orders").awaitInstances(2, PATIENCE);
+            rollcall.service("orders").awaitInstances(2, AWAIT_TIMEOUT);
             assertThat(states).doesNotContain(State.LOST).last().isEqualTo(State.REGISTERED);
         } finally {
             agent.put("/v1/agent/service/deregister/orders", "");
@@ -157,18 +157,18 @@ class ConsulAclTest {
                 Rollcall rollcall = Connected.to(newer.uri("token=" + token))
                         .listener(listener)
                         .build()) {
-            rollcall.service("secret").awaitInstances(1, PATIENCE);
-            rollcall.service("open").awaitInstances(1, PATIENCE);
+            rollcall.service("secret").awaitInstances(1, AWAIT_TIMEOUT);
+            rollcall.service("open").awaitInstances(1, AWAIT_TIMEOUT);
 
             agent.put("/v1/acl/policy/" + policy.path("ID").stringValue(), readable("open"));
             // A query that waits at the agent is answered by the rights with which it came.
             AtomicInteger port = new AtomicInteger(1_000);
-            await().atMost(PATIENCE).pollInterval(Duration.ofSeconds(1)).until(() -> {
+            await().atMost(AWAIT_TIMEOUT).pollInterval(Duration.ofSeconds(1)).until(() -> {
                 registerSecret(port.incrementAndGet());
                 return !failures.isEmpty();
             });
             agent.registerForeign("{\"ID\":\"o2\",\"Name\":\"open\",\"Port\":81}");
-            rollcall.service("open").awaitInstances(2, PATIENCE);
+            rollcall.service("open").awaitInstances(2, AWAIT_TIMEOUT);
 
             assertThat(rollcall.service("open").snapshot().source()).isEqualTo(Source.PUSH);
             assertThat(rollcall.service("secret").instances()).hasSize(1);
@@ -211,7 +211,7 @@ class ConsulAclTest {
             backend.deregister(orders(8080));
         }
         await().during(Duration.ofSeconds(1))
-                .atMost(PATIENCE)
+                .atMost(AWAIT_TIMEOUT)
                 .until(() -> agent.get("/v1/catalog/service/orders").isEmpty());
     }
 
@@ -226,7 +226,7 @@ class ConsulAclTest {
             backend.renew(orders(8080));
             delete(old);
 
-            await().atMost(PATIENCE)
+            await().atMost(AWAIT_TIMEOUT)
                     .until(() -> agent.get("/v1/health/service/orders?passing").isEmpty());
             backend.deregister(orders(8080));
         }

@@ -1,6 +1,6 @@
 package io.rollcall.consul;
 
-import static io.rollcall.consul.Connected.PATIENCE;
+import static io.rollcall.consul.Connected.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -77,7 +77,7 @@ class ConsulClusterTest {
         int held = leader.get("/v1/agent/services").size();
 
         leader.kill();
-        await().atMost(PATIENCE)
+        await().atMost(AWAIT_TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> others.get(1).isLeader(survivor) || survivor.isLeader(survivor));
         pass(Duration.ofSeconds(11));

@@ -1,6 +1,6 @@
 package io.rollcall.consul;
 
-import static io.rollcall.consul.Connected.PATIENCE;
+import static io.rollcall.consul.Connected.AWAIT_TIMEOUT;
 import static io.rollcall.consul.Connected.orders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -70,22 +70,22 @@ class ConsulOperatorTest {
     void instanceKnowsOfMaintenance(String what) {
         try (Rollcall rollcall = Connected.to(AGENT.get().uri("ttl=3s")).build()) {
             Registration orders = rollcall.register(ORDERS);
-            orders.awaitUp(PATIENCE);
-            rollcall.service("orders").awaitInstances(1, PATIENCE);
+            orders.awaitUp(AWAIT_TIMEOUT);
+            rollcall.service("orders").awaitInstances(1, AWAIT_TIMEOUT);
             try {
                 maintain(what, true);
 
-                await().atMost(PATIENCE).until(() -> orders.state() == State.DRAINING);
+                await().atMost(AWAIT_TIMEOUT).until(() -> orders.state() == State.DRAINING);
                 assertThat(orders.isUp()).isFalse();
                 assertThat(orders.problem()).contains("operator");
                 orders.update(change -> change.version("1.5.0"));
-                await().atMost(PATIENCE)
+                await().atMost(AWAIT_TIMEOUT)
                         .until(() -> "1.5.0".equals(seen(rollcall).version()));
                 assertThat(seen(rollcall).status()).isEqualTo(InstanceStatus.DRAINING);
             } finally {
                 maintain(what, false);
             }
-            orders.awaitUp(PATIENCE);
+            orders.awaitUp(AWAIT_TIMEOUT);
             assertThat(orders.problem()).isNull();
         }
     }
@@ -95,15 +95,15 @@ class ConsulOperatorTest {
     void instanceKnowsOfAFailingCheck() {
         try (Rollcall rollcall = Connected.to(AGENT.get().uri("ttl=3s")).build()) {
             Registration orders = rollcall.register(ORDERS);
-            orders.awaitUp(PATIENCE);
+            orders.awaitUp(AWAIT_TIMEOUT);
 
-            rollcall.service("orders").awaitInstances(1, PATIENCE);
+            rollcall.service("orders").awaitInstances(1, AWAIT_TIMEOUT);
 
             addCheck("critical");
 
-            await().atMost(PATIENCE).until(() -> orders.problem() != null);
+            await().atMost(AWAIT_TIMEOUT).until(() -> orders.problem() != null);
             assertThat(orders.isUp()).isFalse();
-            await().atMost(PATIENCE).until(() -> seen(rollcall).status() == InstanceStatus.DOWN);
+            await().atMost(AWAIT_TIMEOUT).until(() -> seen(rollcall).status() == InstanceStatus.DOWN);
         }
     }
 
@@ -114,7 +114,7 @@ class ConsulOperatorTest {
                 Rollcall rollcall = Connected.to(AGENT.get().uri("ttl=3s")).build()) {
             nomadRegisters("task-1");
             Registration orders = rollcall.register(ORDERS);
-            orders.awaitUp(PATIENCE);
+            orders.awaitUp(AWAIT_TIMEOUT);
             awaitSeen(caller, "o-1 UP");
             for (String entry : List.of("task-1", "orders:o-1")) {
                 maintain("service/maintenance/" + entry, true);
@@ -138,7 +138,7 @@ class ConsulOperatorTest {
     }
 
     private static void awaitSeen(Rollcall caller, String... instances) {
-        await().atMost(PATIENCE)
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(caller.service("orders").instances())
                         .extracting(one -> one.id().replaceAll("[.].*", "") + " " + one.status())
                         .containsExactly(instances));

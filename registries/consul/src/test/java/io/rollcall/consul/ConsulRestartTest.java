@@ -1,7 +1,7 @@
 package io.rollcall.consul;
 
 import static io.rollcall.consul.Backend.assertKind;
-import static io.rollcall.consul.Connected.PATIENCE;
+import static io.rollcall.consul.Connected.AWAIT_TIMEOUT;
 import static io.rollcall.consul.Connected.orders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -32,7 +32,7 @@ class ConsulRestartTest {
             assertKind(Kind.UNAVAILABLE, () -> backend.fetch("orders", before));
             agent.start();
 
-            await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> {
+            await().atMost(AWAIT_TIMEOUT).ignoreExceptions().untilAsserted(() -> {
                 assertThat(backend.holds(orders(8080))).isTrue();
                 backend.renew(orders(8080));
             });

@@ -1,6 +1,6 @@
 package io.rollcall.consul;
 
-import static io.rollcall.consul.Connected.PATIENCE;
+import static io.rollcall.consul.Connected.AWAIT_TIMEOUT;
 import static io.rollcall.consul.Connected.orders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -37,7 +37,7 @@ class ConsulRollcallTest {
             Backend.assertKind(Kind.CONFLICT, () -> backend.register(successor));
 
             // The agent lists it for a minute more.
-            await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> backend.register(successor));
+            await().atMost(AWAIT_TIMEOUT).ignoreExceptions().untilAsserted(() -> backend.register(successor));
 
             assertThat(backend.holds(successor)).isTrue();
         }
@@ -49,12 +49,12 @@ class ConsulRollcallTest {
         try (Rollcall rollcall = Connected.to(AGENT.get().uri("")).build()) {
             Registration registration =
                     rollcall.register(orders(8080).toBuilder().version("1.4.0").build());
-            registration.awaitUp(PATIENCE);
-            rollcall.service("orders").awaitInstances(1, PATIENCE);
+            registration.awaitUp(AWAIT_TIMEOUT);
+            rollcall.service("orders").awaitInstances(1, AWAIT_TIMEOUT);
 
             registration.update(change -> change.version("1.5.0").weight(0));
 
-            await().atMost(PATIENCE).until(() -> "1.5.0".equals(only(rollcall).version()));
+            await().atMost(AWAIT_TIMEOUT).until(() -> "1.5.0".equals(only(rollcall).version()));
             assertThat(only(rollcall).weight()).isZero();
             assertThat(criticalChecks())
                     .as("Consul's own readers send it nothing")
@@ -62,7 +62,7 @@ class ConsulRollcallTest {
 
             registration.update(change -> change.weight(3));
 
-            await().atMost(PATIENCE).until(() -> only(rollcall).weight() == 3);
+            await().atMost(AWAIT_TIMEOUT).until(() -> only(rollcall).weight() == 3);
             assertThat(criticalChecks()).isZero();
         }
     }
@@ -81,15 +81,15 @@ class ConsulRollcallTest {
         try (ConsulRegistry silent = backend("ttl=3s");
                 Rollcall caller = Connected.to(AGENT.get().uri("")).build()) {
             silent.register(orders(8080));
-            caller.service("orders").awaitInstances(1, PATIENCE);
+            caller.service("orders").awaitInstances(1, AWAIT_TIMEOUT);
             long begin = TimeSource.system().nanoTime();
 
-            await().atMost(PATIENCE).until(() -> only(caller).status() == InstanceStatus.DOWN);
+            await().atMost(AWAIT_TIMEOUT).until(() -> only(caller).status() == InstanceStatus.DOWN);
             assertThat(Duration.ofNanos(TimeSource.system().nanoTime() - begin)).isGreaterThan(Duration.ofSeconds(2));
 
             silent.renew(orders(8080));
 
-            await().atMost(PATIENCE).until(() -> only(caller).status() == InstanceStatus.UP);
+            await().atMost(AWAIT_TIMEOUT).until(() -> only(caller).status() == InstanceStatus.UP);
         }
     }
 
@@ -148,11 +148,11 @@ class ConsulRollcallTest {
     @DisplayName("F24 nothing of a closed client is left running")
     void closedClientLeavesNoThread() {
         try (Rollcall rollcall = Connected.to(AGENT.get().uri("")).build()) {
-            rollcall.register(orders(8080)).awaitUp(PATIENCE);
-            rollcall.service("orders").awaitInstances(1, PATIENCE);
-            await().atMost(PATIENCE).until(() -> !ownThreads().isEmpty());
+            rollcall.register(orders(8080)).awaitUp(AWAIT_TIMEOUT);
+            rollcall.service("orders").awaitInstances(1, AWAIT_TIMEOUT);
+            await().atMost(AWAIT_TIMEOUT).until(() -> !ownThreads().isEmpty());
         }
-        await().atMost(PATIENCE).until(() -> ownThreads().isEmpty());
+        await().atMost(AWAIT_TIMEOUT).until(() -> ownThreads().isEmpty());
     }
 
     private static List<String> ownThreads() {

@@ -1,6 +1,6 @@
 package io.rollcall.consul;
 
-import static io.rollcall.consul.Connected.PATIENCE;
+import static io.rollcall.consul.Connected.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -60,13 +60,13 @@ class ConsulStandstillTest {
         register();
 
         network.stall();
-        await().atMost(PATIENCE).until(() -> call() && criticalChecks() == INSTANCES);
-        await().atMost(PATIENCE).until(() -> call() && retained().size() == INSTANCES);
+        await().atMost(AWAIT_TIMEOUT).until(() -> call() && criticalChecks() == INSTANCES);
+        await().atMost(AWAIT_TIMEOUT).until(() -> call() && retained().size() == INSTANCES);
         assertThat(up()).isEqualTo(INSTANCES);
 
         network.heal();
-        await().atMost(PATIENCE).until(() -> call() && criticalChecks() == 0);
-        await().atMost(PATIENCE)
+        await().atMost(AWAIT_TIMEOUT).until(() -> call() && criticalChecks() == 0);
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() -> call()
                         && orders.snapshot().unconfirmed().equals(UnconfirmedInstances.NONE)
                         && up() == INSTANCES);
@@ -77,10 +77,10 @@ class ConsulStandstillTest {
     void deadInstanceIsDropped() {
         register();
         network.stall();
-        await().atMost(PATIENCE).until(() -> retained().size() == INSTANCES);
+        await().atMost(AWAIT_TIMEOUT).until(() -> retained().size() == INSTANCES);
 
         instances.get(3).close();
-        await().atMost(PATIENCE).until(() -> call() && up() == INSTANCES - 1);
+        await().atMost(AWAIT_TIMEOUT).until(() -> call() && up() == INSTANCES - 1);
 
         Set<String> others =
                 IntStream.range(0, INSTANCES).mapToObj(i -> "o-" + i).collect(Collectors.toCollection(HashSet::new));
@@ -94,13 +94,13 @@ class ConsulStandstillTest {
     void removalIsBelieved() {
         try (ConsulRegistry backend = Backend.of(AGENT.get(), "")) {
             instances.forEach(one -> backend.register(one.instance().build()));
-            orders.awaitInstances(INSTANCES, PATIENCE);
+            orders.awaitInstances(INSTANCES, AWAIT_TIMEOUT);
 
             for (int i = 0; i < INSTANCES; i += 2) {
                 deregister("orders:o-" + i);
                 failCheck("orders:o-" + (i + 1));
                 int left = INSTANCES - 2 - i;
-                await().atMost(PATIENCE).until(() -> up() == left);
+                await().atMost(AWAIT_TIMEOUT).until(() -> up() == left);
                 assertThat(retained()).isEmpty();
             }
         }
@@ -108,7 +108,7 @@ class ConsulStandstillTest {
 
     private void register() {
         instances.forEach(instance -> fleet.register(instance.instance().build()));
-        orders.awaitInstances(INSTANCES, PATIENCE);
+        orders.awaitInstances(INSTANCES, AWAIT_TIMEOUT);
     }
 
     private static void deregister(String id) {

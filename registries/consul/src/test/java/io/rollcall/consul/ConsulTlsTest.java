@@ -1,7 +1,7 @@
 package io.rollcall.consul;
 
 import static io.rollcall.consul.Backend.assertKind;
-import static io.rollcall.consul.Connected.PATIENCE;
+import static io.rollcall.consul.Connected.AWAIT_TIMEOUT;
 import static io.rollcall.consul.Connected.orders;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -67,9 +67,9 @@ class ConsulTlsTest {
     void registersAndDiscoversOverMutualTls() {
         Tls tls = Tls.builder().trust(authority).identity(own, own).build();
         try (Rollcall rollcall = Connected.to(agent.secureUri("")).tls(tls).build()) {
-            rollcall.register(orders(8080)).awaitUp(PATIENCE);
+            rollcall.register(orders(8080)).awaitUp(AWAIT_TIMEOUT);
 
-            assertThat(rollcall.service("orders").awaitInstances(1, PATIENCE).instances())
+            assertThat(rollcall.service("orders").awaitInstances(1, AWAIT_TIMEOUT).instances())
                     .hasSize(1);
             assertThat(agent.get("/v1/health/service/orders?passing")).hasSize(1);
         }

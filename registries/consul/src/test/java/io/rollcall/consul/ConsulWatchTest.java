@@ -36,7 +36,7 @@ class ConsulWatchTest {
             assertThat(watch).isNotNull();
             names.forEach(name -> AGENT.get().registerForeign("{\"Name\":\"" + name + "\",\"Port\":80}"));
 
-            await().atMost(Connected.PATIENCE)
+            await().atMost(Connected.AWAIT_TIMEOUT)
                     .until(() -> listener.views().stream()
                                     .filter(view -> !view.instances().isEmpty())
                                     .map(view -> view.service())
@@ -59,7 +59,7 @@ class ConsulWatchTest {
         try (ConsulRegistry backend = Backend.of(AGENT.get(), "");
                 Watch watch = backend.watch(names, listener)) {
             assertThat(watch).isNotNull();
-            await().atMost(Connected.PATIENCE.multipliedBy(2))
+            await().atMost(Connected.AWAIT_TIMEOUT.multipliedBy(2))
                     .until(() -> listener.views().stream()
                                     .map(view -> view.service())
                                     .distinct()
@@ -97,8 +97,8 @@ class ConsulWatchTest {
         try (ConsulRegistry backend = Backend.of(AGENT.get(), "");
                 Rollcall caller = Connected.to(AGENT.get().uri("")).build()) {
             backend.register(orders(80).toBuilder().weight(9_999).build());
-            caller.service("orders").awaitInstances(1, Connected.PATIENCE);
-            await().atMost(Connected.PATIENCE).until(() -> ownThreads() > 0);
+            caller.service("orders").awaitInstances(1, Connected.AWAIT_TIMEOUT);
+            await().atMost(Connected.AWAIT_TIMEOUT).until(() -> ownThreads() > 0);
             caller.service("orders")
                     .onChange(change ->
                             offer(weights, caller.service("orders").choose().weight()));

@@ -46,7 +46,7 @@ class ForeignServiceTest {
 
     private static List<ServiceInstance> listed(String service, int count) {
         return org.awaitility.Awaitility.await()
-                .atMost(Connected.PATIENCE)
+                .atMost(Connected.AWAIT_TIMEOUT)
                 .until(() -> backend.fetch(service, null).orElseThrow().instances(), found -> found.size() == count);
     }
 
@@ -92,7 +92,7 @@ class ForeignServiceTest {
         agent.registerForeign("{\"Name\":\"web\",\"Port\":80}");
         agent.put("/v1/agent/maintenance?enable=true", "");
         try {
-            org.awaitility.Awaitility.await().atMost(Connected.PATIENCE).untilAsserted(() -> {
+            org.awaitility.Awaitility.await().atMost(Connected.AWAIT_TIMEOUT).untilAsserted(() -> {
                 assertThat(listed("web", 1).get(0).status()).isEqualTo(InstanceStatus.DRAINING);
                 assertThat(listed("orders", 1).get(0).status()).isEqualTo(InstanceStatus.DRAINING);
             });

@@ -1,6 +1,6 @@
 package io.rollcall.consul;
 
-import static io.rollcall.consul.Connected.PATIENCE;
+import static io.rollcall.consul.Connected.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -41,14 +41,14 @@ class ReplicasAtTwoAgentsTest {
     void startingReplicaDoesNotHideTheReplicaAtAnotherAgent() {
         try (Rollcall older = Connected.to(server.uri("ttl=10m")).build();
                 Rollcall newer = Connected.to(client.uri("ttl=10m")).build()) {
-            older.register(replica("orders").build()).awaitUp(PATIENCE);
+            older.register(replica("orders").build()).awaitUp(AWAIT_TIMEOUT);
             newer.register(replica("orders").status(InstanceStatus.STARTING).build());
-            await().atMost(PATIENCE)
+            await().atMost(AWAIT_TIMEOUT)
                     .until(() -> server.get("/v1/health/service/orders").size() == 2);
 
             DiscoveredService orders = older.service("orders");
 
-            assertThat(orders.awaitInstances(1, PATIENCE).instances())
+            assertThat(orders.awaitInstances(1, AWAIT_TIMEOUT).instances())
                     .extracting(ServiceInstance::status)
                     .containsExactly(InstanceStatus.UP);
         }
@@ -61,13 +61,13 @@ class ReplicasAtTwoAgentsTest {
                         .build();
                 Rollcall newer = Connected.to(client.uri("")).build()) {
             Registration first = older.register(replica("stock").build());
-            first.awaitUp(PATIENCE);
+            first.awaitUp(AWAIT_TIMEOUT);
             String defaultId =
                     newer.register(replica("stock").build()).instance().id();
 
-            await().atMost(PATIENCE).until(() -> !first.instance().id().equals(defaultId));
+            await().atMost(AWAIT_TIMEOUT).until(() -> !first.instance().id().equals(defaultId));
 
-            await().atMost(PATIENCE)
+            await().atMost(AWAIT_TIMEOUT)
                     .untilAsserted(
                             () -> assertThat(server.get("/v1/agent/services").propertyNames())
                                     .containsExactly("stock:" + first.instance().id()));

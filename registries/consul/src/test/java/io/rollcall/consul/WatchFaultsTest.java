@@ -74,7 +74,7 @@ class WatchFaultsTest {
         long begin = TimeSource.system().nanoTime();
         try (var watch = backend.watch(Set.of("orders"), listener)) {
             assertThat(watch).isNotNull();
-            listener.awaitSigns(3);
+            listener.awaitKeepAlives(3);
             await().pollDelay(Duration.ofSeconds(2)).until(() -> true);
         }
 
@@ -91,7 +91,7 @@ class WatchFaultsTest {
 
         try (var watch = backend.watch(Set.of("orders"), listener)) {
             assertThat(watch).isNotNull();
-            listener.awaitSigns(3);
+            listener.awaitKeepAlives(3);
         }
 
         AGENT.server().verify(getRequestedFor(anyUrl()).withQueryParam("index", equalTo("1")));
@@ -111,7 +111,7 @@ class WatchFaultsTest {
 
         try (var watch = patient.watch(Set.of("orders"), listener)) {
             assertThat(watch).isNotNull();
-            listener.awaitSigns(1);
+            listener.awaitKeepAlives(1);
             await().during(Duration.ofSeconds(3)).atMost(Duration.ofSeconds(60)).until(() -> listener.ends() == 0);
             assertThat(queryThreads()).isPositive();
 
@@ -173,7 +173,7 @@ class WatchFaultsTest {
         try (var watch = backend.watch(Set.of("bad", "good"), failing)) {
             assertThat(watch).isNotNull();
             listener.awaitView(view -> view.service().equals("good"));
-            listener.awaitSigns(4);
+            listener.awaitKeepAlives(4);
             await().pollDelay(Duration.ofSeconds(2))
                     .until(() -> AGENT.server().findAll(listRequests("bad")).size() >= 2);
         }
@@ -222,7 +222,7 @@ class WatchFaultsTest {
 
         try (var watch = backend.watch(Set.of("a", "b"), listener)) {
             assertThat(watch).isNotNull();
-            listener.awaitSigns(3);
+            listener.awaitKeepAlives(3);
         }
 
         assertThat(listener.ends()).isZero();
@@ -379,7 +379,7 @@ class WatchFaultsTest {
         try (var watch = backend.watch(Set.of("bad", "good"), listener)) {
             assertThat(watch).isNotNull();
             listener.awaitView(view -> view.instances().size() == 1);
-            listener.awaitSigns(3);
+            listener.awaitKeepAlives(3);
         }
 
         assertThat(listener.ends()).isZero();

@@ -61,7 +61,7 @@ final class DnsRegistry implements RegistryBackend {
     public Optional<ServiceView> fetch(String service, @Nullable ServiceView known) {
         ensureOpen("fetching " + service);
         ServiceView view = lookups.view(lookups.start(service), known);
-        return view.isNewsAfter(known) ? Optional.of(view) : Optional.empty();
+        return view.differsFrom(known) ? Optional.of(view) : Optional.empty();
     }
 
     @Override
@@ -73,7 +73,7 @@ final class DnsRegistry implements RegistryBackend {
     @Override
     public Watch watch(Set<String> services, WatchListener listener) {
         ensureOpen("watching");
-        return watches.start(new DueServices(lookups, url.poll(), context.clock(), services), listener);
+        return watches.start(new TtlPoll(lookups, url.poll(), context.clock(), services), listener);
     }
 
     private void ensureOpen(String operation) {

@@ -18,11 +18,11 @@ import org.xbill.DNS.Type;
 final class HostAddresses {
     private final Map<Name, List<InetAddress>> last = new RecentlyUsed<>();
 
-    CompletableFuture<DnsAnswer> ask(NameServers.Questions questions, Name host) {
-        return questions
+    CompletableFuture<DnsAnswer> ask(NameServers.LookupQueries queries, Name host) {
+        return queries
                 .ask(host, Type.A)
                 .thenCompose(four -> four.records().isEmpty()
-                        ? questions.ask(host, Type.AAAA)
+                        ? queries.ask(host, Type.AAAA)
                         : CompletableFuture.completedFuture(four));
     }
 
@@ -30,8 +30,8 @@ final class HostAddresses {
      * Returns the addresses of {@code host}, which may be empty. The future fails if the lookup fails and no addresses
      * are cached.
      */
-    CompletableFuture<List<InetAddress>> of(NameServers.Questions questions, Name host) {
-        return ask(questions, host).handle((answer, failure) -> {
+    CompletableFuture<List<InetAddress>> of(NameServers.LookupQueries queries, Name host) {
+        return ask(queries, host).handle((answer, failure) -> {
             synchronized (last) {
                 if (failure == null) {
                     last.put(host, answer.addresses());

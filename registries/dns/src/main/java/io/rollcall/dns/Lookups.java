@@ -76,7 +76,7 @@ final class Lookups {
     ServiceView view(Pending pending, @Nullable ServiceView before) {
         String service = pending.service;
         List<Endpoint> found = await(pending).endpoints();
-        Shares shares = new Shares(found);
+        SrvWeights shares = new SrvWeights(found);
         RefusedEntries.Entries<ServiceInstance> read = refusedEntries.read(
                 service,
                 distinct(found),

@@ -63,7 +63,7 @@ final class NameServers {
      *
      * @throws RegistryException of kind UNAVAILABLE if the host in the URL cannot be resolved
      */
-    Questions locate() {
+    LookupQueries locate() {
         List<InetSocketAddress> addresses =
                 url.isOfMachine() ? ResolverConfig.getCurrentConfig().servers() : List.of(url.server());
         List<Resolver> each = new ArrayList<>();
@@ -79,7 +79,7 @@ final class NameServers {
         ExtendedResolver all = new ExtendedResolver(each);
         all.setTimeout(timeout);
         all.setRetries(TRIES);
-        return new Questions(all, time.nanoTime() + timeout.toNanos());
+        return new LookupQueries(all, time.nanoTime() + timeout.toNanos());
     }
 
     /** Stops sending queries, including the remaining queries of lookups in progress. */
@@ -115,11 +115,11 @@ final class NameServers {
     /**
      * The queries of one lookup. No further query is sent after the lookup has timed out. This class is thread-safe.
      */
-    final class Questions {
+    final class LookupQueries {
         private final Resolver resolver;
         private final long endNanos;
 
-        private Questions(Resolver resolver, long endNanos) {
+        private LookupQueries(Resolver resolver, long endNanos) {
             this.resolver = resolver;
             this.endNanos = endNanos;
         }

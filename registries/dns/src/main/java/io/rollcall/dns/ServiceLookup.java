@@ -22,7 +22,7 @@ import org.xbill.DNS.Type;
  */
 final class ServiceLookup {
     /** The maximum number of concurrent host lookups. */
-    private static final int AT_ONCE = 50;
+    private static final int MAX_CONCURRENT_LOOKUPS = 50;
 
     private final NameServers servers;
     private final HostAddresses hosts = new HostAddresses();
@@ -59,8 +59,8 @@ final class ServiceLookup {
     }
 
     /** Tries the names of the search path in order until a name has endpoints. */
-    private CompletableFuture<Found> first(NameServers.Questions questions, Iterator<Name> names) {
-        CompletableFuture<Found> result = at(questions, names.next());
+    private CompletableFuture<Found> first(NameServers.LookupQueries queries, Iterator<Name> names) {
+        CompletableFuture<Found> result = at(queries, names.next());
         if (!names.hasNext()) {
             return result;
         }
@@ -68,24 +68,24 @@ final class ServiceLookup {
                     if (failure != null) {
                         // The service may exist under the name that failed, so report the failure instead of an empty
                         // result.
-                        return first(questions, names)
+                        return first(queries, names)
                                 .thenCompose(later ->
                                         later.hasAddress() ? CompletableFuture.completedFuture(later) : result);
                     }
-                    return found.endpoints.isEmpty() ? first(questions, names) : result;
+                    return found.endpoints.isEmpty() ? first(queries, names) : result;
                 })
                 .thenCompose(next -> next);
     }
 
-    private CompletableFuture<Found> at(NameServers.Questions questions, Name name) {
-        return questions
+    private CompletableFuture<Found> at(NameServers.LookupQueries queries, Name name) {
+        return queries
                 .ask(name, Type.SRV)
                 .thenCompose(srv ->
-                        srv.records().isEmpty() && port > 0 ? addressesOf(questions, name) : targetsOf(questions, srv));
+                        srv.records().isEmpty() && port > 0 ? addressesOf(queries, name) : targetsOf(queries, srv));
     }
 
-    private CompletableFuture<Found> addressesOf(NameServers.Questions questions, Name name) {
-        return hosts.ask(questions, name)
+    private CompletableFuture<Found> addressesOf(NameServers.LookupQueries queries, Name name) {
+        return hosts.ask(queries, name)
                 .thenApply(answer -> new Found(
                         answer.addresses().stream()
                                 .map(address -> Endpoint.of(text(name), address, port))
@@ -93,7 +93,7 @@ final class ServiceLookup {
                         answer.ttl()));
     }
 
-    private CompletableFuture<Found> targetsOf(NameServers.Questions questions, DnsAnswer srv) {
+    private CompletableFuture<Found> targetsOf(NameServers.LookupQueries queries, DnsAnswer srv) {
         List<SRVRecord> records = new ArrayList<>();
         for (Record record : srv.records()) {
             // An SRV target of "." means that the service is not available (RFC 2782).
@@ -109,10 +109,10 @@ final class ServiceLookup {
                 .toList();
         Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
         CompletableFuture<Void> complete = CompletableFuture.completedFuture(null);
-        for (int from = 0; from < unknown.size(); from += AT_ONCE) {
-            List<Name> some = unknown.subList(from, Math.min(unknown.size(), from + AT_ONCE));
+        for (int from = 0; from < unknown.size(); from += MAX_CONCURRENT_LOOKUPS) {
+            List<Name> some = unknown.subList(from, Math.min(unknown.size(), from + MAX_CONCURRENT_LOOKUPS));
             complete = complete.thenCompose(before -> CompletableFuture.allOf(some.stream()
-                    .map(host -> hosts.of(questions, host)
+                    .map(host -> hosts.of(queries, host)
                             .thenAccept(addresses -> known.put(host, addresses))
                             .exceptionally(failure -> {
                                 failures.add(failure);

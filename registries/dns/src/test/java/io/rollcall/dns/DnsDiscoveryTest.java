@@ -138,7 +138,7 @@ class DnsDiscoveryTest {
         try (RegistryBackend backend = new DnsRegistryProvider().create(KNOT.uri("domain=shop.test"), CONTEXT)) {
             assertThat(backend.capabilities()).isEmpty();
             assertThatThrownBy(backend::services).isInstanceOf(RegistryException.class);
-            assertThatThrownBy(() -> backend.fetch("a..b", null)).hasMessageContaining("not a name in DNS");
+            assertThatThrownBy(() -> backend.fetch("a..b", null)).hasMessageContaining("not a valid DNS name");
         }
     }
 }

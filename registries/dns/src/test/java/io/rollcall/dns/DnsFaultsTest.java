@@ -151,7 +151,7 @@ class DnsFaultsTest {
                 Watch watch = backend.watch(Set.of("orders", "users"), listener)) {
             assertThat(watch).isNotNull();
             listener.awaitView(view -> view.instances().size() == 1);
-            listener.awaitSigns(2);
+            listener.awaitKeepAlives(2);
 
             assertThat(listener.failures()).isNotEmpty().allMatch(failure -> failure.startsWith("users: "));
             assertThat(listener.ends()).isZero();
@@ -194,7 +194,7 @@ class DnsFaultsTest {
                 RegistryBackend one = connect(garbage.uri("domain=shop.test"));
                 RegistryBackend other = connect(aliases.uri("domain=shop.test"))) {
             assertThat(failure(one)).isEqualTo(Kind.UNAVAILABLE);
-            assertThatThrownBy(() -> other.fetch("orders", null)).hasMessageContaining("aliases in a row");
+            assertThatThrownBy(() -> other.fetch("orders", null)).hasMessageContaining("consecutive aliases");
         }
     }
 

@@ -38,11 +38,11 @@ final class EtcdRegistry implements RegistryBackend {
     /**
      * Creates the backend.
      *
-     * @param silence the time without events after which a watch stream is replaced
+     * @param idleTimeout the time without events after which a watch stream is replaced
      */
-    EtcdRegistry(EtcdUrl url, BackendContext context, Duration silence) {
+    EtcdRegistry(EtcdUrl url, BackendContext context, Duration idleTimeout) {
         this.url = url;
-        this.gateway = new Gateway(url, context, silence);
+        this.gateway = new Gateway(url, context, idleTimeout);
         this.keys = new Keys(url.prefix() + "/");
         this.ranges = new Ranges(gateway, keys);
         this.views = new EtcdViews(keys, url.toString(), context.refusedEntries());

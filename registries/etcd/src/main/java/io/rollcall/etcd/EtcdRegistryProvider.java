@@ -18,7 +18,7 @@ public final class EtcdRegistryProvider implements RegistryBackendProvider {
      * The idle timeout of a watch stream. Replacing idle streams ensures that a dead connection delays a change by at
      * most 30 seconds.
      */
-    private static final Duration SILENCE = Duration.ofSeconds(25);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(25);
 
     /** Creates the provider. {@link java.util.ServiceLoader} calls this constructor. */
     public EtcdRegistryProvider() {}
@@ -35,6 +35,6 @@ public final class EtcdRegistryProvider implements RegistryBackendProvider {
      */
     @Override
     public RegistryBackend create(URI endpoint, BackendContext context) {
-        return new EtcdRegistry(EtcdUrl.of(endpoint), context, SILENCE);
+        return new EtcdRegistry(EtcdUrl.of(endpoint), context, IDLE_TIMEOUT);
     }
 }

@@ -38,7 +38,7 @@ final class EtcdViews {
      * @param revision the etcd revision that the entries reflect
      */
     ServiceView view(String service, Collection<KeyValue> entries, long revision, @Nullable ServiceView before) {
-        Incarnations.Mark mark = incarnations.of(service, before);
+        Incarnations.HighestIndex mark = incarnations.of(service, before);
         // Reads are linearizable, so a lower revision needs no confirmation.
         String incarnation = Objects.requireNonNull(incarnations.incarnation(service, revision, mark, true));
         RefusedEntries.Entries<ServiceInstance> read = refusedEntries.read(

@@ -39,14 +39,14 @@ final class EventStream extends HttpStream {
      * The maximum number of ranges per stream. Over HTTP/1.1, etcd stops reading watch requests once it has sent its
      * first response. In tests, etcd read about 50 requests before that.
      */
-    private static final int MOST_RANGES = 8;
+    private static final int MAX_RANGES = 8;
 
     private final Gateway gateway;
     private final Keys keys;
     private final Ranges ranges;
-    private final List<FollowedService> services;
+    private final List<WatchedEntries> services;
     /** Whether the user lacks permission to watch a single range that spans all services. */
-    private boolean isFenced;
+    private boolean isSpanDenied;
     /** The listed views that are held back until etcd confirms the next stream, by service name. */
     private final Map<String, ServiceView> unpublished = new LinkedHashMap<>();
     /**
@@ -62,14 +62,14 @@ final class EventStream extends HttpStream {
         this.ranges = ranges;
         this.services = services.stream()
                 .sorted()
-                .map(name -> new FollowedService(name, views))
+                .map(name -> new WatchedEntries(name, views))
                 .toList();
     }
 
     @Override
     public void run() {
         try {
-            List<FollowedService> listed = List.of();
+            List<WatchedEntries> listed = List.of();
             while (!events.isOver()) {
                 isAfterList = listed.size() < services.size();
                 if (isAfterList) {
@@ -87,15 +87,15 @@ final class EventStream extends HttpStream {
     }
 
     /** Updates all services, and returns the services that could be listed. */
-    private List<FollowedService> list() {
-        List<FollowedService> listed = new ArrayList<>();
+    private List<WatchedEntries> list() {
+        List<WatchedEntries> listed = new ArrayList<>();
         for (int from = 0; from < services.size(); from += Ranges.MAX_QUERIES) {
-            List<FollowedService> some = services.subList(from, Math.min(services.size(), from + Ranges.MAX_QUERIES));
+            List<WatchedEntries> some = services.subList(from, Math.min(services.size(), from + Ranges.MAX_QUERIES));
             try {
                 listTogether(some);
                 listed.addAll(some);
             } catch (RegistryException e) {
-                if (concernsAll(e) || services.size() == 1) {
+                if (affectsAllServices(e) || services.size() == 1) {
                     throw e;
                 }
                 some.stream().filter(this::isListed).forEach(listed::add);
@@ -107,11 +107,11 @@ final class EventStream extends HttpStream {
         return listed;
     }
 
-    private void listTogether(List<FollowedService> some) {
+    private void listTogether(List<WatchedEntries> some) {
         List<Ranges.Entries> changes =
-                ranges.read(OPERATION, some.stream().map(FollowedService::query).toList());
+                ranges.read(OPERATION, some.stream().map(WatchedEntries::query).toList());
         for (int i = 0; i < some.size(); i++) {
-            FollowedService service = some.get(i);
+            WatchedEntries service = some.get(i);
             Ranges.Entries change = changes.get(i);
             if (!service.isCurrent(change)) {
                 boolean isComplete = service.query().after() == 0;
@@ -125,7 +125,7 @@ final class EventStream extends HttpStream {
      * Returns whether a failure affects all services. An unreadable response does not, because it may only have been
      * too large.
      */
-    private static boolean concernsAll(RegistryException e) {
+    private static boolean affectsAllServices(RegistryException e) {
         return e.kind().isTransient() && !(e.getCause() instanceof UnreadableException);
     }
 
@@ -133,12 +133,12 @@ final class EventStream extends HttpStream {
      * Lists one service separately, because a rejected transaction does not identify the service that caused the
      * rejection.
      */
-    private boolean isListed(FollowedService service) {
+    private boolean isListed(WatchedEntries service) {
         try {
             listTogether(List.of(service));
             return true;
         } catch (RegistryException e) {
-            if (concernsAll(e)) {
+            if (affectsAllServices(e)) {
                 throw e;
             }
             events.serviceFailed(service.name(), e);
@@ -147,8 +147,8 @@ final class EventStream extends HttpStream {
     }
 
     /** Reads one stream until it times out. Returns false if the services must be listed again. */
-    private boolean follow(List<FollowedService> listed) throws IOException {
-        List<WatchedRange> ranges = listed.size() > MOST_RANGES && !isFenced
+    private boolean follow(List<WatchedEntries> listed) throws IOException {
+        List<WatchedRange> ranges = listed.size() > MAX_RANGES && !isSpanDenied
                 ? List.of(new WatchedRange(keys, listed))
                 : listed.stream()
                         .map(service -> new WatchedRange(keys, List.of(service)))
@@ -198,7 +198,7 @@ final class EventStream extends HttpStream {
             if (canceled.kind().isTransient() || ranges.get(0).services().size() == 1) {
                 throw canceled;
             }
-            isFenced = true;
+            isSpanDenied = true;
             return false;
         }
         events.alive();

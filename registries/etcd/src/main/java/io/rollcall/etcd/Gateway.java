@@ -2,7 +2,6 @@ package io.rollcall.etcd;
 
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryException;
-import io.rollcall.registry.RegistryException.Kind;
 import io.rollcall.registry.internal.http.EndpointClient;
 import io.rollcall.registry.internal.http.LoginToken;
 import io.rollcall.registry.internal.json.Json;
@@ -54,17 +53,17 @@ final class Gateway extends EndpointClient {
     /**
      * Creates a client.
      *
-     * @param silence the idle timeout of a stream. The total timeout of a stream is twice as long
+     * @param idleTimeout the idle timeout of a stream. The total timeout of a stream is twice as long
      */
-    Gateway(EtcdUrl url, BackendContext context, Duration silence) {
+    Gateway(EtcdUrl url, BackendContext context, Duration idleTimeout) {
         super(url.toString(), ADVICE, context, url.call(""));
         this.url = url;
         Duration heartbeat = url.ttl().dividedBy(3);
         this.token = new LoginToken(
                 context, failures, "", Duration.ZERO, heartbeat.compareTo(SPREAD) < 0 ? heartbeat : SPREAD);
         this.streamClient = client.newBuilder()
-                .callTimeout(silence.multipliedBy(2))
-                .readTimeout(silence)
+                .callTimeout(idleTimeout.multipliedBy(2))
+                .readTimeout(idleTimeout)
                 .build();
     }
 
@@ -150,9 +149,6 @@ final class Gateway extends EndpointClient {
      * revoked.
      */
     RegistryException canceled(String operation, String reason) {
-        return failures.failed(
-                reason.contains("PermissionDenied") ? Kind.UNAUTHORIZED : Kind.UNAVAILABLE,
-                operation,
-                "canceled" + (reason.isEmpty() ? "" : ", " + reason));
+        return refused(operation, GatewayError.ofCanceledWatch(reason));
     }
 }

@@ -12,7 +12,8 @@ import okhttp3.Response;
 import tools.jackson.databind.JsonNode;
 
 /**
- * An error that etcd returned for a request.
+ * An error that etcd returned for a request. Errors are classified by their gRPC status code where possible. All etcd
+ * messages that must be matched literally are in this class, and tests check them against a real etcd server.
  *
  * @param kind the failure kind, which determines how the SDK reacts
  * @param reason a human-readable reason that is safe to log
@@ -46,6 +47,13 @@ record GatewayError(Kind kind, String reason) {
         int code = json.path("code").intValue(json.path("grpc_code").intValue(2));
         return new GatewayError(
                 kindOf(code, message), Untrusted.line(message.isEmpty() ? "gRPC status " + code : message));
+    }
+
+    /** Returns the error for a watch that etcd canceled. The gRPC status is available only as part of the reason. */
+    static GatewayError ofCanceledWatch(String reason) {
+        return new GatewayError(
+                reason.contains("PermissionDenied") ? Kind.UNAUTHORIZED : Kind.UNAVAILABLE,
+                "canceled" + (reason.isEmpty() ? "" : ", " + reason));
     }
 
     /** Returns whether a new token may fix this error. A new token does not fix a missing permission. */

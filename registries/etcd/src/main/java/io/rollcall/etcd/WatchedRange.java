@@ -14,7 +14,7 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param services the watched services in the range, at least one
  */
-record WatchedRange(Keys keys, List<FollowedService> services) {
+record WatchedRange(Keys keys, List<WatchedEntries> services) {
     /** Returns the lowest revision among the services in this range. */
     long revision() {
         return services.stream()
@@ -28,7 +28,7 @@ record WatchedRange(Keys keys, List<FollowedService> services) {
         ObjectNode json = Json.newObject();
         json.set(
                 "create_request",
-                keys.rangeOf(services.stream().map(FollowedService::name).toList())
+                keys.rangeOf(services.stream().map(WatchedEntries::name).toList())
                         .put("start_revision", Long.toString(revision() + 1))
                         .put("watch_id", Integer.toString(watchId)));
         return json;
@@ -46,7 +46,7 @@ record WatchedRange(Keys keys, List<FollowedService> services) {
                     .add(event);
         }
         List<ServiceView> changed = new ArrayList<>();
-        for (FollowedService service : services) {
+        for (WatchedEntries service : services) {
             ServiceView view = service.apply(byService.getOrDefault(service.name(), List.of()), newest);
             if (view != null) {
                 changed.add(view);

@@ -1,6 +1,7 @@
 package io.rollcall.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.BackendContext;
@@ -9,6 +10,12 @@ import io.rollcall.registry.internal.json.Json;
 import io.rollcall.registry.security.Credentials;
 import io.rollcall.registry.test.RecordingListener;
 import io.rollcall.time.TimeSource;
+import io.rollcall.registry.RegistryException;
+import io.rollcall.registry.RegistryException.Kind;
+import io.rollcall.registry.internal.json.Untrusted;
+import java.io.IOException;
+import okhttp3.Response;
+import tools.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -74,12 +81,35 @@ class EtcdAuthenticationTest {
         RecordingListener listener = new RecordingListener();
         try (Watch watch = backend.watch(Set.of("orders"), listener)) {
             assertThat(watch).isNotNull();
-            listener.awaitSigns(1);
+            listener.awaitKeepAlives(1);
 
             addUser();
 
-            listener.awaitSigns(listener.signs() + 3); // Each new stream sends the token.
+            listener.awaitKeepAlives(listener.keepAlives() + 3); // Each new stream sends the token.
             assertThat(listener.ends()).isZero();
+        }
+    }
+
+    @Test
+    void recognizesMessagesForMissingPermission() throws IOException {
+        addUser();
+        server.call("auth/enable", "{}");
+        BackendContext user = ROOT.withCredentials(Credentials.basic("another-team", "another-password"));
+        ObjectNode range = new Keys("/shop/").rangeOfAll();
+        byte[] watch = Json.write(Json.newObject().set("create_request", range));
+
+        try (Gateway gateway = new Gateway(url, user, Duration.ofSeconds(30))) {
+            assertThatThrownBy(() -> gateway.call("reading", "kv/range", range))
+                    .isInstanceOfSatisfying(
+                            RegistryException.class, e -> assertThat(e.kind()).isEqualTo(Kind.UNAUTHORIZED));
+            assertThat(server.logins()).as("logins, since a new token cannot help").isOne();
+
+            try (Response stream = gateway.stream("watching", "watch", watch, call -> {})) {
+                String reason = Json.object(Untrusted.nextLine(stream.body().source()))
+                        .at("/result/cancel_reason")
+                        .asString("");
+                assertThat(GatewayError.ofCanceledWatch(reason).kind()).as(reason).isEqualTo(Kind.UNAUTHORIZED);
+            }
         }
     }
 

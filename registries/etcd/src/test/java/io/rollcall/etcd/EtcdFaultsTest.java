@@ -108,14 +108,14 @@ class EtcdFaultsTest {
         RecordingListener listener = new RecordingListener();
         try (Watch watch = backend.watch(Set.of("orders", "users"), listener)) {
             assertThat(watch).isNotNull();
-            listener.awaitSigns(4);
+            listener.awaitKeepAlives(4);
             ETCD.put("/elsewhere", "x");
             String revision = ETCD.call("kv/range", "{\"key\":\"AA==\"}")
                     .path("header")
                     .path("revision")
                     .asString();
             ETCD.call("kv/compaction", "{\"revision\":\"" + revision + "\"}");
-            listener.awaitSigns(listener.signs() + 4);
+            listener.awaitKeepAlives(listener.keepAlives() + 4);
 
             backend.register(orders(1));
 
@@ -134,7 +134,7 @@ class EtcdFaultsTest {
         try (EtcdRegistry patient = connect(ETCD, CONTEXT, Duration.ofMinutes(2));
                 Watch watch = patient.watch(many, listener)) {
             assertThat(watch).isNotNull();
-            listener.awaitSigns(1);
+            listener.awaitKeepAlives(1);
 
             for (String service : List.of("orders-0", "orders-500", "orders-999")) {
                 ServiceInstance added = instance(service, 1);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** A real etcd that shows a certificate of a private authority, and wants to see one. */
 @Tag("process")
 class EtcdTlsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration SILENCE = Duration.ofMillis(300);
     private static final ServiceInstance ORDERS =
             ServiceInstance.named("orders").host("127.0.0.1").port(8080).build();
@@ -69,9 +69,9 @@ class EtcdTlsTest {
                 .tls(TLS)
                 .drainDelay(Duration.ZERO)
                 .build()) {
-            rollcall.register(ORDERS).awaitUp(PATIENCE);
+            rollcall.register(ORDERS).awaitUp(AWAIT_TIMEOUT);
 
-            assertThat(rollcall.service("orders").awaitInstances(1, PATIENCE).instances())
+            assertThat(rollcall.service("orders").awaitInstances(1, AWAIT_TIMEOUT).instances())
                     .hasSize(1);
         }
     }
@@ -82,7 +82,7 @@ class EtcdTlsTest {
         try (EtcdRegistry backend = connect(TLS);
                 Watch watch = backend.watch(Set.of("orders"), listener)) {
             assertThat(watch).isNotNull();
-            listener.awaitSigns(5);
+            listener.awaitKeepAlives(5);
 
             backend.register(ORDERS);
 
@@ -128,6 +128,6 @@ class EtcdTlsTest {
     }
 
     private static BackendContext context(@Nullable Tls tls) {
-        return BackendContext.of(TimeSource.system(), PATIENCE).withTls(tls);
+        return BackendContext.of(TimeSource.system(), AWAIT_TIMEOUT).withTls(tls);
     }
 }

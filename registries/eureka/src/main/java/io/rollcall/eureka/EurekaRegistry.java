@@ -143,7 +143,7 @@ final class EurekaRegistry implements RegistryBackend {
     public Optional<ServiceView> fetch(String service, @Nullable ServiceView known) {
         long revision = views.timed().revision();
         ServiceView view = views.view(service, views.timed().request(() -> instances(service)), revision, known);
-        return view.isNewsAfter(known) ? Optional.of(view) : Optional.empty();
+        return view.differsFrom(known) ? Optional.of(view) : Optional.empty();
     }
 
     /**
@@ -177,7 +177,7 @@ final class EurekaRegistry implements RegistryBackend {
 
     @Override
     public Watch watch(Set<String> services, WatchListener listener) {
-        return watches.start(new Changes(server, url, views, services), listener);
+        return watches.start(new DeltaPoll(server, url, views, services), listener);
     }
 
     @Override

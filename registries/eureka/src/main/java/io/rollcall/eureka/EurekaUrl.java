@@ -18,7 +18,7 @@ import okhttp3.HttpUrl;
 record EurekaUrl(RegistryUrl url, HttpUrl api, Duration ttl, Duration poll) {
     static final RegistryUrl.Form FORM = new RegistryUrl.Form("Eureka", "eureka", 8761, 8761, Set.of("poll", "ttl"));
 
-    private static final Duration MOST = Duration.ofHours(1);
+    private static final Duration MAX_DURATION = Duration.ofHours(1);
 
     /**
      * Parses a Eureka URL.
@@ -30,8 +30,8 @@ record EurekaUrl(RegistryUrl url, HttpUrl api, Duration ttl, Duration poll) {
         return new EurekaUrl(
                 url,
                 HttpUrl.get(url.api("eureka").toString()),
-                url.duration("ttl", Duration.ofSeconds(30), Duration.ofSeconds(3), MOST),
-                url.duration("poll", Duration.ofSeconds(5), Duration.ofSeconds(1), MOST));
+                url.duration("ttl", Duration.ofSeconds(30), Duration.ofSeconds(3), MAX_DURATION),
+                url.duration("poll", Duration.ofSeconds(5), Duration.ofSeconds(1), MAX_DURATION));
     }
 
     HttpUrl path(String... segments) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Two servers that replicate to each other, as Eureka is run. */
 @Tag("slow")
 class EurekaPeersTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
     private static final int SIZE = 3;
 
     private final List<EurekaProcess> peers = EurekaProcess.startPeers();
@@ -28,7 +28,7 @@ class EurekaPeersTest {
 
     private static void awaitAllAt(EurekaProcess peer) {
         try (Rollcall caller = Rollcall.connect(peer.uri())) {
-            caller.service("orders").awaitInstances(SIZE, PATIENCE);
+            caller.service("orders").awaitInstances(SIZE, AWAIT_TIMEOUT);
         }
     }
 
@@ -45,7 +45,7 @@ class EurekaPeersTest {
                 peers.forEach(EurekaPeersTest::awaitAllAt);
                 lost.kill();
                 fleet.awaitCalls(200);
-                await().atMost(PATIENCE).until(fleet::isRegistered);
+                await().atMost(AWAIT_TIMEOUT).until(fleet::isRegistered);
                 lost.restart();
             }
 

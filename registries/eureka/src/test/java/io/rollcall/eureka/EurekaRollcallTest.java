@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rollcall's public API in Eureka's protocol. */
 class EurekaRollcallTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
     private final MockRegistry registry = MockRegistry.start();
     private final Rollcall rollcall = Patient.to(
@@ -64,7 +64,7 @@ class EurekaRollcallTest {
         registerForeign("USERS", "host:users:80", 80, ",\"metadata\":{\"zone\":\"a\",\"management.port\":\"81\"}");
         registerForeign("USERS", "host:users:82", 82, "");
 
-        rollcall.service("users").awaitInstances(2, PATIENCE);
+        rollcall.service("users").awaitInstances(2, AWAIT_TIMEOUT);
 
         assertThat(rollcall.service("users").instances())
                 .filteredOn(instance -> instance.port() == 80)
@@ -83,7 +83,7 @@ class EurekaRollcallTest {
 
         registerForeign("USERS", "host:users:80", 80, ",\"" + kind + "\":\"staff.example,people.example\"");
 
-        rollcall.service("people.example").awaitInstances(1, PATIENCE); // by the watch
+        rollcall.service("people.example").awaitInstances(1, AWAIT_TIMEOUT); // by the watch
         try (Rollcall late = Patient.to(
                         URI.create("eureka://127.0.0.1:" + registry.uri().getPort()))
                 .build()) {
@@ -95,7 +95,7 @@ class EurekaRollcallTest {
     void httpsInstanceThatAlsoEnablesItsPlainPortIsSecure() throws IOException {
         registerForeign("USERS", "host:users:8443", 8080, ",\"securePort\":{\"$\":8443,\"@enabled\":\"true\"}");
 
-        rollcall.service("users").awaitInstances(1, PATIENCE);
+        rollcall.service("users").awaitInstances(1, AWAIT_TIMEOUT);
 
         assertThat(rollcall.service("users").instances()).allMatch(one -> one.secure() && one.port() == 8443);
         assertThat(registry.instances("users")).allMatch(one -> one.secure() && one.port() == 8443);
@@ -110,7 +110,7 @@ class EurekaRollcallTest {
                 .host("10.0.0.1")
                 .port(80)
                 .build());
-        orders.awaitUp(PATIENCE);
+        orders.awaitUp(AWAIT_TIMEOUT);
         Request returned = new Request.Builder()
                 .url(registry.uri() + "/eureka/apps/ORDERS/o-1/status?value=UP")
                 .put(RequestBody.EMPTY)
@@ -119,7 +119,7 @@ class EurekaRollcallTest {
 
         orders.setStatus(status);
 
-        await().atMost(PATIENCE)
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(registry.instances("orders"))
                         .singleElement()
                         .extracting(instance -> instance.status().name())
@@ -131,7 +131,7 @@ class EurekaRollcallTest {
         registerForeign("USERS", "prod", 80, ",\"metadata\":{\"env\":\"prod\"}");
         registerForeign("USERS", "test", 82, ",\"metadata\":{\"env\":\"test\"}");
         DiscoveredService upperCase = rollcall.service("USERS");
-        upperCase.awaitInstances(2, PATIENCE);
+        upperCase.awaitInstances(2, AWAIT_TIMEOUT);
 
         ServicePolicy prod = ServicePolicy.builder().require(Subset.env("prod")).build();
         rollcall.setPolicies(ServicePolicies.defaults().with(Map.of("users", prod)));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Applications with Spring Cloud Netflix and with Rollcall at one server. */
 @Tag("process")
 class SpringCloudNetflixTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
     @RegisterExtension
     static final EurekaProcess EUREKA = EurekaProcess.shared();
@@ -25,17 +25,17 @@ class SpringCloudNetflixTest {
         try (EurekaProcess spring = EurekaProcess.startApplication("users", EUREKA);
                 Rollcall rollcall = Rollcall.connect(EUREKA.uri())) {
             ServiceInstance users = rollcall.service("users")
-                    .awaitInstances(1, PATIENCE)
+                    .awaitInstances(1, AWAIT_TIMEOUT)
                     .instances()
                     .get(0);
             assertThat(users.authority()).isEqualTo("127.0.0.1:" + spring.uri().getPort());
 
             Registration orders = rollcall.register(
                     ServiceInstance.named("orders").host("127.0.0.1").port(8080).build());
-            await().atMost(PATIENCE).until(() -> spring.found("orders").contains("http://127.0.0.1:8080"));
+            await().atMost(AWAIT_TIMEOUT).until(() -> spring.found("orders").contains("http://127.0.0.1:8080"));
 
             orders.close();
-            await().atMost(PATIENCE).until(() -> spring.found("orders").isEmpty());
+            await().atMost(AWAIT_TIMEOUT).until(() -> spring.found("orders").isEmpty());
         }
     }
 }

@@ -18,25 +18,25 @@ final class Broadcasts {
      * The queue size limit. On overflow, the most transmitted update is dropped, and the periodic state exchange
      * repairs any loss.
      */
-    private static final int MOST = Membership.MOST;
+    private static final int MAX_SIZE = Membership.MAX_MEMBERS;
 
-    private final TreeSet<News> queue = new TreeSet<>(Comparator.comparingInt(News::sent)
-            .thenComparing(Comparator.comparingLong(News::number).reversed()));
-    private final Map<String, News> bySubject = new HashMap<>();
+    private final TreeSet<Update> queue = new TreeSet<>(Comparator.comparingInt(Update::sent)
+            .thenComparing(Comparator.comparingLong(Update::number).reversed()));
+    private final Map<String, Update> bySubject = new HashMap<>();
     private long numbers;
 
     @SuppressWarnings("ArrayRecordComponent") // The array is never compared.
-    private record News(String subject, byte[] message, int sent, long number) {}
+    private record Update(String subject, byte[] message, int sent, long number) {}
 
     /** Queues {@code message}, replacing any queued update about {@code subject}. */
     void add(String subject, byte[] message) {
-        News news = new News(subject, message, 0, numbers++);
-        News before = bySubject.put(subject, news);
+        Update update = new Update(subject, message, 0, numbers++);
+        Update before = bySubject.put(subject, update);
         if (before != null) {
             queue.remove(before);
         }
-        queue.add(news);
-        if (queue.size() > MOST) {
+        queue.add(update);
+        if (queue.size() > MAX_SIZE) {
             bySubject.remove(Objects.requireNonNull(queue.pollLast()).subject);
         }
     }
@@ -57,25 +57,25 @@ final class Broadcasts {
      * @param transmissions the number of transmissions after which an update is removed from the queue
      */
     void addTo(List<byte[]> packet, int room, int transmissions) {
-        List<News> taken = new ArrayList<>();
+        List<Update> taken = new ArrayList<>();
         int left = room;
-        for (Iterator<News> all = queue.iterator(); all.hasNext() && left > 0 && !Packets.isFull(packet); ) {
-            News news = all.next();
-            int length = Packets.MESSAGE_HEAD + news.message.length;
+        for (Iterator<Update> all = queue.iterator(); all.hasNext() && left > 0 && !Packets.isFull(packet); ) {
+            Update update = all.next();
+            int length = Packets.MESSAGE_HEAD + update.message.length;
             if (length <= left) {
                 left -= length;
-                packet.add(news.message);
-                taken.add(news);
+                packet.add(update.message);
+                taken.add(update);
                 all.remove();
             }
         }
-        for (News news : taken) {
-            if (news.sent + 1 < transmissions) {
-                News again = new News(news.subject, news.message, news.sent + 1, news.number);
+        for (Update update : taken) {
+            if (update.sent + 1 < transmissions) {
+                Update again = new Update(update.subject, update.message, update.sent + 1, update.number);
                 queue.add(again);
-                bySubject.put(news.subject, again);
+                bySubject.put(update.subject, again);
             } else {
-                bySubject.remove(news.subject);
+                bySubject.remove(update.subject);
             }
         }
     }

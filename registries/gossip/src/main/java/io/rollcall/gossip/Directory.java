@@ -24,24 +24,24 @@ import org.jspecify.annotations.Nullable;
  */
 final class Directory {
     /** The keep-alive interval. The SDK replaces a watch that shows no activity for 35 seconds. */
-    private static final Duration SIGN_OF_LIFE = Duration.ofSeconds(10);
+    private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(10);
 
     private final Wire wire;
     private final RefusedEntries refusedEntries;
     private final TimedViews views;
-    private final Details details;
+    private final DetailsFetcher details;
     private final Map<String, List<Announcement>> byMember = new HashMap<>();
-    private final List<Following> followings = new ArrayList<>();
+    private final List<ActiveWatch> watches = new ArrayList<>();
     private boolean publishes;
 
     /** A watch and the views that were last published to it. */
-    private record Following(Set<String> services, WatchEvents events, Map<String, ServiceView> told) {}
+    private record ActiveWatch(Set<String> services, WatchEvents events, Map<String, ServiceView> published) {}
 
     Directory(Wire wire, RefusedEntries refusedEntries, TimedViews views) {
         this.wire = wire;
         this.refusedEntries = refusedEntries;
         this.views = views;
-        this.details = new Details(wire, (member, announced) -> announces(member.name(), announced));
+        this.details = new DetailsFetcher(wire, (member, announced) -> announces(member.name(), announced));
     }
 
     /** Handles a change of a member's tags or status. */
@@ -136,39 +136,39 @@ final class Directory {
 
     /** Publishes the current state and all later changes of {@code services} until the watch ends. */
     void watch(Set<String> services, WatchEvents events) {
-        Following following = new Following(services, events, new HashMap<>());
-        followings.add(following);
-        publish(following);
-        keepAlive(following);
+        ActiveWatch watch = new ActiveWatch(services, events, new HashMap<>());
+        watches.add(watch);
+        publish(watch);
+        keepAlive(watch);
     }
 
-    private void keepAlive(Following following) {
-        if (following.events.isOver()) {
-            followings.remove(following);
+    private void keepAlive(ActiveWatch watch) {
+        if (watch.events.isOver()) {
+            watches.remove(watch);
         } else {
-            wire.schedule(SIGN_OF_LIFE, () -> keepAlive(following)); // Schedule first, in case the listener throws.
-            following.events.alive();
+            wire.schedule(KEEP_ALIVE_INTERVAL, () -> keepAlive(watch)); // Schedule first, in case the listener throws.
+            watch.events.alive();
         }
     }
 
     private void publish() {
         publishes = false;
-        List.copyOf(followings).forEach(this::publish);
+        List.copyOf(watches).forEach(this::publish);
     }
 
-    private void publish(Following following) {
-        for (String service : following.services) {
-            ServiceView before = following.told.get(service);
+    private void publish(ActiveWatch watch) {
+        for (String service : watch.services) {
+            ServiceView before = watch.published.get(service);
             ServiceView now = view(service, before);
-            if (now.isNewsAfter(before)) {
-                following.told.put(service, now);
-                following.events.changed(now);
+            if (now.differsFrom(before)) {
+                watch.published.put(service, now);
+                watch.events.changed(now);
             }
         }
     }
 
     /** Ends all watches with the given failure. */
     void end(RegistryException cause) {
-        followings.forEach(following -> following.events.end(cause));
+        watches.forEach(watch -> watch.events.end(cause));
     }
 }

@@ -8,8 +8,8 @@ import io.rollcall.gossip.Messages.Message;
 import io.rollcall.gossip.Messages.Nack;
 import io.rollcall.gossip.Messages.Ping;
 import io.rollcall.gossip.Messages.PushPull;
-import io.rollcall.gossip.Messages.Refusal;
-import io.rollcall.gossip.Messages.Small;
+import io.rollcall.gossip.Messages.ErrorResponse;
+import io.rollcall.gossip.Messages.PacketMessage;
 import io.rollcall.gossip.Messages.User;
 import io.rollcall.random.Randomness;
 import java.net.InetSocketAddress;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 final class Gossip {
     private static final Logger LOG = LoggerFactory.getLogger(Gossip.class);
     /** The maximum number of gossip rounds that a leaving member waits for its leave message to spread. */
-    private static final int MOST_ROUNDS_TO_LEAVE = 15;
+    private static final int MAX_LEAVE_ROUNDS = 15;
 
     private final GossipTiming timing;
     private final Wire wire;
@@ -42,11 +42,11 @@ final class Gossip {
     private final Membership members;
     private final Prober prober;
     private final SerfLayer serf;
-    private final Failed failed;
+    private final Reconnector failed;
     /**
      * The delay before the next state exchange after startup. The delay doubles until it reaches the regular interval.
      */
-    private Duration sooner = Duration.ofSeconds(1);
+    private Duration startupExchangeDelay = Duration.ofSeconds(1);
 
     /**
      * The dependencies of a member.
@@ -76,7 +76,7 @@ final class Gossip {
         this.members = new Membership(parts, broadcasts, awareness);
         this.prober = new Prober(parts, members, awareness, this::send);
         this.serf = new SerfLayer(parts.self.node(), parts.keys, broadcasts, this::send, parts.keysChanged);
-        this.failed = new Failed(members, wire, randomness, this::join);
+        this.failed = new Reconnector(members, wire, randomness, this::join);
     }
 
     Membership members() {
@@ -91,22 +91,22 @@ final class Gossip {
 
     /** Starts probing and gossiping after a random delay, so that members do not run in lockstep. */
     void work() {
-        soon(timing.probe(), prober::run);
-        repeat(timing::gossip, this::tell);
+        scheduleWithin(timing.probe(), prober::run);
+        repeat(timing::gossip, this::gossipRound);
         repeat(this::untilExchange, this::exchange);
-        wire.repeat(() -> Failed.PERIOD, failed::tryOne);
+        wire.repeat(() -> Reconnector.PERIOD, failed::tryOne);
     }
 
-    private void soon(Duration within, Runnable task) {
+    private void scheduleWithin(Duration within, Runnable task) {
         wire.schedule(GossipTiming.times(within, randomness.unit()), task);
     }
 
     private void repeat(Supplier<Duration> period, Runnable task) {
-        soon(period.get(), () -> wire.repeat(period, task));
+        scheduleWithin(period.get(), () -> wire.repeat(period, task));
     }
 
     /** Sends the queued updates to a few random members. */
-    private void tell() {
+    private void gossipRound() {
         members.forget().forEach(failed::add);
         if (broadcasts.isEmpty()) {
             return;
@@ -121,10 +121,10 @@ final class Gossip {
     }
 
     /** Sends messages in one packet, and piggybacks queued updates in the remaining space. */
-    private void send(InetSocketAddress to, List<Small> messages) {
+    private void send(InetSocketAddress to, List<PacketMessage> messages) {
         List<byte[]> encoded = new ArrayList<>();
         int room = packets.room();
-        for (Small message : messages) {
+        for (PacketMessage message : messages) {
             byte[] bytes = message.encode();
             room -= Packets.MESSAGE_HEAD + bytes.length;
             encoded.add(bytes);
@@ -141,11 +141,11 @@ final class Gossip {
      */
     private Duration untilExchange() {
         Duration usual = timing.exchange(members.size());
-        Duration next = sooner;
+        Duration next = startupExchangeDelay;
         if (next.compareTo(usual) >= 0) {
             return usual;
         }
-        sooner = next.multipliedBy(2);
+        startupExchangeDelay = next.multipliedBy(2);
         return next;
     }
 
@@ -159,7 +159,7 @@ final class Gossip {
     }
 
     private boolean merge(@Nullable Message answer) {
-        if (answer instanceof Refusal refusal) {
+        if (answer instanceof ErrorResponse refusal) {
             LOG.warn("gossip: a member rejected the state exchange: {}", refusal.reason());
         }
         if (answer instanceof PushPull state) {
@@ -183,7 +183,7 @@ final class Gossip {
      */
     void say(byte[] meta) {
         members.say(meta);
-        tell();
+        gossipRound();
     }
 
     /**
@@ -192,20 +192,20 @@ final class Gossip {
      */
     void leave(Runnable done) {
         serf.announce(true);
-        tell();
+        gossipRound();
         // Serf agents must receive the leave intent first, or they mark this member as failed.
         wire.schedule(timing.gossip(), () -> {
             members.leave();
-            farewell(MOST_ROUNDS_TO_LEAVE, done);
+            awaitLeaveBroadcast(MAX_LEAVE_ROUNDS, done);
         });
     }
 
-    private void farewell(int rounds, Runnable done) {
+    private void awaitLeaveBroadcast(int rounds, Runnable done) {
         if (rounds == 0 || members.size() == 0 || !broadcasts.has(members.self().name())) {
             done.run();
         } else {
-            tell();
-            wire.schedule(timing.gossip(), () -> farewell(rounds - 1, done));
+            gossipRound();
+            wire.schedule(timing.gossip(), () -> awaitLeaveBroadcast(rounds - 1, done));
         }
     }
 
@@ -229,7 +229,7 @@ final class Gossip {
         }
     }
 
-    private void handle(InetSocketAddress from, Small message) {
+    private void handle(InetSocketAddress from, PacketMessage message) {
         if (message instanceof Ping ping) {
             prober.pinged(ping, from);
         } else if (message instanceof IndirectPing request) {

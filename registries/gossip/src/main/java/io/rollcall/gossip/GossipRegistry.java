@@ -14,7 +14,7 @@ import io.rollcall.registry.Watch;
 import io.rollcall.registry.WatchListener;
 import io.rollcall.registry.internal.watch.WatchEvents;
 import io.rollcall.registry.security.Credentials;
-import io.rollcall.registry.support.Answers;
+import io.rollcall.registry.support.ResponseWaiter;
 import io.rollcall.registry.support.RegistryFailures;
 import io.rollcall.registry.support.RegistryFailures.Advice;
 import java.io.IOException;
@@ -100,7 +100,7 @@ final class GossipRegistry implements RegistryBackend {
     }
 
     private <T> T request(String operation, Function<LocalMember, T> task) {
-        return new Answers(failures, context.requestTimeout())
+        return new ResponseWaiter(failures, context.requestTimeout())
                 .await(
                         operation,
                         whenJoined(operation, task),
@@ -170,7 +170,7 @@ final class GossipRegistry implements RegistryBackend {
     public Optional<ServiceView> fetch(String service, @Nullable ServiceView known) {
         ServiceView view =
                 request("fetching " + service, local -> local.directory().view(service, known));
-        return view.isNewsAfter(known) ? Optional.of(view) : Optional.empty();
+        return view.differsFrom(known) ? Optional.of(view) : Optional.empty();
     }
 
     @Override

@@ -40,17 +40,17 @@ record GossipTiming(
     static final GossipTiming LOCAL = new GossipTiming(
             ofSeconds(1), ofMillis(200), 3, ofMillis(100), 3, ofSeconds(15), 1, 2, ofSeconds(15), true);
 
-    private static final int MOST_SUSPICION = 6;
+    private static final int MAX_SUSPICION_MULTIPLIER = 6;
     private static final int SMALL_CLUSTER = 32;
 
     /** Returns the minimum suspicion timeout for the given cluster size. */
-    Duration leastSuspicion(int members) {
+    Duration minSuspicion(int members) {
         return times(probe, suspicion * Math.max(1, Math.log10(members)));
     }
 
     /** Returns the maximum suspicion timeout, which applies until another member confirms the suspicion. */
-    Duration mostSuspicion(int members) {
-        return leastSuspicion(members).multipliedBy(lifeguard ? MOST_SUSPICION : 1);
+    Duration maxSuspicion(int members) {
+        return minSuspicion(members).multipliedBy(lifeguard ? MAX_SUSPICION_MULTIPLIER : 1);
     }
 
     /** Returns how many times an update is sent for the given cluster size. */

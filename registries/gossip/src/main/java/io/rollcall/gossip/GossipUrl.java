@@ -66,8 +66,8 @@ record GossipUrl(
                     "unencrypted"),
             false);
 
-    private static final Duration SHORTEST = Duration.ofMillis(10);
-    private static final Duration LONGEST = Duration.ofMinutes(60);
+    private static final Duration MIN_DURATION = Duration.ofMillis(10);
+    private static final Duration MAX_DURATION = Duration.ofMinutes(60);
     private static final Map<String, GossipTiming> PROFILES =
             Map.of("lan", GossipTiming.LAN, "wan", GossipTiming.WAN, "local", GossipTiming.LOCAL);
 
@@ -163,7 +163,7 @@ record GossipUrl(
     }
 
     private static Duration duration(RegistryUrl url, String name, Duration usual) {
-        return url.duration(name, usual, SHORTEST, LONGEST);
+        return url.duration(name, usual, MIN_DURATION, MAX_DURATION);
     }
 
     /** Returns the seed addresses, which identify the cluster. */

@@ -23,22 +23,22 @@ import org.slf4j.LoggerFactory;
  * The addresses through which a member joins the cluster. These are the seeds from the URL, which are resolved on each
  * attempt, and the members saved by the previous run. All methods may block.
  */
-record KnownPeers(List<InetSocketAddress> seeds, @Nullable Path file, Duration patience) {
+record KnownPeers(List<InetSocketAddress> seeds, @Nullable Path file, Duration lookupTimeout) {
     private static final Logger LOG = LoggerFactory.getLogger(KnownPeers.class);
     /** The maximum number of addresses. A single host name may resolve to the whole cluster. */
-    private static final int MOST = 64;
+    private static final int MAX_ADDRESSES = 64;
 
     /** Returns the addresses. Host names are resolved concurrently, so that one slow lookup cannot prevent joining. */
     List<InetSocketAddress> find() {
-        Map<String, CompletableFuture<List<InetAddress>>> lookUps = new HashMap<>();
+        Map<String, CompletableFuture<List<InetAddress>>> lookups = new HashMap<>();
         return Stream.concat(seeds.stream(), read().stream())
-                .map(each -> Map.entry(each.getPort(), lookUps.computeIfAbsent(each.getHostString(), this::lookUp)))
+                .map(each -> Map.entry(each.getPort(), lookups.computeIfAbsent(each.getHostString(), this::lookUp)))
                 .toList()
                 .stream()
                 .flatMap(each ->
                         each.getValue().join().stream().map(address -> new InetSocketAddress(address, each.getKey())))
                 .distinct()
-                .limit(MOST)
+                .limit(MAX_ADDRESSES)
                 .toList();
     }
 
@@ -49,7 +49,7 @@ record KnownPeers(List<InetSocketAddress> seeds, @Nullable Path file, Duration p
         return host.matches("[0-9.]+|.*:.*")
                 ? CompletableFuture.completedFuture(addresses(host))
                 : CompletableFuture.supplyAsync(() -> addresses(host))
-                        .completeOnTimeout(List.of(), patience.toNanos(), TimeUnit.NANOSECONDS);
+                        .completeOnTimeout(List.of(), lookupTimeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private static List<InetAddress> addresses(String host) {
@@ -65,7 +65,7 @@ record KnownPeers(List<InetSocketAddress> seeds, @Nullable Path file, Duration p
         List<InetSocketAddress> peers = new ArrayList<>();
         if (file != null && Files.exists(file)) {
             try (Stream<String> lines = Files.lines(file)) {
-                lines.limit(MOST)
+                lines.limit(MAX_ADDRESSES)
                         .map(line -> line.strip().split(" ", -1))
                         .filter(parts -> parts.length == 2)
                         .forEach(parts ->

@@ -41,10 +41,10 @@ final class LocalMember {
     /**
      * The interval between join attempts while this member is alone. This is also the timeout for resolving the seeds.
      */
-    private static final Duration ALONE = Duration.ofSeconds(2);
+    private static final Duration JOIN_INTERVAL_ALONE = Duration.ofSeconds(2);
 
-    private static final Duration AMONG_OTHERS = Duration.ofSeconds(15);
-    private static final Duration REMEMBERING = Duration.ofSeconds(30);
+    private static final Duration JOIN_INTERVAL = Duration.ofSeconds(15);
+    private static final Duration SAVE_INTERVAL = Duration.ofSeconds(30);
 
     private final Sockets sockets;
     private final Gossip gossip;
@@ -64,7 +64,7 @@ final class LocalMember {
         this.sockets = Sockets.bind(bound, url.ports(), new Streams(keys), context.clock());
         this.directory = new Directory(
                 sockets, new RefusedEntries(url.toString(), context.refusedEntries()), new TimedViews(context.clock()));
-        this.peers = new KnownPeers(url.seeds(), url.peers(), ALONE);
+        this.peers = new KnownPeers(url.seeds(), url.peers(), JOIN_INTERVAL_ALONE);
         InetSocketAddress self = new InetSocketAddress(address, sockets.port());
         this.gossip = new Gossip(new Gossip.Parts(
                 new Alive(1, name(url, self), self, Tags.write(List.of(), self), Alive.VERSIONS),
@@ -89,7 +89,7 @@ final class LocalMember {
         member.sockets.execute(() -> {
             member.gossip.start();
             member.join();
-            member.sockets.repeat(() -> REMEMBERING, member::remember);
+            member.sockets.repeat(() -> SAVE_INTERVAL, member::savePeers);
         });
         return member;
     }
@@ -134,8 +134,8 @@ final class LocalMember {
     }
 
     private @Nullable Message answer(Message message) {
-        return message instanceof User user && Details.isQuestion(user)
-                ? new User(Details.write(instances.values()))
+        return message instanceof User user && DetailsFetcher.isRequest(user)
+                ? new User(DetailsFetcher.write(instances.values()))
                 : gossip.answer(message);
     }
 
@@ -149,7 +149,7 @@ final class LocalMember {
         }
         CompletableFuture.supplyAsync(peers::find)
                 .whenComplete((found, failure) -> sockets.execute(() -> {
-                    sockets.schedule(isAlone() ? ALONE : AMONG_OTHERS, this::join);
+                    sockets.schedule(isAlone() ? JOIN_INTERVAL_ALONE : JOIN_INTERVAL, this::join);
                     join(found == null ? List.of() : found);
                 }));
     }
@@ -162,13 +162,13 @@ final class LocalMember {
         seeds = found;
         // A seed may be the first member of its cluster. Any other member must find at least one peer.
         boolean isSeed = found.contains(gossip.members().self().address());
-        List<InetSocketAddress> strangers = new ArrayList<>(found);
+        List<InetSocketAddress> nonMembers = new ArrayList<>(found);
         gossip.members().all().stream()
                 .filter(member -> member.isHere())
-                .forEach(member -> strangers.remove(member.address()));
-        Collections.shuffle(strangers);
-        List<CompletableFuture<Boolean>> answers = strangers.stream()
-                .limit(isAlone() ? strangers.size() : 1)
+                .forEach(member -> nonMembers.remove(member.address()));
+        Collections.shuffle(nonMembers);
+        List<CompletableFuture<Boolean>> answers = nonMembers.stream()
+                .limit(isAlone() ? nonMembers.size() : 1)
                 .map(gossip::join)
                 .toList();
         answers.forEach(answer -> answer.thenAccept(answered -> {
@@ -191,7 +191,7 @@ final class LocalMember {
         directory.whenKnown(() -> attempt.complete(success));
     }
 
-    private void remember() {
+    private void savePeers() {
         List<InetSocketAddress> others = gossip.members().others(8, member -> member.status() == Status.ALIVE).stream()
                 .map(Member::address)
                 .toList();

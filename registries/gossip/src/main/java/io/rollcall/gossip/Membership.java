@@ -2,8 +2,8 @@ package io.rollcall.gossip;
 
 import io.rollcall.gossip.Messages.Accusation;
 import io.rollcall.gossip.Messages.Alive;
-import io.rollcall.gossip.Messages.Known;
-import io.rollcall.gossip.Messages.Small;
+import io.rollcall.gossip.Messages.MemberState;
+import io.rollcall.gossip.Messages.PacketMessage;
 import io.rollcall.random.Randomness;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,10 +25,10 @@ import org.slf4j.LoggerFactory;
 final class Membership {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
     /** The maximum number of known members, including this member. A full list takes about 20 MB of heap. */
-    static final int MOST = 20_000;
+    static final int MAX_MEMBERS = 20_000;
 
     /** The largest accepted increase of a 32-bit incarnation. It equals one change per second for eight years. */
-    private static final long MOST_SKIPPED = 1 << 28;
+    private static final long MAX_INCARNATION_JUMP = 1 << 28;
 
     private final String name;
     private final GossipTiming timing;
@@ -88,9 +88,9 @@ final class Membership {
     private void say(long incarnation, byte[] meta) {
         Member self = self();
         Alive said = self.said();
-        Alive news = new Alive(incarnation, said.node(), said.address(), meta, said.versions());
-        all.put(new Member(news, self.status(), self.since(), null));
-        broadcast(name, news);
+        Alive update = new Alive(incarnation, said.node(), said.address(), meta, said.versions());
+        all.put(new Member(update, self.status(), self.since(), null));
+        broadcast(name, update);
     }
 
     /** Announces that this member is leaving. From now on, it does not refute suspicions. */
@@ -106,63 +106,63 @@ final class Membership {
         }
     }
 
-    private void broadcast(String subject, Small news) {
+    private void broadcast(String subject, PacketMessage update) {
         if (!isLearning || subject.equals(name)) {
-            broadcasts.add(subject, news.encode());
+            broadcasts.add(subject, update.encode());
         }
     }
 
-    void alive(Alive news) {
-        Member member = all.named(news.node());
-        if (member != null && skips(news.incarnation(), member)) {
+    void alive(Alive update) {
+        Member member = all.named(update.node());
+        if (member != null && skips(update.incarnation(), member)) {
             return;
         }
-        if (news.node().equals(name)) {
-            hearOfSelf(news);
+        if (update.node().equals(name)) {
+            handleOwnAlive(update);
             return;
         }
-        if (member == null && all.size() >= MOST) {
-            reportSurplus(news);
+        if (member == null && all.size() >= MAX_MEMBERS) {
+            reportSurplus(update);
             return;
         }
         if (member != null) {
-            boolean moved = !member.address().equals(news.address());
-            if (moved ? member.isHere() : news.incarnation() <= member.incarnation()) {
+            boolean moved = !member.address().equals(update.address());
+            if (moved ? member.isHere() : update.incarnation() <= member.incarnation()) {
                 return; // The message is stale, or comes from another process with the same name.
             }
         }
         long since = member == null || member.status() != Status.ALIVE ? wire.nanoTime() : member.since();
-        tell(new Member(news, Status.ALIVE, since, null), news);
+        applyAndBroadcast(new Member(update, Status.ALIVE, since, null), update);
     }
 
-    private void hearOfSelf(Alive news) {
+    private void handleOwnAlive(Alive update) {
         Member self = self();
-        boolean known = news.incarnation() < self.incarnation()
-                || (news.incarnation() == self.incarnation() && news.saysTheSameAs(self.said()));
+        boolean known = update.incarnation() < self.incarnation()
+                || (update.incarnation() == self.incarnation() && update.hasSameContent(self.said()));
         if (!known) {
-            reportNamesake(news);
-            refute(news.incarnation());
+            reportNameConflict(update);
+            refute(update.incarnation());
         }
     }
 
-    private void reportSurplus(Alive news) {
+    private void reportSurplus(Alive update) {
         if (!hasSurplus) {
             hasSurplus = true;
             LOG.warn(
                     "gossip: ignoring {} and any further new members, which this process will not call, because it already knows {} members"
                             + " (the maximum). Next: split the cluster, or use a registry.",
-                    news.node(),
-                    MOST);
+                    update.node(),
+                    MAX_MEMBERS);
         }
     }
 
-    private void reportNamesake(Alive news) {
-        if (!news.address().equals(self().address()) && !leaving) {
+    private void reportNameConflict(Alive update) {
+        if (!update.address().equals(self().address()) && !leaving) {
             LOG.error(
                     "gossip: {} at {} has the name of this member, at {} (expected: one member for each name)."
                             + " Next: give each member a unique name, or remove the name option.",
-                    news.node(),
-                    news.address(),
+                    update.node(),
+                    update.address(),
                     self().address());
         }
     }
@@ -172,35 +172,35 @@ final class Membership {
      * could never be refuted.
      */
     private static boolean skips(long incarnation, Member known) {
-        return incarnation - known.incarnation() > MOST_SKIPPED;
+        return incarnation - known.incarnation() > MAX_INCARNATION_JUMP;
     }
 
-    void accuse(Accusation news) {
-        Member member = all.named(news.node());
+    void accuse(Accusation update) {
+        Member member = all.named(update.node());
         if (member == null
                 || !member.isHere()
-                || news.incarnation() < member.incarnation()
-                || skips(news.incarnation(), member)) {
+                || update.incarnation() < member.incarnation()
+                || skips(update.incarnation(), member)) {
             return;
         }
-        if (member.name().equals(name) && !(leaving && news.from().equals(name))) {
-            refute(news.incarnation());
-        } else if (news.status() == Status.SUSPECT) {
-            suspect(member, news);
+        if (member.name().equals(name) && !(leaving && update.from().equals(name))) {
+            refute(update.incarnation());
+        } else if (update.status() == Status.SUSPECT) {
+            suspect(member, update);
         } else {
-            Status status = news.from().equals(news.node()) ? Status.LEFT : Status.DEAD;
-            tell(new Member(member.said().in(news.incarnation()), status, wire.nanoTime(), null), news);
+            Status status = update.from().equals(update.node()) ? Status.LEFT : Status.DEAD;
+            applyAndBroadcast(new Member(member.said().in(update.incarnation()), status, wire.nanoTime(), null), update);
         }
     }
 
-    private void suspect(Member member, Accusation news) {
+    private void suspect(Member member, Accusation update) {
         Suspicion suspicion = member.suspicion();
         if (suspicion == null) {
-            suspicion = new Suspicion(news.from(), timing, size());
-            Alive said = member.said().in(news.incarnation());
-            tell(new Member(said, Status.SUSPECT, wire.nanoTime(), suspicion), news);
-        } else if (suspicion.confirm(news.from())) {
-            broadcast(member.name(), news);
+            suspicion = new Suspicion(update.from(), timing, size());
+            Alive said = member.said().in(update.incarnation());
+            applyAndBroadcast(new Member(said, Status.SUSPECT, wire.nanoTime(), suspicion), update);
+        } else if (suspicion.confirm(update.from())) {
+            broadcast(member.name(), update);
         } else {
             return;
         }
@@ -218,14 +218,14 @@ final class Membership {
         });
     }
 
-    private void tell(Member member, Small news) {
+    private void applyAndBroadcast(Member member, PacketMessage update) {
         all.put(member);
         if (member.isHere()) {
             absent.remove(member.name());
         } else {
             absent.add(member.name());
         }
-        broadcast(member.name(), news);
+        broadcast(member.name(), update);
         changed.accept(member);
     }
 
@@ -233,7 +233,7 @@ final class Membership {
      * Merges the state of another member. A member that is reported dead is only suspected, because the sender may be
      * partitioned itself.
      */
-    void merge(List<Known> others) {
+    void merge(List<MemberState> others) {
         // A member that was alone does not gossip what it learns, because the other members already know each other.
         isLearning = size() == 1;
         try {
@@ -243,7 +243,7 @@ final class Membership {
         }
     }
 
-    private void merge(Known known) {
+    private void merge(MemberState known) {
         Alive member = known.member();
         switch (known.status()) {
             case ALIVE -> alive(member);
@@ -253,9 +253,9 @@ final class Membership {
     }
 
     /** Returns the state of all known members for a state exchange. */
-    List<Known> state() {
+    List<MemberState> state() {
         return all.stream()
-                .map(member -> new Known(member.said(), member.status()))
+                .map(member -> new MemberState(member.said(), member.status()))
                 .toList();
     }
 

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /** The messages of memberlist's protocol version 5. The arrays in the messages must not be modified. */
-@SuppressWarnings("ArrayRecordComponent") // Only Alive is compared, by saysTheSameAs.
+@SuppressWarnings("ArrayRecordComponent") // Only Alive is compared, by hasSameContent.
 final class Messages {
     static final int PING = 0;
     static final int INDIRECT_PING = 1;
@@ -26,7 +26,7 @@ final class Messages {
     sealed interface Message {}
 
     /** A message that fits into a UDP packet. */
-    sealed interface Small extends Message {
+    sealed interface PacketMessage extends Message {
         byte[] encode();
     }
 
@@ -34,7 +34,7 @@ final class Messages {
      * A direct probe of {@code node}. The {@link Ack} is sent to {@code source}, or to the packet's sender if the port
      * of {@code source} is 0.
      */
-    record Ping(long seqNo, String node, InetSocketAddress source, String sourceNode) implements Small {
+    record Ping(long seqNo, String node, InetSocketAddress source, String sourceNode) implements PacketMessage {
         @Override
         public byte[] encode() {
             return Struct.message(PING)
@@ -58,7 +58,7 @@ final class Messages {
             boolean nack,
             InetSocketAddress source,
             String sourceNode)
-            implements Small {
+            implements PacketMessage {
         @Override
         public byte[] encode() {
             return Struct.message(INDIRECT_PING)
@@ -74,14 +74,14 @@ final class Messages {
         }
     }
 
-    record Ack(long seqNo) implements Small {
+    record Ack(long seqNo) implements PacketMessage {
         @Override
         public byte[] encode() {
             return Struct.message(ACK).with("SeqNo", seqNo).encode();
         }
     }
 
-    record Nack(long seqNo) implements Small {
+    record Nack(long seqNo) implements PacketMessage {
         @Override
         public byte[] encode() {
             return Struct.message(NACK).with("SeqNo", seqNo).encode();
@@ -94,7 +94,7 @@ final class Messages {
      *
      * @param status {@link Status#SUSPECT} or {@link Status#DEAD}
      */
-    record Accusation(Status status, long incarnation, String node, String from) implements Small {
+    record Accusation(Status status, long incarnation, String node, String from) implements PacketMessage {
         @Override
         public byte[] encode() {
             return Struct.message(status == Status.DEAD ? DEAD : SUSPECT)
@@ -107,7 +107,7 @@ final class Messages {
 
     /** A member's announcement of its address and metadata. */
     record Alive(long incarnation, String node, InetSocketAddress address, byte[] meta, byte[] versions)
-            implements Small {
+            implements PacketMessage {
         /**
          * The protocol versions of Serf protocol 4. A single member with other versions can break the state exchange of
          * all members.
@@ -139,7 +139,7 @@ final class Messages {
             return other == incarnation ? this : new Alive(other, node, address, meta, versions);
         }
 
-        boolean saysTheSameAs(Alive other) {
+        boolean hasSameContent(Alive other) {
             return address.equals(other.address)
                     && Arrays.equals(meta, other.meta)
                     && Arrays.equals(versions, other.versions);
@@ -147,7 +147,7 @@ final class Messages {
     }
 
     /** An opaque payload for the Serf layer. */
-    record User(byte[] content) implements Small {
+    record User(byte[] content) implements PacketMessage {
         @Override
         public byte[] encode() {
             return ByteBuffer.allocate(1 + content.length)
@@ -158,16 +158,16 @@ final class Messages {
     }
 
     /** The state of one member in a {@link PushPull} message. */
-    record Known(Alive member, Status status) {}
+    record MemberState(Alive member, Status status) {}
 
     /** A full state exchange over TCP. The receiver responds with its own state. */
-    record PushPull(boolean join, List<Known> members, byte[] userState) implements Message {}
+    record PushPull(boolean join, List<MemberState> members, byte[] userState) implements Message {}
 
     /** An error response over TCP. */
-    record Refusal(String reason) implements Message {}
+    record ErrorResponse(String reason) implements Message {}
 
     /** Decodes one message from a packet. */
-    static Small decode(ByteBuffer in) {
+    static PacketMessage decode(ByteBuffer in) {
         int type = in.get() & 0xff;
         if (type == USER) {
             byte[] content = new byte[in.remaining()];

@@ -5,7 +5,7 @@ import io.rollcall.gossip.Messages.Ack;
 import io.rollcall.gossip.Messages.IndirectPing;
 import io.rollcall.gossip.Messages.Nack;
 import io.rollcall.gossip.Messages.Ping;
-import io.rollcall.gossip.Messages.Small;
+import io.rollcall.gossip.Messages.PacketMessage;
 import io.rollcall.random.Randomness;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ final class Prober {
     private final GossipTiming timing;
     private final Wire wire;
     private final Awareness awareness;
-    private final BiConsumer<InetSocketAddress, List<Small>> sender;
+    private final BiConsumer<InetSocketAddress, List<PacketMessage>> sender;
     private final Predicate<InetSocketAddress> isSeed;
     private final Map<Long, Probe> probes = new HashMap<>();
     /** The actions that forward acks for indirect pings, by sequence number. */
@@ -59,7 +59,7 @@ final class Prober {
             Gossip.Parts parts,
             Membership members,
             Awareness awareness,
-            BiConsumer<InetSocketAddress, List<Small>> sender) {
+            BiConsumer<InetSocketAddress, List<PacketMessage>> sender) {
         this.members = members;
         this.timing = parts.timing();
         this.wire = parts.wire();
@@ -106,7 +106,7 @@ final class Prober {
     }
 
     private void probe(long number, Member target) {
-        List<Small> messages = new ArrayList<>(List.of(ping(number, target.name())));
+        List<PacketMessage> messages = new ArrayList<>(List.of(ping(number, target.name())));
         if (isSeed.test(target.address())) {
             // The seed may have restarted with an empty member list. Announce this member, so that new members can find
             // it.

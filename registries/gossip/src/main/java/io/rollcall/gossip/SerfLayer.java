@@ -2,7 +2,7 @@ package io.rollcall.gossip;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rollcall.gossip.Messages.Small;
+import io.rollcall.gossip.Messages.PacketMessage;
 import io.rollcall.gossip.Messages.User;
 import io.rollcall.registry.internal.view.RecentlyUsed;
 import java.net.InetSocketAddress;
@@ -41,14 +41,14 @@ final class SerfLayer {
 
     private static final int MAX_VALUES = 1_000_000;
     private static final int REMEMBERED = 1_000;
-    private static final long MOST_SKIPPED = 1L << 40;
+    private static final long MAX_CLOCK_JUMP = 1L << 40;
 
     private final String name;
     private final Keyring keys;
     private final Broadcasts broadcasts;
-    private final BiConsumer<InetSocketAddress, List<Small>> sender;
+    private final BiConsumer<InetSocketAddress, List<PacketMessage>> sender;
     private final Runnable keysChanged;
-    private final Map<String, Intent> intents = new RecentlyUsed<>(Membership.MOST);
+    private final Map<String, Intent> intents = new RecentlyUsed<>(Membership.MAX_MEMBERS);
     private final Set<UUID> passedOn = Collections.newSetFromMap(new RecentlyUsed<>(REMEMBERED));
     private long clock = 1;
     private boolean isLeaving;
@@ -60,7 +60,7 @@ final class SerfLayer {
             String name,
             Keyring keys,
             Broadcasts broadcasts,
-            BiConsumer<InetSocketAddress, List<Small>> sender,
+            BiConsumer<InetSocketAddress, List<PacketMessage>> sender,
             Runnable keysChanged) {
         this.name = name;
         this.keys = keys;
@@ -91,7 +91,7 @@ final class SerfLayer {
      */
     private boolean note(String member, long time, boolean leaves) {
         Intent before = intents.get(member);
-        if (time - clock > MOST_SKIPPED || (before != null && time <= before.time)) {
+        if (time - clock > MAX_CLOCK_JUMP || (before != null && time <= before.time)) {
             return false;
         }
         clock = Math.max(clock, time);
@@ -108,7 +108,7 @@ final class SerfLayer {
                 String member = intent.text("Node");
                 if (note(member, intent.time("LTime"), type == LEAVE)) {
                     spread("intent of " + member, content);
-                    contradict();
+                    refuteForcedLeave();
                 }
             }
             case EVENT -> passOn(content);
@@ -126,7 +126,7 @@ final class SerfLayer {
     }
 
     /** Refutes a leave intent that {@code serf force-leave} sent for this member. */
-    private void contradict() {
+    private void refuteForcedLeave() {
         Intent own = intents.get(name);
         if (!isLeaving && own != null && own.leaves) {
             announce(false);
@@ -231,6 +231,6 @@ final class SerfLayer {
                 }
             });
         }
-        contradict();
+        refuteForcedLeave();
     }
 }

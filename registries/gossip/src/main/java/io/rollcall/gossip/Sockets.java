@@ -39,9 +39,9 @@ final class Sockets implements Wire, AutoCloseable {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final int RECEIVE_BUFFER = 1 << 20;
     /** The maximum number of packets read per event loop iteration, so that a packet flood cannot starve the timers. */
-    private static final int PACKETS_AT_ONCE = 1_000;
+    private static final int MAX_PACKETS_PER_ITERATION = 1_000;
     /** The memory limit for all streams. It fits the largest state and one copy of it while the buffer grows. */
-    private static final long MOST_BYTES =
+    private static final long MAX_STREAM_BYTES =
             Math.min(2L * Streams.MAX_LENGTH, Runtime.getRuntime().maxMemory() / 8);
 
     private final TimeSource clock;
@@ -55,7 +55,7 @@ final class Sockets implements Wire, AutoCloseable {
     private Sockets(InetSocketAddress address, Streams streams, TimeSource clock) throws IOException {
         this.clock = clock;
         this.selector = Selector.open();
-        this.exchanges = new StreamExchanges(selector, streams, clock, MOST_BYTES);
+        this.exchanges = new StreamExchanges(selector, streams, clock, MAX_STREAM_BYTES);
         this.packets = DatagramChannel.open();
         this.connections = ServerSocketChannel.open();
         try {
@@ -143,7 +143,7 @@ final class Sockets implements Wire, AutoCloseable {
     private void receive(BiConsumer<InetSocketAddress, byte[]> receiver) {
         try {
             for (int count = 0;
-                    count < PACKETS_AT_ONCE
+                    count < MAX_PACKETS_PER_ITERATION
                             && packets.isOpen()
                             && packets.receive(buffer.clear()) instanceof InetSocketAddress from;
                     count++) {

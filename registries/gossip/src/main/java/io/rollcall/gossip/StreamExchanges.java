@@ -32,27 +32,27 @@ import org.slf4j.LoggerFactory;
 final class StreamExchanges {
     private static final Logger LOG = LoggerFactory.getLogger(StreamExchanges.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final int MOST = 128;
+    private static final int MAX_STREAMS = 128;
     private static final int FIRST_ROOM = 1 << 12;
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     private final Selector selector;
     private final Streams streams;
     private final TimeSource clock;
-    private final long mostBytes;
+    private final long maxBytes;
     /** The open exchanges, oldest first. */
     private final Set<Exchange> open = new LinkedHashSet<>();
 
     /**
      * Creates an instance with no open exchanges.
      *
-     * @param mostBytes the maximum total size of the buffers of all exchanges
+     * @param maxBytes the maximum total size of the buffers of all exchanges
      */
-    StreamExchanges(Selector selector, Streams streams, TimeSource clock, long mostBytes) {
+    StreamExchanges(Selector selector, Streams streams, TimeSource clock, long maxBytes) {
         this.selector = selector;
         this.streams = streams;
         this.clock = clock;
-        this.mostBytes = mostBytes;
+        this.maxBytes = maxBytes;
     }
 
     /**
@@ -84,12 +84,12 @@ final class StreamExchanges {
     void answer(SocketChannel channel, Function<Message, @Nullable Message> answering) throws IOException {
         Exchange exchange = new Exchange(channel, answering, nobody -> {});
         open.add(exchange);
-        if (open.size() > MOST) {
-            oldestOfOthers(exchange).end(null);
+        if (open.size() > MAX_STREAMS) {
+            oldestInbound(exchange).end(null);
         }
     }
 
-    private Exchange oldestOfOthers(Exchange absent) {
+    private Exchange oldestInbound(Exchange absent) {
         return open.stream().filter(each -> each.answering != null).findFirst().orElse(absent);
     }
 
@@ -188,10 +188,10 @@ final class StreamExchanges {
                                     .mapToLong(each -> each.in.capacity() + each.out.capacity())
                                     .sum()
                             + bytes
-                    > mostBytes) {
-                Exchange oldest = oldestOfOthers(this);
+                    > maxBytes) {
+                Exchange oldest = oldestInbound(this);
                 if (oldest == this) {
-                    throw new IOException("streams: more than " + mostBytes + " bytes together");
+                    throw new IOException("streams: more than " + maxBytes + " bytes together");
                 }
                 oldest.end(null);
             }

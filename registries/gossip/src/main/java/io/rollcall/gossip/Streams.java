@@ -2,11 +2,11 @@ package io.rollcall.gossip;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rollcall.gossip.Messages.Known;
+import io.rollcall.gossip.Messages.MemberState;
 import io.rollcall.gossip.Messages.Message;
 import io.rollcall.gossip.Messages.PushPull;
-import io.rollcall.gossip.Messages.Refusal;
-import io.rollcall.gossip.Messages.Small;
+import io.rollcall.gossip.Messages.ErrorResponse;
+import io.rollcall.gossip.Messages.PacketMessage;
 import io.rollcall.gossip.Messages.User;
 import io.rollcall.registry.internal.json.Untrusted;
 import java.io.ByteArrayOutputStream;
@@ -63,7 +63,7 @@ record Streams(Keyring keys) {
                     .put(content)
                     .array();
         }
-        return ((Small) message).encode();
+        return ((PacketMessage) message).encode();
     }
 
     private static byte[] encode(PushPull state) {
@@ -73,7 +73,7 @@ record Streams(Keyring keys) {
                 .with("Nodes", state.members().size())
                 .with("UserStateLen", state.userState().length)
                 .encode());
-        for (Known known : state.members()) {
+        for (MemberState known : state.members()) {
             byte[] struct = known.member()
                     .struct(0, "Name")
                     .with("State", Status.NUMBERED.indexOf(known.status()))
@@ -97,7 +97,7 @@ record Streams(Keyring keys) {
         }
         return switch (Packets.peek(in)) {
             case PUSH_PULL -> pushPull(in);
-            case REFUSAL -> new Refusal(Untrusted.line(new String(head(in).bytes("Error", 1 << 10), UTF_8)));
+            case REFUSAL -> new ErrorResponse(Untrusted.line(new String(head(in).bytes("Error", 1 << 10), UTF_8)));
             case Messages.USER -> new User(bytes(in, head(in).number("UserMsgLen")));
             default -> Messages.decode(in);
         };
@@ -132,15 +132,15 @@ record Streams(Keyring keys) {
 
     private static PushPull pushPull(ByteBuffer in) {
         Struct head = head(in);
-        List<Known> members = new ArrayList<>();
+        List<MemberState> members = new ArrayList<>();
         for (long left = head.number("Nodes"); left > 0; left--) {
             Struct member = Struct.read(in);
             long status = member.number("State");
             if (status >= Status.NUMBERED.size()) {
                 throw new IllegalArgumentException("State: " + status);
             }
-            Known known = new Known(Messages.alive(member, "Name"), Status.NUMBERED.get((int) status));
-            if (members.size() < Membership.MOST) {
+            MemberState known = new MemberState(Messages.alive(member, "Name"), Status.NUMBERED.get((int) status));
+            if (members.size() < Membership.MAX_MEMBERS) {
                 members.add(known);
             }
         }

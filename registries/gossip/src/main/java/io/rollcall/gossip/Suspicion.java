@@ -23,8 +23,8 @@ final class Suspicion {
         accusers.add(accuser);
         int others = timing.suspicion() - 2;
         this.awaited = members - 2 < others ? 0 : others;
-        this.least = timing.leastSuspicion(members);
-        this.most = timing.mostSuspicion(members);
+        this.least = timing.minSuspicion(members);
+        this.most = timing.maxSuspicion(members);
     }
 
     /** Records a confirmation by another member. Returns true if the confirmation is new and should be gossiped. */

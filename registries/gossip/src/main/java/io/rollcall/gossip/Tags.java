@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes an instance as the tags of a Serf member, such as {@code service=orders port=8080 version=1.4.0}. Unknown
- * tags are instance metadata. If a process has several instances or one large instance, they are {@linkplain Details
+ * tags are instance metadata. If a process has several instances or one large instance, they are {@linkplain DetailsFetcher
  * fetched over TCP}. The tags then hold only the service names and a revision in the tag {@code details}.
  */
 final class Tags {
@@ -39,15 +39,15 @@ final class Tags {
      * The magic byte that precedes tags. Without this byte, the metadata is a role from Serf's first protocol version.
      */
     private static final int PREFIX = 255;
-    /** The maximum number of metadata entries in tags. Larger instances are fetched through {@link Details}. */
-    private static final int MOST_METADATA = 32;
+    /** The maximum number of metadata entries in tags. Larger instances are fetched through {@link DetailsFetcher}. */
+    private static final int MAX_METADATA = 32;
 
     private Tags() {}
 
     /**
      * Encodes the local instances as member metadata.
      *
-     * @throws IllegalArgumentException if the instances exceed the size limit of {@link Details}
+     * @throws IllegalArgumentException if the instances exceed the size limit of {@link DetailsFetcher}
      */
     static byte[] write(Collection<ServiceInstance> instances, InetSocketAddress member) {
         if (instances.isEmpty()) {
@@ -57,7 +57,7 @@ final class Tags {
         if (whole != null && whole.length <= Messages.MAX_META) {
             return whole;
         }
-        String revision = Details.revision(instances);
+        String revision = DetailsFetcher.revision(instances);
         String services = instances.stream()
                 .map(ServiceInstance::service)
                 .distinct()
@@ -69,7 +69,7 @@ final class Tags {
 
     private static byte @Nullable [] whole(ServiceInstance instance, String host) {
         Map<String, String> tags = new TreeMap<>(instance.metadata());
-        if (tags.size() > MOST_METADATA || tags.keySet().stream().anyMatch(FIELDS::contains)) {
+        if (tags.size() > MAX_METADATA || tags.keySet().stream().anyMatch(FIELDS::contains)) {
             return null;
         }
         tags.put(SERVICE, instance.service());

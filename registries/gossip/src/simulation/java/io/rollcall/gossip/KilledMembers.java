@@ -24,7 +24,7 @@ import java.util.Random;
  */
 public record KilledMembers(List<Double> suspected, List<Double> known, double bytes, double exchanged) {
     private static final GossipTiming TIMING = GossipTiming.LAN;
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(5);
     private static final int QUIET_SECONDS = 5;
 
     /**
@@ -58,7 +58,7 @@ public record KilledMembers(List<Double> suspected, List<Double> known, double b
             deaths.put(killed.name, network.now());
             network.pass(Duration.ofMillis(random.nextInt(100)));
         }
-        network.until(PATIENCE, () -> living.stream().allMatch(node -> node.notices(Status.DEAD) >= count));
+        network.until(AWAIT_TIMEOUT, () -> living.stream().allMatch(node -> node.notices(Status.DEAD) >= count));
         Map<String, Long> first = new HashMap<>();
         Map<String, Long> last = new HashMap<>();
         living.stream().flatMap(node -> node.changes.stream()).forEach(change -> {

@@ -28,7 +28,7 @@ final class VirtualNetwork {
     private static final Duration LATENCY = Duration.ofMillis(1);
     private static final Duration STREAM_TIMEOUT = Duration.ofSeconds(10);
     /** The largest cluster whose state exchanges are encoded. The state of a larger cluster can take a megabyte. */
-    private static final int MOST_ENCODED = 200;
+    private static final int MAX_ENCODED_MEMBERS = 200;
 
     private final Agenda time = new Agenda();
     private final Map<InetSocketAddress, Node> nodes = new HashMap<>();
@@ -160,7 +160,7 @@ final class VirtualNetwork {
         }
 
         private Message transmitted(Message message) {
-            return nodes.size() > MOST_ENCODED ? message : streams.read(ByteBuffer.wrap(streams.write(message)));
+            return nodes.size() > MAX_ENCODED_MEMBERS ? message : streams.read(ByteBuffer.wrap(streams.write(message)));
         }
 
         /** Returns the names of the members that this member considers live, including itself. */

@@ -9,12 +9,12 @@ class BroadcastsTest {
 
     @Test
     void newsOfTheMostMembersIsKeptAndTheOldestGivesWay() {
-        for (int i = 0; i <= Membership.MOST; i++) {
+        for (int i = 0; i <= Membership.MAX_MEMBERS; i++) {
             broadcasts.add("m" + i, new byte[0]);
         }
 
         assertThat(broadcasts.has("m0")).isFalse();
         assertThat(broadcasts.has("m1")).isTrue();
-        assertThat(broadcasts.has("m" + Membership.MOST)).isTrue();
+        assertThat(broadcasts.has("m" + Membership.MAX_MEMBERS)).isTrue();
     }
 }

@@ -8,12 +8,12 @@ import io.rollcall.gossip.Messages.Accusation;
 import io.rollcall.gossip.Messages.Ack;
 import io.rollcall.gossip.Messages.Alive;
 import io.rollcall.gossip.Messages.IndirectPing;
-import io.rollcall.gossip.Messages.Known;
+import io.rollcall.gossip.Messages.MemberState;
 import io.rollcall.gossip.Messages.Nack;
 import io.rollcall.gossip.Messages.Ping;
 import io.rollcall.gossip.Messages.PushPull;
-import io.rollcall.gossip.Messages.Refusal;
-import io.rollcall.gossip.Messages.Small;
+import io.rollcall.gossip.Messages.ErrorResponse;
+import io.rollcall.gossip.Messages.PacketMessage;
 import io.rollcall.gossip.Messages.User;
 import java.net.InetSocketAddress;
 import java.nio.BufferUnderflowException;
@@ -41,7 +41,7 @@ class CodecTest {
         return new Alive(number, "node-" + number, number % 2 == 0 ? ADDRESS : SIX, new byte[] {7}, Alive.VERSIONS);
     }
 
-    private static List<Small> messages() {
+    private static List<PacketMessage> messages() {
         return List.of(
                 new Ping(1, "b", ADDRESS, "a"),
                 new IndirectPing(1L << 31, SIX, "b", true, ADDRESS, "a"),
@@ -51,7 +51,7 @@ class CodecTest {
                 new Accusation(Status.DEAD, 300, "b", "b"));
     }
 
-    private static List<Small> read(Packets packets, byte[] packet) {
+    private static List<PacketMessage> read(Packets packets, byte[] packet) {
         return packets.read(packet).stream().map(Messages::decode).toList();
     }
 
@@ -64,8 +64,8 @@ class CodecTest {
     void messagesOfAPacketArriveInTheirOrder(Keyring keys) {
         Packets packets = new Packets(keys);
 
-        List<Small> read = read(
-                packets, packets.write(messages().stream().map(Small::encode).toList()));
+        List<PacketMessage> read = read(
+                packets, packets.write(messages().stream().map(PacketMessage::encode).toList()));
 
         assertThat(read).isEqualTo(messages());
     }
@@ -94,9 +94,9 @@ class CodecTest {
     @MethodSource("keyrings")
     void stateIsReadWhenAllOfItHasCome(Keyring keys) {
         Streams streams = new Streams(keys);
-        List<Known> members = Stream.iterate(1, i -> i + 1)
+        List<MemberState> members = Stream.iterate(1, i -> i + 1)
                 .limit(200)
-                .map(i -> new Known(alive(i), Status.NUMBERED.get(i % 4)))
+                .map(i -> new MemberState(alive(i), Status.NUMBERED.get(i % 4)))
                 .toList();
         byte[] sent = streams.write(new PushPull(true, members, "state".getBytes(UTF_8)));
 
@@ -165,7 +165,7 @@ class CodecTest {
         byte[] refusal = Struct.message(13).with("Error", "not now\n\u2028WARN").encode();
 
         assertThat(new Streams(new Keyring(List.of())).read(ByteBuffer.wrap(refusal)))
-                .isEqualTo(new Refusal("not now WARN"));
+                .isEqualTo(new ErrorResponse("not now WARN"));
     }
 
     /** Each packet is one of ours with a few bytes changed, cut off or repeated. */
@@ -176,14 +176,14 @@ class CodecTest {
         Streams streams = new Streams(new Keyring(List.of()));
         Random random = new Random(SEED);
         List<byte[]> whole = Stream.concat(
-                        messages().stream().map(Small::encode),
+                        messages().stream().map(PacketMessage::encode),
                         Stream.of(
                                 packets.write(
-                                        messages().stream().map(Small::encode).toList()),
+                                        messages().stream().map(PacketMessage::encode).toList()),
                                 alive(1).encode(),
                                 new User(new byte[] {1, 2}).encode(),
                                 streams.write(
-                                        new PushPull(false, List.of(new Known(alive(2), Status.DEAD)), new byte[3])),
+                                        new PushPull(false, List.of(new MemberState(alive(2), Status.DEAD)), new byte[3])),
                                 Struct.message(9)
                                         .with("Algo", 0)
                                         .with("Buf", Lzw.compress(alive(3).encode()))

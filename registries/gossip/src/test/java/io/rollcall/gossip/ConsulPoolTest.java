@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Consul's agents are members of a fleet that gossips, too: their LAN pool. */
 @Tag("process")
 class ConsulPoolTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
     private static Path consul() {
         return Prerequisite.program(
@@ -53,10 +53,10 @@ class ConsulPoolTest {
                     .host("127.0.0.1")
                     .port(8080)
                     .build());
-            await().atMost(PATIENCE).until(() -> members(http).matches("(?s).*ours .* alive .*service=orders.*"));
+            await().atMost(AWAIT_TIMEOUT).until(() -> members(http).matches("(?s).*ours .* alive .*service=orders.*"));
             ours.close();
 
-            await().atMost(PATIENCE).until(() -> members(http).matches("(?s).*ours .* left .*"));
+            await().atMost(AWAIT_TIMEOUT).until(() -> members(http).matches("(?s).*ours .* left .*"));
         }
     }
 }

@@ -28,9 +28,9 @@ import org.junit.jupiter.api.Test;
 /** Thirty processes of one machine, each a member, and a caller among them. */
 @Tag("slow")
 class FleetOfProcessesTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(2);
     private static final int PROCESSES = 30;
-    private static final int STARTING_AT_ONCE = 3;
+    private static final int MAX_CONCURRENT_STARTS = 3;
     private static final int CALLS_PER_SECOND = 200;
     private static final Request REQUEST =
             new Request.Builder().url("http://orders/").build();
@@ -49,7 +49,7 @@ class FleetOfProcessesTest {
     private void start(String seed) {
         while (processes.size() < PROCESSES) {
             List<ChildProcess> next = Stream.generate(() -> "o-" + processes.size())
-                    .limit(STARTING_AT_ONCE)
+                    .limit(MAX_CONCURRENT_STARTS)
                     .map(id -> {
                         ChildProcess process = ChildProcess.start(ChildInstance.class, seed, "orders", id);
                         processes.add(process);
@@ -90,17 +90,17 @@ class FleetOfProcessesTest {
         try (Rollcall caller = Rollcall.connect(seed + "?port=" + seed.replaceFirst(".*:", ""))) {
             DiscoveredService orders = caller.service("orders");
             start(seed);
-            orders.awaitInstances(PROCESSES, PATIENCE);
+            orders.awaitInstances(PROCESSES, AWAIT_TIMEOUT);
             pace.scheduleAtFixedRate(() -> call(caller), 0, 1_000 / CALLS_PER_SECOND, TimeUnit.MILLISECONDS);
-            await().atMost(PATIENCE).until(() -> ended.get() > 2 * CALLS_PER_SECOND);
+            await().atMost(AWAIT_TIMEOUT).until(() -> ended.get() > 2 * CALLS_PER_SECOND);
 
             processes.subList(0, 3).forEach(ChildProcess::kill);
 
-            await().atMost(PATIENCE).until(() -> orders.instances().size() == PROCESSES - 3);
+            await().atMost(AWAIT_TIMEOUT).until(() -> orders.instances().size() == PROCESSES - 3);
             int before = ended.get();
-            await().atMost(PATIENCE).until(() -> ended.get() > before + CALLS_PER_SECOND);
+            await().atMost(AWAIT_TIMEOUT).until(() -> ended.get() > before + CALLS_PER_SECOND);
             pace.shutdown();
-            await().atMost(PATIENCE).until(() -> pace.isTerminated() && ended.get() == begun.get());
+            await().atMost(AWAIT_TIMEOUT).until(() -> pace.isTerminated() && ended.get() == begun.get());
         } finally {
             pace.shutdownNow();
         }

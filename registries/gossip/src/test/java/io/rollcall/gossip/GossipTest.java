@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.gossip.Messages.Accusation;
 import io.rollcall.gossip.Messages.Alive;
-import io.rollcall.gossip.Messages.Known;
+import io.rollcall.gossip.Messages.MemberState;
 import io.rollcall.gossip.Messages.Message;
 import io.rollcall.gossip.Messages.PushPull;
-import io.rollcall.gossip.Messages.Small;
+import io.rollcall.gossip.Messages.PacketMessage;
 import io.rollcall.gossip.VirtualNetwork.Node;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -198,7 +198,7 @@ class GossipTest {
         String before = accused.lastWordOf(accused.name);
         Alive forged = new Alive(1 << 30, accused.name, accused.address, new byte[] {1}, Alive.VERSIONS);
 
-        for (Small statement : List.of(
+        for (PacketMessage statement : List.of(
                 new Accusation(Status.SUSPECT, 1 << 30, accused.name, "m001"),
                 new Accusation(Status.DEAD, 1 << 30, accused.name, accused.name),
                 forged)) {
@@ -213,9 +213,9 @@ class GossipTest {
     @Test
     void memberKnowsALimitedNumberOfOthers() {
         Node node = network.start("m001");
-        List<Known> fleet = IntStream.range(0, Membership.MOST + 10)
+        List<MemberState> fleet = IntStream.range(0, Membership.MAX_MEMBERS + 10)
                 .mapToObj(i ->
-                        new Known(new Alive(1, "other-" + i, node.address, new byte[0], Alive.VERSIONS), Status.ALIVE))
+                        new MemberState(new Alive(1, "other-" + i, node.address, new byte[0], Alive.VERSIONS), Status.ALIVE))
                 .toList();
         Streams streams = new Streams(new Keyring(List.of()));
 
@@ -225,8 +225,8 @@ class GossipTest {
 
         assertThat(state)
                 .isInstanceOfSatisfying(
-                        PushPull.class, read -> assertThat(read.members()).hasSize(Membership.MOST));
-        assertThat(node.sees()).hasSize(Membership.MOST);
+                        PushPull.class, read -> assertThat(read.members()).hasSize(Membership.MAX_MEMBERS));
+        assertThat(node.sees()).hasSize(Membership.MAX_MEMBERS);
     }
 
     @Test

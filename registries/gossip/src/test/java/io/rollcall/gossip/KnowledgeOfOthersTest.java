@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.gossip.Messages.Alive;
-import io.rollcall.gossip.Messages.Known;
+import io.rollcall.gossip.Messages.MemberState;
 import io.rollcall.gossip.Messages.PushPull;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.BackendContext;
@@ -32,7 +32,7 @@ class KnowledgeOfOthersTest {
     private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofSeconds(60));
 
     /** A member at an address of this machine where nobody answers. */
-    private static Known member(int number) {
+    private static MemberState member(int number) {
         try {
             byte[] ip = {127, 1, (byte) (number >> 8), (byte) number};
             InetSocketAddress address = new InetSocketAddress(InetAddress.getByAddress(ip), 7946);
@@ -45,7 +45,7 @@ class KnowledgeOfOthersTest {
                     .generation(number)
                     .build();
             byte[] tags = Tags.write(List.of(instance), address);
-            return new Known(new Alive(1, "member-" + number, address, tags, Alive.VERSIONS), Status.ALIVE);
+            return new MemberState(new Alive(1, "member-" + number, address, tags, Alive.VERSIONS), Status.ALIVE);
         } catch (IOException e) {
             throw new IllegalStateException(e);
         }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Members on real sockets, without anybody else. */
 class MembersOnSocketsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
     private static final ServiceInstance ORDERS = ServiceInstance.named("orders")
             .id("o-1")
             .host("127.0.0.1")
@@ -65,12 +65,12 @@ class MembersOnSocketsTest {
         assertThatThrownBy(() -> lost.register(ORDERS))
                 .isInstanceOfSatisfying(
                         RegistryException.class, e -> assertThat(e.kind()).isEqualTo(Kind.UNAVAILABLE))
-                .hasMessageContaining("no other member answers");
+                .hasMessageContaining("no other member responds");
         RegistryBackend first = first("");
         first.services();
 
-        await().atMost(PATIENCE).ignoreExceptions().until(() -> lost.register(ORDERS) != null);
-        await().atMost(PATIENCE).until(() -> orders(first).equals(List.of(ORDERS)));
+        await().atMost(AWAIT_TIMEOUT).ignoreExceptions().until(() -> lost.register(ORDERS) != null);
+        await().atMost(AWAIT_TIMEOUT).until(() -> orders(first).equals(List.of(ORDERS)));
     }
 
     @Test
@@ -80,7 +80,7 @@ class MembersOnSocketsTest {
                     .isInstanceOf(RegistryException.class)
                     .hasMessageContaining("port " + other.getLocalPort() + ": Address already in use")
                     .hasMessageContaining(
-                            "(expected: a port that is free for both UDP and TCP). Next: End the process");
+                            "(expected: a port that is free for both UDP and TCP). Next: Stop the process");
         }
     }
 
@@ -105,7 +105,7 @@ class MembersOnSocketsTest {
 
         for (String options : List.of("", "?keyFile=" + other)) {
             RegistryBackend stranger = member("gossip://127.0.0.1:" + port + options);
-            assertThatThrownBy(() -> stranger.fetch("orders", null)).hasMessageContaining("no other member answers");
+            assertThatThrownBy(() -> stranger.fetch("orders", null)).hasMessageContaining("no other member responds");
         }
 
         assertThat(orders(first)).containsExactly(ORDERS);
@@ -120,9 +120,9 @@ class MembersOnSocketsTest {
 
         member(url + "?peers=" + peers).register(ORDERS.toBuilder().host("::1").build());
 
-        await().atMost(PATIENCE).until(() -> !orders(first).isEmpty());
+        await().atMost(AWAIT_TIMEOUT).until(() -> !orders(first).isEmpty());
         assertThat(orders(first).get(0).authority()).isEqualTo("[::1]:8080");
-        await().atMost(PATIENCE)
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(peers).content().isEqualTo("0:0:0:0:0:0:0:1 " + port + "\n"));
     }
 

@@ -19,7 +19,7 @@ import java.util.List;
  * threadsafe.
  */
 final class SerfAgent implements RegistryServer {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
     private final String name;
     private final int port = ServerProcess.freePort();
@@ -71,7 +71,7 @@ final class SerfAgent implements RegistryServer {
     /** Waits for a line of {@code serf members} with all of {@code parts}. */
     String awaitMember(String... parts) {
         return await(String.join(" ", parts) + " at " + name)
-                .atMost(PATIENCE)
+                .atMost(AWAIT_TIMEOUT)
                 .until(
                         () -> command("members")
                                 .lines()

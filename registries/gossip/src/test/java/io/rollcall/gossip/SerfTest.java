@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Beside Serf's own agents: each finds the services of the other. */
 @Tag("process")
 class SerfTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
     private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofSeconds(10));
     private static final String KEY = "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=";
     private static final String NEXT_KEY = "ZmVkY2JhOTg3NjU0MzIxMGZlZGNiYTk4NzY1NDMyMTA=";
@@ -91,14 +91,14 @@ class SerfTest {
                 "-tag",
                 "zone=eu-1a",
                 "-join=127.0.0.1:" + seed.port());
-        await().atMost(PATIENCE).until(() -> !instances(ours, "web").isEmpty());
+        await().atMost(AWAIT_TIMEOUT).until(() -> !instances(ours, "web").isEmpty());
         ServiceInstance found = instances(ours, "web").get(0);
         assertThat(found.id()).isEqualTo("web-1");
         assertThat(found.authority()).isEqualTo("127.0.0.1:80");
         assertThat(found.zone()).isEqualTo("eu-1a");
 
         web.kill();
-        await().atMost(PATIENCE).until(() -> instances(ours, "web").isEmpty());
+        await().atMost(AWAIT_TIMEOUT).until(() -> instances(ours, "web").isEmpty());
     }
 
     @Test
@@ -115,7 +115,7 @@ class SerfTest {
         seed.command("keys", "-remove=" + KEY);
 
         assertThat(seed.command("keys", "-list")).contains(NEXT_KEY + "  [2/2]");
-        await().atMost(PATIENCE).until(() -> Files.readString(keyFile).contains(NEXT_KEY));
+        await().atMost(AWAIT_TIMEOUT).until(() -> Files.readString(keyFile).contains(NEXT_KEY));
         assertThat(keyFile).content().doesNotContain(KEY);
         ours.register(ORDERS.toBuilder().version("1.5.0").build());
         seed.awaitMember("alive", "version=1.5.0");
@@ -133,9 +133,9 @@ class SerfTest {
         one.register(large);
         one.register(second);
 
-        await().atMost(PATIENCE).until(() -> instances(other, "orders").equals(List.of(large, second)));
+        await().atMost(AWAIT_TIMEOUT).until(() -> instances(other, "orders").equals(List.of(large, second)));
         seed.awaitMember("alive", "service=orders");
         one.deregister(large);
-        await().atMost(PATIENCE).until(() -> instances(other, "orders").equals(List.of(second)));
+        await().atMost(AWAIT_TIMEOUT).until(() -> instances(other, "orders").equals(List.of(second)));
     }
 }

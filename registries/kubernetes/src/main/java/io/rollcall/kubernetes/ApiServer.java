@@ -34,7 +34,7 @@ final class ApiServer extends EndpointClient {
 
     private static final int PAGE = 100;
     /** The grace period for the server to close a stream. After this period, the connection is considered dead. */
-    private static final Duration LATE = Duration.ofSeconds(10);
+    private static final Duration CLOSE_GRACE_PERIOD = Duration.ofSeconds(10);
     /** The HTTP/2 ping interval. Pings detect connections that a load balancer dropped without closing them. */
     private static final Duration PING = Duration.ofSeconds(10);
 
@@ -70,7 +70,7 @@ final class ApiServer extends EndpointClient {
         this.streamClient = listClient
                 .newBuilder()
                 .callTimeout(Duration.ZERO)
-                .readTimeout(stream.plus(LATE))
+                .readTimeout(stream.plus(CLOSE_GRACE_PERIOD))
                 .build();
     }
 

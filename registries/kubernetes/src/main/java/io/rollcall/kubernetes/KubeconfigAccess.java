@@ -80,7 +80,7 @@ record KubeconfigAccess(Entry cluster, Entry user, @Nullable String namespace) {
         if (!user.content().path("exec").isObject()) {
             return Credentials.none();
         }
-        IssuedToken issued = new IssuedToken(user, context.clock());
+        ExecTokenSource issued = new ExecTokenSource(user, context.clock());
         return Credentials.token(issued, issued::refused);
     }
 

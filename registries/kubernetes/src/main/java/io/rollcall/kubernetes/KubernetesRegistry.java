@@ -64,7 +64,7 @@ final class KubernetesRegistry implements RegistryBackend {
         long revision = revisions.next();
         List<EndpointSlice> slices = slices("fetching " + service, Set.of(service));
         ServiceView view = EndpointSlice.view(service, slices, revision);
-        return view.isNewsAfter(known) ? Optional.of(view) : Optional.empty();
+        return view.differsFrom(known) ? Optional.of(view) : Optional.empty();
     }
 
     @Override
@@ -80,7 +80,7 @@ final class KubernetesRegistry implements RegistryBackend {
         Set<String> unchanged = new HashSet<>();
         for (ServiceView view : known) {
             List<EndpointSlice> found = slices.getOrDefault(view.service(), List.of());
-            if (!EndpointSlice.view(view.service(), found, view.revision()).isNewsAfter(view)) {
+            if (!EndpointSlice.view(view.service(), found, view.revision()).differsFrom(view)) {
                 unchanged.add(view.service());
             }
         }
@@ -115,13 +115,13 @@ final class KubernetesRegistry implements RegistryBackend {
     @Override
     public Watch watch(Set<String> services, WatchListener listener) {
         WatchEvents events = new WatchEvents(listener);
-        Map<String, FollowedServices> namespaces = new HashMap<>();
+        Map<String, NamespaceSlices> namespaces = new HashMap<>();
         List<NamespaceServices> selections = NamespaceServices.of(services);
         boolean isOnly = selections.size() == 2; // Each namespace has two selections: Services and their parts.
         List<Watch> started = new ArrayList<>();
         for (NamespaceServices one : selections) {
-            FollowedServices followed = namespaces.computeIfAbsent(
-                    one.namespace(), same -> new FollowedServices(one.services(), reader(one), revisions));
+            NamespaceSlices followed = namespaces.computeIfAbsent(
+                    one.namespace(), same -> new NamespaceSlices(one.services(), reader(one), revisions));
             started.add(watches.start(new SliceWatch(server, followed, one, isOnly, time, revisions, events)));
         }
         return () -> started.forEach(Watch::close);

@@ -34,15 +34,15 @@ import tools.jackson.databind.JsonNode;
 final class SliceWatch extends HttpStream {
     private static final String OPERATION = "watching";
     /** The minimum duration of a usable stream. */
-    private static final Duration BRIEF = Duration.ofSeconds(1);
+    private static final Duration MIN_STREAM_DURATION = Duration.ofSeconds(1);
 
-    private static final int MAX_SILENT = 10;
-    private static final Duration REFUSED = Duration.ofSeconds(30);
+    private static final int MAX_EMPTY_STREAMS = 10;
+    private static final Duration DENIED_RETRY_DELAY = Duration.ofSeconds(30);
 
     private final ApiServer server;
     private final NamespaceServices selection;
     private final boolean isOnly;
-    private final FollowedServices services;
+    private final NamespaceSlices services;
     private final TimeSource time;
     private final ClockRevisions revisions;
 
@@ -53,7 +53,7 @@ final class SliceWatch extends HttpStream {
      */
     SliceWatch(
             ApiServer server,
-            FollowedServices services,
+            NamespaceSlices services,
             NamespaceServices selection,
             boolean isOnly,
             TimeSource time,
@@ -74,7 +74,7 @@ final class SliceWatch extends HttpStream {
             while (!events.isOver()) {
                 String version = list();
                 if (version == null) {
-                    pause(REFUSED);
+                    pause(DENIED_RETRY_DELAY);
                 } else {
                     follow(version);
                 }
@@ -113,18 +113,18 @@ final class SliceWatch extends HttpStream {
     /** Reads consecutive streams until the slices must be listed again. */
     private void follow(String listed) throws IOException {
         String version = listed;
-        int silent = 0;
-        while (!events.isOver() && silent < MAX_SILENT) {
+        int emptyStreams = 0;
+        while (!events.isOver() && emptyStreams < MAX_EMPTY_STREAMS) {
             long opened = time.nanoTime();
             String last = changesAfter(version);
-            boolean isBrief = time.nanoTime() - opened < BRIEF.toNanos();
+            boolean isBrief = time.nanoTime() - opened < MIN_STREAM_DURATION.toNanos();
             if (isBrief && version.equals(listed) && !events.isOver()) {
                 throw server.brief(OPERATION);
             }
             if (isBrief || last == null) {
                 return;
             }
-            silent = last.equals(version) ? silent + 1 : 0;
+            emptyStreams = last.equals(version) ? emptyStreams + 1 : 0;
             version = last;
         }
     }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated("takes away the API server, and a node")
 @ExtendWith(WholeCluster.class)
 class ClusterCallsTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(5);
     private static final Path TABLE = Path.of("target/cluster.md");
     private static final String PRE_STOP = "lifecycle: {preStop: {sleep: {seconds: 5}}}";
     private static final String REPLACE = """
@@ -59,7 +59,7 @@ class ClusterCallsTest {
     /** Both call the pods before {@code script} runs, meanwhile, and 600 times after that. */
     private void callWhile(String script, String app, String address) throws IOException {
         try (Rollcall rollcall = Rollcall.connect("kubernetes:")) {
-            rollcall.service(app).awaitInstances(3, PATIENCE);
+            rollcall.service(app).awaitInstances(3, AWAIT_TIMEOUT);
             try (ConstantCaller first = new ConstantCaller(rollcall.httpClient(), "http://" + app + "/", ours);
                     ConstantCaller second = new ConstantCaller(new OkHttpClient(), "http://" + address + "/", others)) {
                 awaitCalls(100);
@@ -76,7 +76,7 @@ class ClusterCallsTest {
 
     private void awaitCalls(int more) {
         int goal = Math.max(ours.calls(), others.calls()) + more;
-        await().atMost(PATIENCE).until(() -> Math.min(ours.calls(), others.calls()) >= goal);
+        await().atMost(AWAIT_TIMEOUT).until(() -> Math.min(ours.calls(), others.calls()) >= goal);
     }
 
     @Test

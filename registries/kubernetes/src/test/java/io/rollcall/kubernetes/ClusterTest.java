@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("cluster")
 @ExtendWith(WholeCluster.class)
 class ClusterTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(2);
     private static final Pattern YAML = Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL);
 
     private static RollcallBuilder connect() {
@@ -71,7 +71,7 @@ class ClusterTest {
         WholeCluster.deploy("caller", 1, "app: caller", "resources: {limits: {cpu: 150m}}");
         String caller = WholeCluster.run("kubectl get pods -l app=caller -o jsonpath={.items[0].status.podIP}");
 
-        OkHttpClient patient = new OkHttpClient.Builder().readTimeout(PATIENCE).build();
+        OkHttpClient patient = new OkHttpClient.Builder().readTimeout(AWAIT_TIMEOUT).build();
         Request request = new Request.Builder()
                 .url("http://" + caller + ":8080/first-call")
                 .build();
@@ -87,7 +87,7 @@ class ClusterTest {
         try (Rollcall caller = connect()
                 .defaultPolicy(policy -> policy.locality(Locality.auto("eu-1b")))
                 .build()) {
-            Map<String, String> podByZone = caller.service("catalog").awaitInstances(2, PATIENCE).instances().stream()
+            Map<String, String> podByZone = caller.service("catalog").awaitInstances(2, AWAIT_TIMEOUT).instances().stream()
                     .collect(Collectors.toMap(i -> String.valueOf(i.zone()), ServiceInstance::id));
 
             assertThat(podByZone).containsOnlyKeys("eu-1a", "eu-1b");
@@ -101,11 +101,11 @@ class ClusterTest {
         WholeCluster.expose("both", "--overrides='{\"spec\": {\"ipFamilyPolicy\": \"RequireDualStack\"}}'");
         WholeCluster.expose("both", "--name=six", "--overrides='{\"spec\": {\"ipFamilies\": [\"IPv6\"]}}'");
         try (Rollcall caller = connect().build()) {
-            assertThat(caller.service("both").awaitInstances(1, PATIENCE).instances())
+            assertThat(caller.service("both").awaitInstances(1, AWAIT_TIMEOUT).instances())
                     .singleElement()
                     .extracting(ServiceInstance::host, STRING)
                     .startsWith("10.88.");
-            assertThat(caller.service("six").awaitInstances(1, PATIENCE).instances())
+            assertThat(caller.service("six").awaitInstances(1, AWAIT_TIMEOUT).instances())
                     .singleElement()
                     .extracting(ServiceInstance::host, STRING)
                     .startsWith("fd00:88:");
@@ -121,7 +121,7 @@ class ClusterTest {
         WholeCluster.apply(documented("rollcall.io/lane"));
         try (Rollcall caller =
                 connect().defaultPolicy(policy -> policy.laneHeader("x-lane")).build()) {
-            await().atMost(PATIENCE)
+            await().atMost(AWAIT_TIMEOUT)
                     .until(() -> caller.service("user-service").instances().stream()
                             .map(instance -> String.valueOf(instance.metadata("lane")))
                             .sorted()

@@ -78,7 +78,7 @@ class KubernetesAccessTest {
             assertThat(backend.fetch("orders", null)).isPresent();
             server.put(Slice.ready("orders", "b", "10.0.0.2"));
             listener.awaitView(view -> view.instances().size() == 2);
-            listener.awaitSigns(listener.signs() + 3);
+            listener.awaitKeepAlives(listener.keepAlives() + 3);
             assertThat(listener.ends()).isZero();
         }
     }

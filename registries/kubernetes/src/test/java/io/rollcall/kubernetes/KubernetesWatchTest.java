@@ -173,7 +173,7 @@ class KubernetesWatchTest {
             RegistryException cause = Objects.requireNonNull(listener.awaitEnd());
 
             assertThat(cause.kind()).isEqualTo(Kind.UNAVAILABLE);
-            assertThat(cause).hasMessageContaining("ended at once");
+            assertThat(cause).hasMessageContaining("closed immediately");
             assertThat(SERVER.requests("watch")).doesNotHaveDuplicates();
         }
     }

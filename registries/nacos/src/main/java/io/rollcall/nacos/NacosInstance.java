@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * An entry in the Nacos instance list of a service. Nacos identifies an instance by its address. {@link OwnState} holds
+ * An entry in the Nacos instance list of a service. Nacos identifies an instance by its address. {@link StateEntry} holds
  * the fields that Nacos lacks.
  *
  * <p>An instance that is not UP is registered as unhealthy, so that native Nacos clients do not call it. The health
@@ -34,17 +34,17 @@ record NacosInstance(ServiceInstance instance, boolean suspect) {
     private static final Set<String> OWN = Set.of(SECURE, HEARTBEAT, UNHEALTHY_AFTER, REMOVED_AFTER);
 
     private static final int HEARTBEATS_PER_TTL = 3;
-    private static final int MOST_WEIGHT = 10_000;
+    private static final int MAX_WEIGHT = 10_000;
     /**
      * The weight of an instance that is not UP. With weight 0, native Nacos clients would find no instance if no other
      * instance is left.
      */
-    private static final double LEAST_WEIGHT = 0.01;
+    private static final double MIN_WEIGHT = 0.01;
     /**
      * The Nacos weight that corresponds to Rollcall's maximum weight. Above this value, {@link #scale} scales all
      * weights down.
      */
-    private static final double MOST_UNSCALED = MOST_WEIGHT / (double) ServiceInstance.DEFAULT_WEIGHT;
+    private static final double MAX_UNSCALED_WEIGHT = MAX_WEIGHT / (double) ServiceInstance.DEFAULT_WEIGHT;
 
     /** Returns the heartbeat interval for the given TTL. */
     static Duration heartbeat(Duration ttl) {
@@ -52,11 +52,11 @@ record NacosInstance(ServiceInstance instance, boolean suspect) {
     }
 
     /** Returns the form fields of a registration, except for the address. */
-    static FormBody write(ServiceInstance instance, OwnState state, NacosUrl url) {
+    static FormBody write(ServiceInstance instance, StateEntry state, NacosUrl url) {
         boolean isUp = instance.status() == InstanceStatus.UP;
         double own = instance.weight() / (double) ServiceInstance.DEFAULT_WEIGHT;
         // The server runs its own health checks for persistent instances, so only weight 0 stops their traffic.
-        double weight = isUp ? own : url.ephemeral() ? Math.min(own, LEAST_WEIGHT) : 0;
+        double weight = isUp ? own : url.ephemeral() ? Math.min(own, MIN_WEIGHT) : 0;
         return new FormBody.Builder(StandardCharsets.UTF_8)
                 .add("weight", Double.toString(weight))
                 .add("healthy", Boolean.toString(isUp))
@@ -67,7 +67,7 @@ record NacosInstance(ServiceInstance instance, boolean suspect) {
     /**
      * Returns the metadata to register. Default values are omitted, because Nacos limits metadata to 1,024 characters.
      */
-    private static ObjectNode metadata(ServiceInstance instance, OwnState state, Duration ttl) {
+    private static ObjectNode metadata(ServiceInstance instance, StateEntry state, Duration ttl) {
         ObjectNode metadata = Json.newObject();
         instance.metadata().forEach(metadata::put);
         state.addTo(metadata);
@@ -87,11 +87,11 @@ record NacosInstance(ServiceInstance instance, boolean suspect) {
      * weight would otherwise exceed 10,000. Nacos weights range from 0.01 to 10,000.
      */
     static double scale(Iterable<JsonNode> list) {
-        double most = MOST_UNSCALED;
+        double most = MAX_UNSCALED_WEIGHT;
         for (JsonNode json : list) {
-            most = Math.max(most, Math.min(MOST_WEIGHT, json.path("weight").asDouble(1)));
+            most = Math.max(most, Math.min(MAX_WEIGHT, json.path("weight").asDouble(1)));
         }
-        return MOST_WEIGHT / most;
+        return MAX_WEIGHT / most;
     }
 
     /**
@@ -105,7 +105,7 @@ record NacosInstance(ServiceInstance instance, boolean suspect) {
         JsonNode metadata = json.path("metadata");
         Map<String, String> entries = new LinkedHashMap<>();
         metadata.properties().forEach(entry -> {
-            if (!OWN.contains(entry.getKey()) && !OwnState.isKey(entry.getKey())) {
+            if (!OWN.contains(entry.getKey()) && !StateEntry.isKey(entry.getKey())) {
                 entries.put(entry.getKey(), entry.getValue().asString(""));
             }
         });
@@ -114,7 +114,7 @@ record NacosInstance(ServiceInstance instance, boolean suspect) {
                 .port(json.path("port").asInt(0))
                 .secure(metadata.path(SECURE).asString("").equals("true"))
                 .status(isHealthy(json) ? InstanceStatus.UP : InstanceStatus.DOWN);
-        OwnState state = OwnState.read(json);
+        StateEntry state = StateEntry.read(json);
         if (state == null) {
             ForeignInstance.addMetadata(entries, builder);
         } else {
@@ -122,7 +122,7 @@ record NacosInstance(ServiceInstance instance, boolean suspect) {
         }
         ServiceInstance own = builder.build();
         double weight = json.path("weight").asDouble(1);
-        boolean isOwn = weight == LEAST_WEIGHT && OwnState.wasOut(metadata);
+        boolean isOwn = weight == MIN_WEIGHT && StateEntry.wasOut(metadata);
         return new NacosInstance(isOwn ? own : weighted(own, weight, scale), isOverdue(json));
     }
 
@@ -135,15 +135,15 @@ record NacosInstance(ServiceInstance instance, boolean suspect) {
         if (isHealthy(json) || !json.path("ephemeral").asBoolean(true)) {
             return false;
         }
-        OwnState state = OwnState.read(json);
+        StateEntry state = StateEntry.read(json);
         return state == null || state.status() == InstanceStatus.UP;
     }
 
     /** Applies the Nacos weight, which takes precedence because operators can edit it. */
     private static ServiceInstance weighted(ServiceInstance instance, double weight, double scale) {
-        long scaled = Math.round(Math.max(0, Math.min(MOST_WEIGHT, weight)) * scale);
+        long scaled = Math.round(Math.max(0, Math.min(MAX_WEIGHT, weight)) * scale);
         int least = weight > 0 ? 1 : 0;
-        int here = (int) Math.max(least, Math.min(MOST_WEIGHT, scaled));
+        int here = (int) Math.max(least, Math.min(MAX_WEIGHT, scaled));
         return here == instance.weight()
                 ? instance
                 : instance.toBuilder().weight(here).build();
@@ -151,7 +151,7 @@ record NacosInstance(ServiceInstance instance, boolean suspect) {
 
     /** Returns the id of a Rollcall instance, or the address of a third-party instance. */
     static String id(JsonNode json) {
-        OwnState state = OwnState.read(json);
+        StateEntry state = StateEntry.read(json);
         return state == null
                 ? json.path("ip").asString("") + ":" + json.path("port").asInt(0)
                 : state.id();
@@ -159,7 +159,7 @@ record NacosInstance(ServiceInstance instance, boolean suspect) {
 
     /** Returns the generation, or -1 for a third-party instance. */
     static long generation(JsonNode json) {
-        OwnState state = OwnState.read(json);
+        StateEntry state = StateEntry.read(json);
         return state == null ? -1 : state.generation();
     }
 

@@ -47,7 +47,7 @@ final class NacosLists {
     }
 
     JsonNode entries(String operation, String service) {
-        Answer answer = server.call(
+        NacosResponse answer = server.call(
                 operation,
                 api -> new Request.Builder().url(api.list(url, service).build()));
         return array(operation, answer.api().instances(json(operation, answer)));
@@ -60,7 +60,7 @@ final class NacosLists {
         return list;
     }
 
-    JsonNode json(String operation, Answer answer) {
+    JsonNode json(String operation, NacosResponse answer) {
         try {
             return answer.json();
         } catch (IOException e) {
@@ -124,7 +124,7 @@ final class NacosLists {
     }
 
     private List<String> services(String operation, int page) {
-        Answer answer = server.call(operation, Api.V1, api -> {
+        NacosResponse answer = server.call(operation, Api.V1, api -> {
             HttpUrl.Builder to = api.services(url)
                     .addQueryParameter("pageNo", Integer.toString(page))
                     .addQueryParameter("pageSize", Integer.toString(PAGE));

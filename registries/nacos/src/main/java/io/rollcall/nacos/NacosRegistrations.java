@@ -44,7 +44,7 @@ final class NacosRegistrations {
      * @param doubts 0 if the instance list has confirmed the registration, or otherwise 1 plus the number of failed
      *     checks
      */
-    private record Written(ServiceInstance instance, OwnState state, int doubts) {
+    private record Written(ServiceInstance instance, StateEntry state, int doubts) {
 
         /**
          * Returns whether an operator has disabled the instance or set its weight to 0. One failed check is tolerated,
@@ -61,7 +61,7 @@ final class NacosRegistrations {
         @Nullable
         Written seenIn(JsonNode entries) {
             for (JsonNode json : entries) {
-                OwnState seen = NacosInstance.isAt(json, instance) ? OwnState.read(json) : null;
+                StateEntry seen = NacosInstance.isAt(json, instance) ? StateEntry.read(json) : null;
                 if (seen != null) {
                     boolean isWanted = instance.status() == InstanceStatus.UP && instance.weight() > 0;
                     boolean isOut = isWanted && json.path("weight").asDouble(1) == 0;
@@ -98,12 +98,12 @@ final class NacosRegistrations {
     private void write(String operation, ServiceInstance instance) {
         List<JsonNode> former = former(operation, instance);
         Written last = written.get(named(instance));
-        OwnState latest = last == null ? null : last.state;
+        StateEntry latest = last == null ? null : last.state;
         for (JsonNode json : former) {
-            OwnState listed = OwnState.read(json);
+            StateEntry listed = StateEntry.read(json);
             latest = listed != null && (latest == null || listed.number() >= latest.number()) ? listed : latest;
         }
-        OwnState state = OwnState.after(latest, instance);
+        StateEntry state = StateEntry.after(latest, instance);
         server.call(
                 operation,
                 api -> new Request.Builder()
@@ -152,7 +152,7 @@ final class NacosRegistrations {
             }
             return false;
         }
-        Answer answer = server.call(
+        NacosResponse answer = server.call(
                 operation,
                 api -> api.heartbeat(at(api, instance.service(), instance.host(), instance.port(), url.cluster())));
         return lists.json(operation, answer).path("code").asInt(0)

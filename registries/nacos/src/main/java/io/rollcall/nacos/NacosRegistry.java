@@ -66,7 +66,7 @@ final class NacosRegistry implements RegistryBackend {
     @Override
     public Optional<ServiceView> fetch(String service, @Nullable ServiceView known) {
         ServiceView view = lists.view(service, known);
-        return view.isNewsAfter(known) ? Optional.of(view) : Optional.empty();
+        return view.differsFrom(known) ? Optional.of(view) : Optional.empty();
     }
 
     @Override
@@ -77,7 +77,7 @@ final class NacosRegistry implements RegistryBackend {
     @Override
     public Watch watch(Set<String> services, WatchListener listener) {
         FetchingPoll poll = new FetchingPoll(this, services);
-        SparingPoll sparing = new SparingPoll(poll, url.poll());
+        ThrottledPoll sparing = new ThrottledPoll(poll, url.poll());
         PollingWatch polls = watches.start(sparing, listener);
         return url.grpc() == null ? polls : new PushedWatch(server, lists, services, polls, poll, sparing).open();
     }

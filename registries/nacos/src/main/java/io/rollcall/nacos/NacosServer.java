@@ -49,9 +49,9 @@ final class NacosServer extends EndpointClient {
      *
      * @param request a function that builds the request for a given API version
      */
-    Answer call(String operation, Function<Api, Request.Builder> request) {
+    NacosResponse call(String operation, Function<Api, Request.Builder> request) {
         Api known = api;
-        Answer answer = call(operation, known, request);
+        NacosResponse answer = call(operation, known, request);
         if (answer.api() != known) {
             api = answer.api();
         }
@@ -62,11 +62,11 @@ final class NacosServer extends EndpointClient {
      * Sends a request with the API version {@code first}, falling back to the other version. Returns the response, or
      * throws if the response is an error.
      */
-    Answer call(String operation, Api first, Function<Api, Request.Builder> request) {
+    NacosResponse call(String operation, Api first, Function<Api, Request.Builder> request) {
         try {
-            Answer answer = execute(operation, first, request);
+            NacosResponse answer = execute(operation, first, request);
             if (answer.isMissing()) {
-                Answer other = execute(operation, first.other(), request);
+                NacosResponse other = execute(operation, first.other(), request);
                 answer = other.isMissing() ? answer : other;
             }
             if (!answer.isSuccessful()) {
@@ -81,20 +81,20 @@ final class NacosServer extends EndpointClient {
     }
 
     /** Executes a request. If the server rejects the token, the request is retried once with a new token. */
-    private Answer execute(String operation, Api at, Function<Api, Request.Builder> request) throws IOException {
+    private NacosResponse execute(String operation, Api at, Function<Api, Request.Builder> request) throws IOException {
         for (boolean first = true; ; first = false) {
             token.await(login -> logIn(login, at));
             Request authorized = token.addTo(request.apply(at).build());
-            Answer answer = send(at, newCall(client, operation, authorized));
+            NacosResponse answer = send(at, newCall(client, operation, authorized));
             if (!first || answer.kind() != Kind.UNAUTHORIZED || !token.isRenewedAfter(authorized)) {
                 return answer;
             }
         }
     }
 
-    private static Answer send(Api at, Call call) throws IOException {
+    private static NacosResponse send(Api at, Call call) throws IOException {
         try (Response response = call.execute()) {
-            return Answer.of(at, response);
+            return NacosResponse.of(at, response);
         }
     }
 
@@ -105,7 +105,7 @@ final class NacosServer extends EndpointClient {
                 .build();
         Request request = new Request.Builder().url(at.login(url)).post(form).build();
         try {
-            Answer answer = send(at, newLogin(request));
+            NacosResponse answer = send(at, newLogin(request));
             if (answer.isSuccessful()) {
                 JsonNode issued = answer.json();
                 token.issued(

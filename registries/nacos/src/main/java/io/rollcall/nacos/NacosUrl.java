@@ -47,9 +47,9 @@ record NacosUrl(
     private static final int MAX_PORT = 65_535;
 
     /** Half of the three minutes after which the server always removes an instance that sends no heartbeats. */
-    private static final Duration LONGEST_TTL = Duration.ofSeconds(90);
+    private static final Duration MAX_TTL = Duration.ofSeconds(90);
 
-    private static final Duration LONGEST_POLL = Duration.ofHours(1);
+    private static final Duration MAX_POLL = Duration.ofHours(1);
 
     /**
      * Parses a Nacos URL.
@@ -65,8 +65,8 @@ record NacosUrl(
                 name(url, "group", DEFAULT_GROUP),
                 name(url, "cluster", "DEFAULT"),
                 isTrue(url, "ephemeral"),
-                url.duration("ttl", DEFAULT_TTL, Duration.ofSeconds(3), LONGEST_TTL),
-                url.duration("poll", Duration.ofSeconds(5), Duration.ofSeconds(1), LONGEST_POLL),
+                url.duration("ttl", DEFAULT_TTL, Duration.ofSeconds(3), MAX_TTL),
+                url.duration("poll", Duration.ofSeconds(5), Duration.ofSeconds(1), MAX_POLL),
                 isTrue(url, "push"));
     }
 

@@ -32,7 +32,7 @@ final class PushedWatch implements Watch {
     private final Set<String> services;
     private final PollingWatch polls;
     private final FetchingPoll poll;
-    private final SparingPoll sparing;
+    private final ThrottledPoll sparing;
     private final Randomness randomness = Randomness.perThread();
     private volatile @Nullable PushStream stream;
     private volatile int failures;
@@ -49,7 +49,7 @@ final class PushedWatch implements Watch {
             Set<String> services,
             PollingWatch polls,
             FetchingPoll poll,
-            SparingPoll sparing) {
+            ThrottledPoll sparing) {
         this.server = server;
         this.lists = lists;
         this.services = services;

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("process")
 abstract class RealServerContract extends RegistryBackendContract {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
     private final NacosProcess.Version version;
     private @Nullable NacosProcess server;
@@ -87,7 +87,7 @@ abstract class RealServerContract extends RegistryBackendContract {
         NamingService client = client();
         try {
             backend().register(orders().toBuilder().weight(250).build());
-            await().atMost(PATIENCE)
+            await().atMost(AWAIT_TIMEOUT)
                     .until(() -> client.selectInstances("orders", true).size() == 1);
             Instance seen = client.selectInstances("orders", true).get(0);
             assertThat(seen.toInetAddr()).isEqualTo("10.0.0.1:8443");
@@ -95,7 +95,7 @@ abstract class RealServerContract extends RegistryBackendContract {
             assertThat(seen.getMetadata()).containsEntry("zone", "eu-1a").containsEntry("secure", "true");
 
             backend().renew(orders().toBuilder().status(InstanceStatus.DRAINING).build());
-            await().atMost(PATIENCE)
+            await().atMost(AWAIT_TIMEOUT)
                     .until(() -> client.selectInstances("orders", true).isEmpty());
             // A service with a protection threshold may call it healthy all the same.
             assertThat(client.getAllInstances("orders"))
@@ -112,7 +112,7 @@ abstract class RealServerContract extends RegistryBackendContract {
         RecordingListener listener = new RecordingListener();
         URI uri = server().uri("poll=60m&namespace=" + namespace);
         try (RegistryBackend rarelyPolls =
-                        new NacosRegistryProvider().create(uri, BackendContext.of(TimeSource.system(), PATIENCE));
+                        new NacosRegistryProvider().create(uri, BackendContext.of(TimeSource.system(), AWAIT_TIMEOUT));
                 Watch watch = rarelyPolls.watch(Set.of("orders", "users"), listener)) {
             assertThat(watch).isNotNull();
             listener.awaitView(view -> view.service().equals("users"));
@@ -120,7 +120,7 @@ abstract class RealServerContract extends RegistryBackendContract {
             backend().register(orders());
             listener.awaitView(view -> view.instances().equals(List.of(orders())));
             backend().deregister(orders());
-            await().atMost(PATIENCE)
+            await().atMost(AWAIT_TIMEOUT)
                     .until(() -> last(listener.views()).instances().isEmpty());
         }
     }
@@ -141,7 +141,7 @@ abstract class RealServerContract extends RegistryBackendContract {
             users.setMetadata(Map.of("version", "1.4.0"));
             client.registerInstance("users", users);
 
-            await().atMost(PATIENCE).until(() -> found("users").size() == 1);
+            await().atMost(AWAIT_TIMEOUT).until(() -> found("users").size() == 1);
             assertThat(found("users").get(0)).satisfies(found -> {
                 assertThat(found.authority()).isEqualTo("10.0.0.7:9000");
                 assertThat(found.status()).isEqualTo(InstanceStatus.UP);
@@ -149,7 +149,7 @@ abstract class RealServerContract extends RegistryBackendContract {
                 assertThat(found.version()).isEqualTo("1.4.0");
             });
             client.deregisterInstance("users", users);
-            await().atMost(PATIENCE).until(() -> found("users").isEmpty());
+            await().atMost(AWAIT_TIMEOUT).until(() -> found("users").isEmpty());
         } finally {
             client.shutDown();
         }
@@ -162,7 +162,7 @@ abstract class RealServerContract extends RegistryBackendContract {
             client.registerInstance("orders", "10.0.0.1", 8443);
             backend().register(orders());
 
-            await().atMost(PATIENCE).until(() -> found("orders").contains(orders()));
+            await().atMost(AWAIT_TIMEOUT).until(() -> found("orders").contains(orders()));
             assertThat(found("orders")).hasSize(1);
         } finally {
             client.shutDown();

@@ -107,7 +107,7 @@ class ServerAnswersTest {
         server.answer(LOGIN, ok("{\"accessToken\":\"t1\",\"tokenTtl\":18000}").withFixedDelay(1_000));
 
         try (NacosRegistry ann = server.connect(hasty)) {
-            assertThatThrownBy(() -> ann.fetch("orders", null)).hasMessageContaining("login failed: no answer");
+            assertThatThrownBy(() -> ann.fetch("orders", null)).hasMessageContaining("login failed: no response");
             await().ignoreExceptions()
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> ann.fetch("orders", null).isPresent());
@@ -147,7 +147,7 @@ class ServerAnswersTest {
         RecordingListener listener = new RecordingListener();
         try (Watch watch = backend.watch(Set.of("orders", "secrets"), listener)) {
             assertThat(watch).isNotNull();
-            listener.awaitSigns(2);
+            listener.awaitKeepAlives(2);
 
             assertThat(listener.views()).extracting(ServiceView::service).containsExactly("orders");
             assertThat(listener.failures()).isNotEmpty().allMatch(failure -> failure.startsWith("secrets: "));

@@ -128,7 +128,7 @@ final class TableRegistry implements RegistryBackend {
     private RegistryException rejected(String operation, ServiceInstance instance) {
         List<Row> registered = registered(operation, instance);
         return registered.isEmpty()
-                ? failures.failed(Kind.NOT_FOUND, operation, "it is not registered")
+                ? failures.failed(Kind.NOT_FOUND, operation, "the instance is not registered")
                 : failures.superseded(
                         operation, Long.parseLong(registered.get(0).text()), instance.generation());
     }
@@ -140,7 +140,7 @@ final class TableRegistry implements RegistryBackend {
         RefusedEntries.Entries<ServiceInstance> instances =
                 refused.read(service, rows, row -> InstanceText.read(service, row.text()), Row::id);
         ServiceView view = views.view(service, revision, instances, Set.of(), known);
-        return view.isNewsAfter(known) ? Optional.of(view) : Optional.empty();
+        return view.differsFrom(known) ? Optional.of(view) : Optional.empty();
     }
 
     @Override

@@ -49,7 +49,7 @@ class TableRegistryTest extends RegistryBackendContract {
         try (Watch watch = rarely.start(backend(), Set.of("orders"), listener)) {
             assertThat(watch).isNotNull();
 
-            listener.awaitSigns(2);
+            listener.awaitKeepAlives(2);
 
             assertThat(listener.views()).hasSize(1);
         }

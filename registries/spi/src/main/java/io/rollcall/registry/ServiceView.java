@@ -76,7 +76,7 @@ public record ServiceView(
      * Returns whether this view has a different incarnation, different instances, different suspects or different
      * invalid entries than {@code before}. Returns true if {@code before} is null.
      */
-    public boolean isNewsAfter(@Nullable ServiceView before) {
+    public boolean differsFrom(@Nullable ServiceView before) {
         return before == null
                 || !Objects.equals(incarnation, before.incarnation)
                 || !instances.equals(before.instances)

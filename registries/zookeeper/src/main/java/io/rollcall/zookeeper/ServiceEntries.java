@@ -23,7 +23,7 @@ final class ServiceEntries {
 
     private String incarnation = "";
     private boolean listed;
-    private boolean news;
+    private boolean changed;
     private @Nullable ServiceView view;
 
     /**
@@ -57,8 +57,8 @@ final class ServiceEntries {
     }
 
     /** Returns whether the latest view differs from the previous view. */
-    boolean isNews() {
-        return news;
+    boolean isChanged() {
+        return changed;
     }
 
     /** Returns whether all entries are known, so that incremental changes can be applied. */
@@ -90,7 +90,7 @@ final class ServiceEntries {
             }
         }
         ServiceView next = view(revision);
-        news = next.isNewsAfter(view);
+        changed = next.differsFrom(view);
         view = next;
         return next;
     }

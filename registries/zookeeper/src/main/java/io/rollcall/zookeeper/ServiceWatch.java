@@ -33,10 +33,10 @@ final class ServiceWatch implements StreamWatches.Stream, Watcher {
     private static final String OPERATION = "watching";
 
     private final Sessions sessions;
-    private final Lists lists;
+    private final NodeReader lists;
     private final String root;
     private final Map<String, ServiceEntries> services;
-    private final Duration silence;
+    private final Duration idleTimeout;
     private final TimeSource time;
     private final WatchEvents events;
     private final Randomness randomness = Randomness.perThread();
@@ -47,22 +47,22 @@ final class ServiceWatch implements StreamWatches.Stream, Watcher {
      *
      * @param root the path of the parent node of all services
      * @param services the services to watch, by name
-     * @param silence the idle time after which the watch checks the connection. All nodes are listed again after two to
+     * @param idleTimeout the idle time after which the watch checks the connection. All nodes are listed again after two to
      *     three such periods
      */
     ServiceWatch(
             Sessions sessions,
-            Lists lists,
+            NodeReader lists,
             String root,
             Map<String, ServiceEntries> services,
-            Duration silence,
+            Duration idleTimeout,
             TimeSource time,
             WatchListener listener) {
         this.sessions = sessions;
         this.lists = lists;
         this.root = root;
         this.services = Map.copyOf(services);
-        this.silence = silence;
+        this.idleTimeout = idleTimeout;
         this.time = time;
         this.events = new WatchEvents(listener);
     }
@@ -84,8 +84,8 @@ final class ServiceWatch implements StreamWatches.Stream, Watcher {
             paths.stream().map(session::follow).toList().forEach(answer -> sessions.await(OPERATION, answer));
             long listedNanos = time.nanoTime();
             while (!events.isOver()) {
-                read(session, changes.take(shortened(silence)));
-                if (time.nanoTime() - listedNanos >= 2 * silence.toNanos()) {
+                read(session, changes.take(shortened(idleTimeout)));
+                if (time.nanoTime() - listedNanos >= 2 * idleTimeout.toNanos()) {
                     listAgain(session);
                     listedNanos = time.nanoTime();
                 }
@@ -114,7 +114,7 @@ final class ServiceWatch implements StreamWatches.Stream, Watcher {
     }
 
     private void publish(ServiceEntries service, ServiceView view) {
-        if (service.isNews()) {
+        if (service.isChanged()) {
             events.changed(view);
         } else {
             events.confirmed(service.service());
@@ -125,7 +125,7 @@ final class ServiceWatch implements StreamWatches.Stream, Watcher {
         if (batch.over()) {
             throw sessions.failures().failed(Kind.UNAVAILABLE, OPERATION, "the connection was lost");
         }
-        if (batch.isEmpty() && session.timeout().compareTo(silence.multipliedBy(2)) > 0) {
+        if (batch.isEmpty() && session.timeout().compareTo(idleTimeout.multipliedBy(2)) > 0) {
             // The client may need the full session timeout to detect a dead connection. Any request detects it sooner.
             sessions.await(OPERATION, session.watched(root));
         }

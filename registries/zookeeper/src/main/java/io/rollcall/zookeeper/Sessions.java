@@ -3,7 +3,7 @@ package io.rollcall.zookeeper;
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
-import io.rollcall.registry.support.Answers;
+import io.rollcall.registry.support.ResponseWaiter;
 import io.rollcall.registry.support.RegistryFailures;
 import java.io.IOException;
 import java.util.HashSet;
@@ -31,7 +31,7 @@ final class Sessions implements AutoCloseable {
     private final ZookeeperUrl url;
     private final BackendContext context;
     private final RegistryFailures failures;
-    private final Answers answers;
+    private final ResponseWaiter waiter;
     private @Nullable Session session;
     /** The replaced sessions, which may still own the nodes of instances. */
     private final Set<Session> former = new HashSet<>();
@@ -42,7 +42,7 @@ final class Sessions implements AutoCloseable {
         this.url = url;
         this.context = context;
         this.failures = new RegistryFailures(url.toString(), ADVICE, context.credentials());
-        this.answers = new Answers(failures, context.requestTimeout());
+        this.waiter = new ResponseWaiter(failures, context.requestTimeout());
     }
 
     synchronized Session current(String operation) {
@@ -84,8 +84,8 @@ final class Sessions implements AutoCloseable {
     }
 
     /** Waits for a response for up to the request timeout. */
-    <T> T await(String operation, CompletableFuture<T> answer) {
-        return answers.await(operation, answer, cause -> failed(operation, cause));
+    <T> T await(String operation, CompletableFuture<T> response) {
+        return waiter.await(operation, response, cause -> failed(operation, cause));
     }
 
     private RegistryException failed(String operation, @Nullable Throwable cause) {

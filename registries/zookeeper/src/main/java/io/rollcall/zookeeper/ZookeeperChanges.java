@@ -47,12 +47,12 @@ final class ZookeeperChanges {
 
     /**
      * Waits for a change, and then removes and returns all pending changes. Returns an empty batch if nothing changes
-     * within {@code silence}.
+     * within {@code idleTimeout}.
      */
-    synchronized Batch take(Duration silence) {
+    synchronized Batch take(Duration idleTimeout) {
         try {
             if (nodes.isEmpty() && !everything && !over) {
-                TimeUnit.NANOSECONDS.timedWait(this, silence.toNanos());
+                TimeUnit.NANOSECONDS.timedWait(this, idleTimeout.toNanos());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ZookeeperRegistry implements RegistryBackend {
     private final ZookeeperUrl url;
-    private final Duration silence;
+    private final Duration idleTimeout;
     private final TimeSource time;
     private final Sessions sessions;
-    private final Lists lists;
+    private final NodeReader lists;
     private final RefusedEntries refusedEntries;
     private final InferredDepartures departures = new InferredDepartures();
     private final Registrations registrations;
@@ -43,9 +43,9 @@ final class ZookeeperRegistry implements RegistryBackend {
     /**
      * Creates the backend.
      *
-     * @param silence the idle time after which a {@link ServiceWatch} checks the connection
+     * @param idleTimeout the idle time after which a {@link ServiceWatch} checks the connection
      */
-    ZookeeperRegistry(ZookeeperUrl url, BackendContext context, Duration silence) {
+    ZookeeperRegistry(ZookeeperUrl url, BackendContext context, Duration idleTimeout) {
         Credentials credentials = context.credentials();
         if (credentials != Credentials.none() && !credentials.isBasic()) {
             throw new IllegalArgumentException(
@@ -57,10 +57,10 @@ final class ZookeeperRegistry implements RegistryBackend {
                             + " Next: see \"TLS\" in docs/registries/zookeeper.md.");
         }
         this.url = url;
-        this.silence = silence;
+        this.idleTimeout = idleTimeout;
         this.time = context.clock();
         this.sessions = new Sessions(url, context);
-        this.lists = new Lists(sessions, url.root(), new ClockRevisions(context.clock()));
+        this.lists = new NodeReader(sessions, url.root(), new ClockRevisions(context.clock()));
         this.refusedEntries = new RefusedEntries(url.toString(), context.refusedEntries());
         this.registrations = new Registrations(sessions, url, credentials.isBasic());
         this.watches = new StreamWatches(url.toString());
@@ -91,7 +91,7 @@ final class ZookeeperRegistry implements RegistryBackend {
     public Optional<ServiceView> fetch(String service, @Nullable ServiceView known) {
         String operation = "fetching " + service;
         ServiceView view = lists.list(operation, sessions.current(operation), entries(service, known));
-        return view.isNewsAfter(known) ? Optional.of(view) : Optional.empty();
+        return view.differsFrom(known) ? Optional.of(view) : Optional.empty();
     }
 
     @Override
@@ -106,7 +106,7 @@ final class ZookeeperRegistry implements RegistryBackend {
     public Watch watch(Set<String> services, WatchListener listener) {
         Map<String, ServiceEntries> entries =
                 services.stream().collect(Collectors.toMap(name -> name, name -> entries(name, null)));
-        return watches.start(new ServiceWatch(sessions, lists, url.root(), entries, silence, time, listener));
+        return watches.start(new ServiceWatch(sessions, lists, url.root(), entries, idleTimeout, time, listener));
     }
 
     private ServiceEntries entries(String service, @Nullable ServiceView known) {

@@ -15,7 +15,7 @@ import java.util.Set;
  */
 public final class ZookeeperRegistryProvider implements RegistryBackendProvider {
     /** The keep-alive interval of an idle watch. The SDK replaces a watch that shows no activity for 35 seconds. */
-    private static final Duration SILENCE = Duration.ofSeconds(15);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(15);
 
     /** Creates the provider. {@link java.util.ServiceLoader} calls this constructor. */
     public ZookeeperRegistryProvider() {}
@@ -33,6 +33,6 @@ public final class ZookeeperRegistryProvider implements RegistryBackendProvider 
      */
     @Override
     public RegistryBackend create(URI endpoint, BackendContext context) {
-        return new ZookeeperRegistry(ZookeeperUrl.of(endpoint), context, SILENCE);
+        return new ZookeeperRegistry(ZookeeperUrl.of(endpoint), context, IDLE_TIMEOUT);
     }
 }

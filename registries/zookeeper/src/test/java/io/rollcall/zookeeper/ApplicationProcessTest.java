@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Applications as processes of their own, on the jars that this module brings. */
 @Tag("process")
 class ApplicationProcessTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(3);
 
     @RegisterExtension
     static final ZookeeperServer ZOOKEEPER = ZookeeperServer.start();
@@ -57,11 +57,11 @@ class ApplicationProcessTest {
             application.awaitReady();
 
             application.suspend();
-            await().atMost(PATIENCE)
+            await().atMost(AWAIT_TIMEOUT)
                     .until(() -> ZOOKEEPER.list("/services/orders").isEmpty());
             application.resume();
 
-            await().atMost(PATIENCE)
+            await().atMost(AWAIT_TIMEOUT)
                     .until(() -> ZOOKEEPER.list("/services/orders").size() == 1);
         }
     }

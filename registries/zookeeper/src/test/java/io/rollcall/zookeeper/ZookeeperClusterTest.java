@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ZookeeperClusterTest {
     private static final int INSTANCES = 6;
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);
 
     private final List<ZookeeperServer> servers = ZookeeperServer.cluster();
     private final Fleet fleet = new Fleet(INSTANCES, this::connected);
@@ -48,11 +48,11 @@ class ZookeeperClusterTest {
 
     private void registerAnew() {
         fleet.register();
-        await().atMost(PATIENCE).until(() -> fleet.known() == 2 * INSTANCES);
+        await().atMost(AWAIT_TIMEOUT).until(() -> fleet.known() == 2 * INSTANCES);
     }
 
     private void awaitAllAt(ZookeeperServer server) {
-        await().atMost(PATIENCE)
+        await().atMost(AWAIT_TIMEOUT)
                 .pollInterval(Duration.ofMillis(100))
                 .ignoreExceptions()
                 .until(() -> server.list("/services/orders").size() == 2 * INSTANCES && fleet.isRegistered());

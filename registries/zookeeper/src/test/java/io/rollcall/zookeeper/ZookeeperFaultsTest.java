@@ -39,7 +39,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Sessions that end, watches that are interrupted, credentials that are refused, and what is too large. */
 @Tag("process")
 class ZookeeperFaultsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
     private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofSeconds(10));
 
     @RegisterExtension
@@ -90,11 +90,11 @@ class ZookeeperFaultsTest {
 
             way.stall();
             assertKind(Kind.TIMEOUT, () -> connected.renew(orders(1)));
-            await().atMost(PATIENCE)
+            await().atMost(AWAIT_TIMEOUT)
                     .until(() -> ZOOKEEPER.list("/services/orders").isEmpty());
             way.heal();
 
-            await().atMost(PATIENCE)
+            await().atMost(AWAIT_TIMEOUT)
                     .ignoreExceptions()
                     .untilAsserted(() -> assertKind(Kind.NOT_FOUND, () -> connected.renew(orders(1))));
             connected.register(orders(1));
@@ -164,7 +164,7 @@ class ZookeeperFaultsTest {
         RecordingListener listener = new RecordingListener();
         try (Watch watch = backend.watch(Set.of("orders", "users"), listener)) {
             assertThat(watch).isNotNull();
-            listener.awaitSigns(6);
+            listener.awaitKeepAlives(6);
             for (int number = 1; number <= 20; number++) {
                 backend.register(orders(number));
             }
@@ -220,7 +220,7 @@ class ZookeeperFaultsTest {
             RecordingListener listener = new RecordingListener();
             try (Watch watch = connected.watch(Set.of("orders"), listener)) {
                 assertThat(watch).isNotNull();
-                listener.awaitSigns(2);
+                listener.awaitKeepAlives(2);
 
                 way.cut();
 
@@ -273,7 +273,7 @@ class ZookeeperFaultsTest {
             ServiceView seen = listener.awaitView(view -> view.service().equals("orders"));
             assertThat(seen.instances()).containsExactly(orders(1));
             assertThat(seen.refused()).extracting(RefusedEntry::id).containsExactly("hidden");
-            listener.awaitSigns(1);
+            listener.awaitKeepAlives(1);
             assertThat(listener.failures()).isNotEmpty().allMatch(failure -> failure.startsWith("secret: "));
             assertKind(Kind.UNAUTHORIZED, () -> backend.fetch("secret", null));
 

@@ -159,7 +159,7 @@ class RegistryCommandTest {
                 "services: {a: [{port: 1, ip: 0.0.0.0}]}|0.0.0.0",
                 "services: {a: [{ip: 10.0.0.1, port: 1, status: OK}]}|status: OK (expected: one of",
                 "services: {a b: ['10.0.0.1:1']}|an illegal name",
-                "services: {a: |it is not YAML"
+                "services: {a: |is not YAML"
             })
     @Timeout(60)
     void reportsLocationOfConfigError(String yaml, String message) throws IOException {

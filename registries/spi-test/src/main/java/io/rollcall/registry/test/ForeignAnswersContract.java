@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * @since 0.1
  */
 public abstract class ForeignAnswersContract {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
     private static final int MAX_BODY = 32 << 20;
     private static final String JSON = "application/json";
     private static final String HTML = "text/html; charset=utf-8";
@@ -205,7 +205,7 @@ public abstract class ForeignAnswersContract {
 
         try (Watch watch = backend.watch(Set.of("orders"), listener)) {
             assertThat(watch).isNotNull();
-            await().atMost(PATIENCE)
+            await().atMost(AWAIT_TIMEOUT)
                     .until(() -> listener.ends() > 0 || !listener.failures().isEmpty());
         }
 

@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  * @since 0.1
  */
 public class RecordingListener implements WatchListener {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
     private final List<ServiceView> views = new CopyOnWriteArrayList<>();
     private final List<String> ends = new CopyOnWriteArrayList<>();
     private final List<String> failures = new CopyOnWriteArrayList<>();
     private final List<String> confirmations = new CopyOnWriteArrayList<>();
-    private final AtomicInteger signs = new AtomicInteger();
+    private final AtomicInteger keepAlives = new AtomicInteger();
     private final AtomicInteger moves = new AtomicInteger();
     private volatile @Nullable RegistryException cause;
 
@@ -45,7 +45,7 @@ public class RecordingListener implements WatchListener {
 
     @Override
     public void alive() {
-        signs.incrementAndGet();
+        keepAlives.incrementAndGet();
     }
 
     @Override
@@ -66,21 +66,21 @@ public class RecordingListener implements WatchListener {
 
     /** Waits for a view that matches the predicate, and returns the first such view. */
     public ServiceView awaitView(Predicate<ServiceView> like) {
-        return await().atMost(PATIENCE)
+        return await().atMost(AWAIT_TIMEOUT)
                 .until(() -> views.stream().filter(like).findFirst(), java.util.Optional::isPresent)
                 .orElseThrow();
     }
 
     /** Waits until the watch has ended, and returns the failure, or null if the watch ended normally. */
     public @Nullable RegistryException awaitEnd() {
-        await().atMost(PATIENCE).until(() -> !ends.isEmpty());
+        await().atMost(AWAIT_TIMEOUT).until(() -> !ends.isEmpty());
         return cause;
     }
 
     /** Waits for {@code count} further calls of {@link #confirmed} for {@code service}. */
     public void awaitConfirmed(String service, int count) {
         int before = confirmations(service);
-        await().atMost(PATIENCE).until(() -> confirmations(service) >= before + count);
+        await().atMost(AWAIT_TIMEOUT).until(() -> confirmations(service) >= before + count);
     }
 
     private int confirmations(String service) {
@@ -88,13 +88,13 @@ public class RecordingListener implements WatchListener {
     }
 
     /** Waits until {@link #alive} has been called at least {@code count} times. */
-    public void awaitSigns(int count) {
-        await().atMost(PATIENCE).until(() -> signs.get() >= count);
+    public void awaitKeepAlives(int count) {
+        await().atMost(AWAIT_TIMEOUT).until(() -> keepAlives.get() >= count);
     }
 
     /** Returns the number of calls to {@link #alive}. */
-    public int signs() {
-        return signs.get();
+    public int keepAlives() {
+        return keepAlives.get();
     }
 
     /** Returns the number of calls to {@link #moved}. */

@@ -46,8 +46,8 @@ import org.junit.jupiter.api.Test;
 public abstract class RegistryBackendContract {
     private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofSeconds(60));
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Duration LONGEST_LEASE = Duration.ofSeconds(10);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration MAX_LEASE = Duration.ofSeconds(10);
 
     private @Nullable RegistryBackend connected;
 
@@ -137,7 +137,7 @@ public abstract class RegistryBackendContract {
 
     /** Polls until the view matches, because some registries show changes late. DNS, for example, caches records. */
     private ServiceView awaitFetched(Predicate<ServiceView> like) {
-        return await().atMost(PATIENCE).until(this::fetched, like);
+        return await().atMost(AWAIT_TIMEOUT).until(this::fetched, like);
     }
 
     private void needs(Capability capability) {
@@ -166,7 +166,7 @@ public abstract class RegistryBackendContract {
         needs(Capability.REGISTRATION);
         lifecycleOf(orders());
         Duration ttl = backend().register(orders()).ttl();
-        assumeTrue(ttl.compareTo(LONGEST_LEASE) <= 0, () -> "leases last " + ttl + ", longer than " + LONGEST_LEASE);
+        assumeTrue(ttl.compareTo(MAX_LEASE) <= 0, () -> "leases last " + ttl + ", longer than " + MAX_LEASE);
 
         awaitFetched(view -> view.instances().stream().noneMatch(one -> one.status() == InstanceStatus.UP));
     }
@@ -209,10 +209,10 @@ public abstract class RegistryBackendContract {
 
         backend().register(api);
 
-        await().atMost(PATIENCE)
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() -> backend().fetch(api.service(), null).orElseThrow().instances(), one -> one.size() == 1);
         backend().deregister(api);
-        await().atMost(PATIENCE)
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() -> backend().fetch(api.service(), null).orElseThrow().instances(), List::isEmpty);
     }
 
@@ -302,7 +302,7 @@ public abstract class RegistryBackendContract {
         ServiceView known = fetched();
         remove(orders());
 
-        ServiceView now = await().atMost(PATIENCE)
+        ServiceView now = await().atMost(AWAIT_TIMEOUT)
                 .until(() -> backend().fetch("orders", known), Optional::isPresent)
                 .orElseThrow();
 
@@ -319,7 +319,7 @@ public abstract class RegistryBackendContract {
 
         remove(orders());
 
-        await().atMost(PATIENCE).until(() -> backend().unchanged(known).isEmpty());
+        await().atMost(AWAIT_TIMEOUT).until(() -> backend().unchanged(known).isEmpty());
     }
 
     @Test
@@ -342,7 +342,7 @@ public abstract class RegistryBackendContract {
             ServiceView second = listener.awaitView(view -> view.instances().contains(kept(orders())));
 
             assertThat(second.supersedes(first)).isTrue();
-            listener.awaitSigns(1);
+            listener.awaitKeepAlives(1);
         }
     }
 
@@ -351,7 +351,7 @@ public abstract class RegistryBackendContract {
         RecordingListener listener = new RecordingListener();
         lifecycleOf(orders());
         Watch watch = backend().watch(Set.of("orders"), listener);
-        listener.awaitSigns(1);
+        listener.awaitKeepAlives(1);
         watch.close();
         int received = listener.views().size() + listener.ends();
 

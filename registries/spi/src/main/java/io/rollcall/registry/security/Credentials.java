@@ -41,9 +41,9 @@ public final class Credentials {
     private final @Nullable Function<Credentials, String> basic;
     private final Runnable renewal;
     /** The recently used passwords. They are stored separately so that new tokens cannot evict them. */
-    private final SentSecrets password = new SentSecrets();
+    private final SecretRedactor password = new SecretRedactor();
 
-    private final SentSecrets tokens = new SentSecrets();
+    private final SecretRedactor tokens = new SecretRedactor();
 
     private Credentials(
             String kind,

@@ -151,7 +151,7 @@ public final class Tls {
                 X509TrustManager jvms = trustManager(null);
                 return () -> jvms;
             }
-            return new LastGood<>("list of trusted certificates", trusted, file -> trustManager(file.keyStore()));
+            return new ReloadingValue<>("list of trusted certificates", trusted, file -> trustManager(file.keyStore()));
         }
 
         private Supplier<KeyManager[]> identity() {
@@ -159,7 +159,7 @@ public final class Tls {
             Supplier<PemFile> keys = key;
             return certificates == null || keys == null
                     ? () -> new KeyManager[0]
-                    : new LastGood<>("client certificate", () -> List.of(certificates.get(), keys.get()), files ->
+                    : new ReloadingValue<>("client certificate", () -> List.of(certificates.get(), keys.get()), files ->
                             new KeyManager[] {PemIdentity.of(files.get(0), files.get(1))});
         }
 

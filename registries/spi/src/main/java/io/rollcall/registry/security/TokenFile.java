@@ -23,7 +23,7 @@ final class TokenFile implements Supplier<String> {
 
     private final Path file;
     private final TimeSource clock;
-    private @Nullable LastGood<String, String> token;
+    private @Nullable ReloadingValue<String, String> token;
     private long readNanos;
 
     TokenFile(Path file, TimeSource clock) {
@@ -34,7 +34,7 @@ final class TokenFile implements Supplier<String> {
 
     @Override
     public synchronized String get() {
-        LastGood<String, String> last = token;
+        ReloadingValue<String, String> last = token;
         long now = clock.nanoTime();
         if (last == null) {
             last = first();
@@ -49,9 +49,9 @@ final class TokenFile implements Supplier<String> {
         return last.get();
     }
 
-    private LastGood<String, String> first() {
+    private ReloadingValue<String, String> first() {
         try {
-            return new LastGood<>("token", this::read, UnaryOperator.identity());
+            return new ReloadingValue<>("token", this::read, UnaryOperator.identity());
         } catch (IllegalArgumentException e) {
             throw new CredentialsException(String.valueOf(e.getMessage()), e);
         }

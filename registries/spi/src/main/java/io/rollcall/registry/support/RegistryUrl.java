@@ -216,17 +216,17 @@ public final class RegistryUrl {
      * Returns the value of a duration parameter, such as {@code 500ms}, {@code 30s} or {@code 5m}.
      *
      * @param absent the default value
-     * @throws IllegalArgumentException if the value is malformed or is not between {@code least} and {@code most}
+     * @throws IllegalArgumentException if the value is malformed or is not between {@code min} and {@code max}
      */
-    public Duration duration(String name, Duration absent, Duration least, Duration most) {
+    public Duration duration(String name, Duration absent, Duration min, Duration max) {
         String value = parameter(name);
         if (value == null) {
             return absent;
         }
         Duration duration = DurationParser.parse(value).orElse(Duration.ZERO);
-        if (duration.compareTo(least) < 0 || duration.compareTo(most) > 0) {
-            throw new IllegalArgumentException("registry: query " + name + " (expected: from " + text(least) + " to "
-                    + text(most) + ", as in " + name + "=" + text(absent) + ")");
+        if (duration.compareTo(min) < 0 || duration.compareTo(max) > 0) {
+            throw new IllegalArgumentException("registry: query " + name + " (expected: from " + text(min) + " to "
+                    + text(max) + ", as in " + name + "=" + text(absent) + ")");
         }
         return duration;
     }
@@ -235,13 +235,13 @@ public final class RegistryUrl {
      * Returns the value of a positive integer parameter.
      *
      * @param absent the default value
-     * @throws IllegalArgumentException if the value is not between 1 and {@code most}
+     * @throws IllegalArgumentException if the value is not between 1 and {@code max}
      */
-    public int number(String name, int absent, int most) {
+    public int number(String name, int absent, int max) {
         String value = parameter(name);
         int number = value == null ? absent : value.matches("[0-9]{1,9}") ? Integer.parseInt(value) : 0;
-        if (value != null && (number < 1 || number > most)) {
-            throw new IllegalArgumentException("registry: query " + name + " (expected: 1 to " + most + ")");
+        if (value != null && (number < 1 || number > max)) {
+            throw new IllegalArgumentException("registry: query " + name + " (expected: 1 to " + max + ")");
         }
         return number;
     }

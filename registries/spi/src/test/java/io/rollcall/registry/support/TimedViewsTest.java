@@ -58,7 +58,7 @@ class TimedViewsTest {
         ServiceView known = listed("one", "other");
         fail(RegistryException.Kind.UNAVAILABLE);
         assertThat(views.mayHaveRestarted(known)).isTrue();
-        assertThat(listed(known, "one", "other").isNewsAfter(known)).isFalse();
+        assertThat(listed(known, "one", "other").differsFrom(known)).isFalse();
         assertThat(views.mayHaveRestarted(known)).isFalse();
 
         ServiceView after = listed(known, "one");

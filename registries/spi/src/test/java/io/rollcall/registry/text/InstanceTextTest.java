@@ -31,9 +31,9 @@ class InstanceTextTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "entry: it is not JSON           | no JSON",
-                "entry: it is ARRAY              | []",
-                "serviceName: of another service | {\"serviceName\": \"users\"}",
+                "entry: the content is not JSON           | no JSON",
+                "entry: the content is ARRAY              | []",
+                "serviceName: a different service | {\"serviceName\": \"users\"}",
                 "status: unknown                 | {\"instanceId\": \"o-1\", \"ip\": \"10.0.0.1\", \"port\": 80}",
             })
     void saysWhatIsWrongWithAText(String message, String text) {

@@ -30,12 +30,12 @@ class Http2RegistryTest {
         try (MockWebServer server = serving(stream(), services(), services(), stream());
                 RegistryBackend backend = connect(server);
                 Watch first = backend.watch(Set.of("orders"), listener)) {
-            listener.awaitSigns(1);
+            listener.awaitKeepAlives(1);
             backend.services();
             backend.services();
             RecordingListener later = new RecordingListener();
             Watch second = backend.watch(Set.of("orders"), later);
-            later.awaitSigns(1);
+            later.awaitKeepAlives(1);
 
             assertThat(new int[] {connection(server), connection(server), connection(server), connection(server)})
                     .containsExactly(0, 1, 1, 2);

@@ -205,7 +205,7 @@ class MovedRegistryTest {
         backend = connect(BEFORE);
         Watch watch = watch(listener);
         time.advance(Duration.ofHours(1));
-        listener.awaitSigns(listener.signs() + 2);
+        listener.awaitKeepAlives(listener.keepAlives() + 2);
 
         assertThat(lookups).hasValue(0);
         watch.close();

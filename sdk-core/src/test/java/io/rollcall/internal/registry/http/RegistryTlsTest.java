@@ -216,7 +216,7 @@ class RegistryTlsTest {
         Path nothing = directory.resolve("nothing.pem");
 
         assertThatThrownBy(() -> Tls.builder().identity(chain, key).build())
-                .hasMessageContaining("not the key of the first certificate");
+                .hasMessageContaining("does not match the first certificate");
         assertThatThrownBy(() -> Tls.builder().trust(nothing).build())
                 .hasMessageContainingAll("nothing.pem", "cannot be read");
         assertThatThrownBy(() -> Tls.builder().trust(key).build()).hasMessageContaining("no certificate");

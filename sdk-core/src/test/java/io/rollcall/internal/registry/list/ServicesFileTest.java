@@ -188,7 +188,7 @@ class ServicesFileTest {
         }
         write(bomb + TWO);
 
-        assertThatThrownBy(this::users).hasMessageContaining("it is not YAML");
+        assertThatThrownBy(this::users).hasMessageContaining("is not YAML");
     }
 
     /** As an application without rollcall-rules or the Spring starter has it. */

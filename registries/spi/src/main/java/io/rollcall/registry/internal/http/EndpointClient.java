@@ -18,7 +18,7 @@ import okhttp3.Request;
  * thread.
  */
 public abstract class EndpointClient implements AutoCloseable {
-    private static final Duration LOGIN = Duration.ofMinutes(1);
+    private static final Duration LOGIN_TIMEOUT = Duration.ofMinutes(1);
 
     /**
      * The HTTP client, configured from the backend context. Derived clients share its connections and are closed with
@@ -64,9 +64,9 @@ public abstract class EndpointClient implements AutoCloseable {
      * check.
      */
     protected final Call newLogin(Request request) {
-        OkHttpClient patient =
-                client.newBuilder().callTimeout(LOGIN).readTimeout(LOGIN).build();
-        return newCall(patient, "login", request);
+        OkHttpClient loginClient =
+                client.newBuilder().callTimeout(LOGIN_TIMEOUT).readTimeout(LOGIN_TIMEOUT).build();
+        return newCall(loginClient, "login", request);
     }
 
     /** Returns the exception for a missing or unreadable response. If this client is closed, the exception says so. */

@@ -21,7 +21,7 @@ public final class HttpClients {
      * The call timeout as a multiple of the request timeout. The call timeout also covers class loading and process
      * pauses. A new JVM that is limited to about 15% of a CPU needs several request timeouts for its first call.
      */
-    private static final int LONGEST = 5;
+    private static final int CALL_TIMEOUT_FACTOR = 5;
 
     private HttpClients() {}
 
@@ -36,7 +36,7 @@ public final class HttpClients {
                 .addInterceptor(new Interruptions())
                 .addInterceptor(new ProxyRejections())
                 .connectionPool(new ConnectionPool(MAX_IDLE, 1, TimeUnit.MINUTES))
-                .callTimeout(timeout.multipliedBy(LONGEST))
+                .callTimeout(timeout.multipliedBy(CALL_TIMEOUT_FACTOR))
                 .connectTimeout(timeout)
                 .readTimeout(timeout)
                 .writeTimeout(timeout)

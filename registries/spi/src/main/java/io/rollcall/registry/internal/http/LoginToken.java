@@ -5,7 +5,7 @@ import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
 import io.rollcall.registry.security.Credentials;
-import io.rollcall.registry.support.Answers;
+import io.rollcall.registry.support.ResponseWaiter;
 import io.rollcall.registry.support.Login;
 import io.rollcall.registry.support.RegistryFailures;
 import java.time.Duration;
@@ -78,7 +78,7 @@ public final class LoginToken {
         }
         Duration timeout = context.requestTimeout();
         try {
-            Answers.await(login, timeout);
+            ResponseWaiter.await(login, timeout);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RegistryException failure ? failure : failures.broken(OPERATION, e);
         } catch (TimeoutException e) {

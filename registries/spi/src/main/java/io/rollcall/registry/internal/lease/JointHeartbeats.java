@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JointHeartbeats {
     /** The maximum batch size, chosen so that the instance names fit into one request. */
-    private static final int MOST_TOGETHER = 150;
+    private static final int MAX_BATCH_SIZE = 150;
 
     /**
      * The delay before batching is tried again with a registry that did not support it. The registry may have been
@@ -188,9 +188,9 @@ public final class JointHeartbeats {
     }
 
     private void sendWith(ServiceInstance instance) {
-        int first = kept.headMap(key(instance)).size() / MOST_TOGETHER * MOST_TOGETHER;
+        int first = kept.headMap(key(instance)).size() / MAX_BATCH_SIZE * MAX_BATCH_SIZE;
         List<Kept> together =
-                kept.values().stream().skip(first).limit(MOST_TOGETHER).toList();
+                kept.values().stream().skip(first).limit(MAX_BATCH_SIZE).toList();
         long now = time.nanoTime();
         Set<String> refused =
                 sender.send(together.stream().map(one -> one.instance).toList());

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is thread-safe. It tracks the 10,000 most recently queried services.
  */
 public final class Incarnations {
-    private final Map<String, Mark> marks = new RecentlyUsed<>();
+    private final Map<String, HighestIndex> marks = new RecentlyUsed<>();
 
     /**
      * The highest index seen for a service in its current incarnation.
@@ -22,33 +22,33 @@ public final class Incarnations {
      * @param incarnation the incarnation number, starting at 0
      * @since 0.1
      */
-    public record Mark(int incarnation, long index) {
-        private static final Mark NONE = new Mark(0, 0);
+    public record HighestIndex(int incarnation, long index) {
+        private static final HighestIndex NONE = new HighestIndex(0, 0);
 
         public String id() {
             return Integer.toString(incarnation);
         }
 
-        private Mark raisedTo(long other) {
-            return new Mark(incarnation, Math.max(index, other));
+        private HighestIndex raisedTo(long other) {
+            return new HighestIndex(incarnation, Math.max(index, other));
         }
     }
 
     /** Returns the highest index seen for {@code service}. Call this method before sending a query. */
-    public synchronized Mark of(String service) {
-        return marks.getOrDefault(service, Mark.NONE);
+    public synchronized HighestIndex of(String service) {
+        return marks.getOrDefault(service, HighestIndex.NONE);
     }
 
     /**
      * Returns the highest index seen for {@code service}, including the revision of {@code known}. The view may come
      * from the backend of another endpoint.
      */
-    public synchronized Mark of(String service, @Nullable ServiceView known) {
+    public synchronized HighestIndex of(String service, @Nullable ServiceView known) {
         if (known != null) {
             int incarnation = numberOf(known.incarnation());
-            Mark mark = marks.get(service);
+            HighestIndex mark = marks.get(service);
             if (mark == null || incarnation > mark.incarnation) {
-                marks.put(service, new Mark(incarnation, known.revision()));
+                marks.put(service, new HighestIndex(incarnation, known.revision()));
             } else if (incarnation == mark.incarnation) {
                 marks.put(service, mark.raisedTo(known.revision()));
             }
@@ -58,8 +58,8 @@ public final class Incarnations {
 
     /** Starts a new incarnation of {@code service} because all of its instances disappeared at the same time. */
     public synchronized void restarted(String service) {
-        Mark mark = of(service);
-        marks.put(service, new Mark(mark.incarnation + 1, mark.index));
+        HighestIndex mark = of(service);
+        marks.put(service, new HighestIndex(mark.incarnation + 1, mark.index));
     }
 
     private static int numberOf(@Nullable String incarnation) {
@@ -73,8 +73,8 @@ public final class Incarnations {
      * @param consistent whether the query was a consistent read
      * @return the incarnation, or null if the caller must repeat the query as a consistent read
      */
-    public synchronized @Nullable String incarnation(String service, long index, Mark before, boolean consistent) {
-        Mark now = of(service);
+    public synchronized @Nullable String incarnation(String service, long index, HighestIndex before, boolean consistent) {
+        HighestIndex now = of(service);
         boolean fell = index < before.index;
         if (fell && !consistent) {
             return null;
@@ -84,7 +84,7 @@ public final class Incarnations {
             // only if its index also decreased.
             return fell ? now.id() : before.id();
         }
-        Mark after = fell ? new Mark(now.incarnation + 1, index) : now.raisedTo(index);
+        HighestIndex after = fell ? new HighestIndex(now.incarnation + 1, index) : now.raisedTo(index);
         marks.put(service, after);
         return after.id();
     }

@@ -8,21 +8,21 @@ import java.util.Map;
  * class is not thread-safe.
  */
 public final class RecentlyUsed<K, V> extends LinkedHashMap<K, V> {
-    private final int most;
+    private final int maxSize;
 
     /** Creates an empty map that holds up to 10,000 entries. */
     public RecentlyUsed() {
         this(10_000);
     }
 
-    /** Creates an empty map that holds up to {@code most} entries. */
-    public RecentlyUsed(int most) {
+    /** Creates an empty map that holds up to {@code maxSize} entries. */
+    public RecentlyUsed(int maxSize) {
         super(16, 0.75f, true);
-        this.most = most;
+        this.maxSize = maxSize;
     }
 
     @Override
     protected boolean removeEldestEntry(Map.Entry<K, V> eldest) {
-        return size() > most;
+        return size() > maxSize;
     }
 }

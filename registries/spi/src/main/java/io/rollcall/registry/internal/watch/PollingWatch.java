@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class PollingWatch implements Watch {
     /** The keep-alive interval. The SDK replaces a watch that shows no activity for 35 seconds. */
-    private static final Duration SIGNS = Duration.ofSeconds(5);
+    private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(5);
 
     private final Poll poll;
     private final Duration period;
@@ -56,19 +56,19 @@ public final class PollingWatch implements Watch {
 
     private void poll() {
         run(poll);
-        rest((long) (period.toNanos() * (0.9 + 0.2 * randomness.unit())));
+        scheduleNextPoll((long) (period.toNanos() * (0.9 + 0.2 * randomness.unit())));
     }
 
     /** Schedules the next poll, and reports keep-alives until then. */
-    private void rest(long nanos) {
-        long left = nanos - SIGNS.toNanos();
+    private void scheduleNextPoll(long nanos) {
+        long left = nanos - KEEP_ALIVE_INTERVAL.toNanos();
         Runnable next = left <= 0
                 ? this::poll
                 : () -> {
                     events.alive();
-                    rest(left);
+                    scheduleNextPoll(left);
                 };
-        later(() -> thread.schedule(next, Math.min(nanos, SIGNS.toNanos()), TimeUnit.NANOSECONDS));
+        later(() -> thread.schedule(next, Math.min(nanos, KEEP_ALIVE_INTERVAL.toNanos()), TimeUnit.NANOSECONDS));
     }
 
     private void run(Poll once) {

@@ -114,7 +114,7 @@ class LoginTokenTest {
 
         for (int request = 0; request < 3; request++) {
             assertThatThrownBy(() -> token.await(slow))
-                    .hasMessageStartingWith("etcd://10.0.0.5: login failed: no answer within 20 ms")
+                    .hasMessageStartingWith("etcd://10.0.0.5: login failed: no response within 20 ms")
                     .isInstanceOfSatisfying(
                             RegistryException.class, e -> assertThat(e.kind()).isEqualTo(Kind.TIMEOUT));
         }
@@ -138,11 +138,11 @@ class LoginTokenTest {
         first.take().join();
         assertThat(String.valueOf(slow))
                 .as("a login may take longer than a request")
-                .matches("null|.*no answer.*");
+                .matches("null|.*no response.*");
 
         assertThat(token.isRenewedAfter(token.addTo(PLAIN))).isTrue();
 
-        assertThatThrownBy(() -> logIn(token, "t2")).hasMessageContaining("no answer");
+        assertThatThrownBy(() -> logIn(token, "t2")).hasMessageContaining("no response");
         assertThat(header(token)).isNull();
     }
 

@@ -35,7 +35,7 @@ class IncarnationsTest {
     @Test
     void twoThatFindTheSameFallCountItOnce() {
         told(500, false);
-        Incarnations.Mark before = incarnations.of("s");
+        Incarnations.HighestIndex before = incarnations.of("s");
 
         assertThat(incarnations.incarnation("s", 12, before, true)).isEqualTo("1");
         assertThat(incarnations.incarnation("s", 13, before, true)).isEqualTo("1");
@@ -44,7 +44,7 @@ class IncarnationsTest {
     @Test
     void aConsistentAnswerThatIsOvertakenIsNoFall() {
         told(100, false);
-        Incarnations.Mark before = incarnations.of("s");
+        Incarnations.HighestIndex before = incarnations.of("s");
         told(105, false);
 
         assertThat(incarnations.incarnation("s", 103, before, true)).isEqualTo("0");
@@ -54,7 +54,7 @@ class IncarnationsTest {
     @Test
     void aLateAnswerOfTheLifeBeforeDoesNotRaiseTheNewOne() {
         told(500, false);
-        Incarnations.Mark before = incarnations.of("s");
+        Incarnations.HighestIndex before = incarnations.of("s");
         told(12, true);
 
         assertThat(incarnations.incarnation("s", 600, before, false)).isEqualTo("0");

@@ -188,7 +188,7 @@ class SnapshotStreamsTest {
                     : beat
 
                     """.getBytes(StandardCharsets.UTF_8));
-            listener.awaitSigns(2);
+            listener.awaitKeepAlives(2);
 
             assertThat(listener.awaitEnd())
                     .isNotNull()
@@ -217,7 +217,7 @@ class SnapshotStreamsTest {
         try (MockRegistry registry = MockRegistry.start()) {
             HttpRegistry backend = connect(registry.uri().toString(), PATIENT);
             backend.watch(Set.of("orders"), listener);
-            listener.awaitSigns(1);
+            listener.awaitKeepAlives(1);
             assertThat(pushThreads(registry)).isPositive();
 
             backend.close();
@@ -234,7 +234,7 @@ class SnapshotStreamsTest {
                 HttpRegistry backend = connect(registry.uri().toString(), PATIENT)) {
             Watch watch = backend.watch(Set.of("orders"), listener);
             listener.awaitView(view -> true);
-            listener.awaitSigns(listener.signs() + 1);
+            listener.awaitKeepAlives(listener.keepAlives() + 1);
             assertThat(listener.ends()).isZero();
             assertThat(pushThreads(registry)).isPositive();
 
@@ -254,7 +254,7 @@ class SnapshotStreamsTest {
                 Watch watch = backend.watch(Set.of("orders"), listener)) {
             assertThat(watch).isNotNull();
 
-            listener.awaitSigns(15);
+            listener.awaitKeepAlives(15);
 
             assertThat(listener.ends()).isZero();
         }

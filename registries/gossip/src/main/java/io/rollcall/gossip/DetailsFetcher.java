@@ -24,16 +24,16 @@ import org.jspecify.annotations.Nullable;
  * Fetches instances that do not fit into a member's tags from that member over TCP. A member announces a new revision
  * whenever its instances change. This class is not thread-safe.
  */
-final class Details {
+final class DetailsFetcher {
     /** The maximum total size of the instances of one process, in bytes. */
-    static final int MOST = 64 << 10;
+    static final int MAX_BYTES = 64 << 10;
 
     /** The type byte of the request and the response. Serf's own message types have lower values. */
     private static final byte TYPE = 'R';
 
-    static final int AT_ONCE = 32;
-    private static final Duration PAUSE = Duration.ofSeconds(1);
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    static final int MAX_CONCURRENT_FETCHES = 32;
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(3);
 
     private final Wire wire;
     private final BiConsumer<Member, List<Announcement>> found;
@@ -54,7 +54,7 @@ final class Details {
      *
      * @param found the callback that receives the instances of a member
      */
-    Details(Wire wire, BiConsumer<Member, List<Announcement>> found) {
+    DetailsFetcher(Wire wire, BiConsumer<Member, List<Announcement>> found) {
         this.wire = wire;
         this.found = found;
     }
@@ -77,14 +77,14 @@ final class Details {
      */
     static String revision(Collection<ServiceInstance> instances) {
         byte[] written = write(instances);
-        if (written.length > MOST) {
+        if (written.length > MAX_BYTES) {
             throw new IllegalArgumentException("the instances of this process take " + written.length
-                    + " bytes (expected: at most " + MOST + ", with their metadata)");
+                    + " bytes (expected: at most " + MAX_BYTES + ", with their metadata)");
         }
         return UUID.nameUUIDFromBytes(written).toString().substring(0, 8);
     }
 
-    static boolean isQuestion(User message) {
+    static boolean isRequest(User message) {
         return message.content().length == 1 && message.content()[0] == TYPE;
     }
 
@@ -107,7 +107,7 @@ final class Details {
      */
     void whenKnown(Runnable task) {
         waiting.add(task);
-        wire.schedule(PATIENCE, () -> {
+        wire.schedule(WAIT_TIMEOUT, () -> {
             if (waiting.remove(task)) {
                 task.run();
             }
@@ -116,7 +116,7 @@ final class Details {
     }
 
     private void next() {
-        while (running < AT_ONCE && !due.isEmpty()) {
+        while (running < MAX_CONCURRENT_FETCHES && !due.isEmpty()) {
             Member member = due.remove();
             String revision = revisions.get(member.name());
             if (revision != null) {
@@ -139,7 +139,7 @@ final class Details {
             if (announced != null) {
                 found.accept(member, announced);
             } else {
-                wire.schedule(PAUSE, () -> {
+                wire.schedule(RETRY_DELAY, () -> {
                     if (revision.equals(revisions.get(member.name()))) {
                         due.addLast(member);
                         next();
@@ -152,13 +152,13 @@ final class Details {
 
     /** Parses a details response. Returns null if the response is missing or malformed. */
     private static @Nullable List<Announcement> read(Member member, @Nullable Message answer) {
-        if (!(answer instanceof User user) || user.content().length < 2 || user.content().length > MOST) {
+        if (!(answer instanceof User user) || user.content().length < 2 || user.content().length > MAX_BYTES) {
             return null;
         }
         try {
             List<Announcement> announcements = new ArrayList<>();
             ByteBuffer list = ByteBuffer.wrap(user.content(), 1, user.content().length - 1);
-            if (MsgPack.read(list, MOST) instanceof List<?> texts) {
+            if (MsgPack.read(list, MAX_BYTES) instanceof List<?> texts) {
                 for (int i = 0; i + 1 < texts.size(); i += 2) {
                     if (texts.get(i) instanceof byte[] service && texts.get(i + 1) instanceof byte[] text) {
                         announcements.add(Announcement.of(new String(service, UTF_8), new String(text, UTF_8), member));

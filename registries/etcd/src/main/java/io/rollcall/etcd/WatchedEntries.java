@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** The cached entries of one watched service. This class is not thread-safe. Only the watch thread uses it. */
-final class FollowedService {
+final class WatchedEntries {
     private final String name;
     private final EtcdViews views;
     private final Map<String, KeyValue> entries = new LinkedHashMap<>();
@@ -17,7 +17,7 @@ final class FollowedService {
 
     private @Nullable ServiceView view;
 
-    FollowedService(String name, EtcdViews views) {
+    WatchedEntries(String name, EtcdViews views) {
         this.name = name;
         this.views = views;
     }
@@ -58,11 +58,11 @@ final class FollowedService {
      */
     @Nullable
     ServiceView apply(List<JsonNode> events, long now) {
-        boolean isNews = false;
+        boolean isChanged = false;
         for (JsonNode event : events) {
             KeyValue entry = new KeyValue(event.path("kv"));
             if (entry.revision() > revision) {
-                isNews = true;
+                isChanged = true;
                 if (event.path("type").asString("PUT").equals("DELETE")) {
                     entries.remove(entry.key());
                 } else {
@@ -71,7 +71,7 @@ final class FollowedService {
             }
         }
         revision = Math.max(revision, now);
-        return isNews ? publish(revision) : null;
+        return isChanged ? publish(revision) : null;
     }
 
     private ServiceView publish(long now) {

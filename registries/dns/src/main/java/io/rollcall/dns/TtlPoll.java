@@ -17,61 +17,61 @@ import org.jspecify.annotations.Nullable;
  * the other services, but the watch ends if all lookups fail. This class is not thread-safe. Only the watch thread uses
  * it.
  */
-final class DueServices implements PollingWatch.Poll {
+final class TtlPoll implements PollingWatch.Poll {
     /**
      * The maximum interval between lookups, regardless of the TTL. A caching resolver absorbs the additional queries.
      */
-    private static final Duration MOST = Duration.ofSeconds(30);
+    private static final Duration MAX_INTERVAL = Duration.ofSeconds(30);
 
     private final Lookups lookups;
-    private final long leastNanos;
+    private final long minNanos;
     private final TimeSource time;
-    private final List<Followed> services;
+    private final List<WatchedName> services;
     private final Randomness randomness = Randomness.perThread();
 
     /**
      * Creates a poll.
      *
-     * @param least the minimum time between two queries for a service
+     * @param minInterval the minimum time between two queries for a service
      */
-    DueServices(Lookups lookups, Duration least, TimeSource time, Set<String> services) {
+    TtlPoll(Lookups lookups, Duration minInterval, TimeSource time, Set<String> services) {
         this.lookups = lookups;
-        this.leastNanos = least.toNanos();
+        this.minNanos = minInterval.toNanos();
         this.time = time;
         this.services = services.stream()
                 .sorted()
-                .map(name -> new Followed(name, time.nanoTime()))
+                .map(name -> new WatchedName(name, time.nanoTime()))
                 .toList();
     }
 
-    private static final class Followed {
+    private static final class WatchedName {
         private final String name;
         private long dueNanos;
         private @Nullable ServiceView view;
 
-        private Followed(String name, long dueNanos) {
+        private WatchedName(String name, long dueNanos) {
             this.name = name;
             this.dueNanos = dueNanos;
         }
     }
 
-    private record Asked(Followed service, Lookups.Pending pending) {}
+    private record DueLookup(WatchedName service, Lookups.Pending pending) {}
 
     @Override
     public void run(WatchEvents events) {
         long now = time.nanoTime();
-        List<Asked> due = services.stream()
+        List<DueLookup> due = services.stream()
                 .filter(service -> service.dueNanos - now <= 0)
-                .map(service -> new Asked(service, lookups.start(service.name)))
+                .map(service -> new DueLookup(service, lookups.start(service.name)))
                 .toList();
         int failed = 0;
-        for (Asked asked : due) {
-            Followed service = asked.service;
-            service.dueNanos = now + pause(0);
+        for (DueLookup asked : due) {
+            WatchedName service = asked.service;
+            service.dueNanos = now + delayNanos(0);
             try {
                 ServiceView view = lookups.view(asked.pending, service.view);
-                service.dueNanos = now + pause(lookups.ttl(asked.pending));
-                if (view.isNewsAfter(service.view)) {
+                service.dueNanos = now + delayNanos(lookups.ttl(asked.pending));
+                if (view.differsFrom(service.view)) {
                     events.changed(view);
                 } else {
                     events.confirmed(service.name);
@@ -90,8 +90,8 @@ final class DueServices implements PollingWatch.Poll {
      * Returns the delay before the next lookup in nanoseconds. A jitter of 10% prevents clients from querying at the
      * same time.
      */
-    private long pause(long ttlSeconds) {
-        long nanos = TimeUnit.SECONDS.toNanos(Math.min(ttlSeconds, MOST.toSeconds()));
-        return (long) (Math.max(nanos, leastNanos) * (0.9 + 0.2 * randomness.unit()));
+    private long delayNanos(long ttlSeconds) {
+        long nanos = TimeUnit.SECONDS.toNanos(Math.min(ttlSeconds, MAX_INTERVAL.toSeconds()));
+        return (long) (Math.max(nanos, minNanos) * (0.9 + 0.2 * randomness.unit()));
     }
 }

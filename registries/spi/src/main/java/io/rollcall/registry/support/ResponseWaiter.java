@@ -16,20 +16,20 @@ import java.util.function.Function;
  * @param timeout the maximum time to wait for a response
  * @since 0.1
  */
-public record Answers(RegistryFailures failures, Duration timeout) {
+public record ResponseWaiter(RegistryFailures failures, Duration timeout) {
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /**
      * Waits for a response and returns it.
      *
      * @param operation a description for error messages, such as {@code registering order-service/o-1}
-     * @param failed a function that converts any failure of {@code answer} that is not already a {@link
+     * @param failed a function that converts any failure of {@code response} that is not already a {@link
      *     RegistryException}
      * @throws RegistryException if the request fails or times out, or if the thread is interrupted
      */
-    public <T> T await(String operation, Future<T> answer, Function<Throwable, RegistryException> failed) {
+    public <T> T await(String operation, Future<T> response, Function<Throwable, RegistryException> failed) {
         try {
-            return await(answer, timeout);
+            return await(response, timeout);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RegistryException known ? known : failed.apply(e.getCause());
         } catch (TimeoutException e) {
@@ -47,16 +47,16 @@ public record Answers(RegistryFailures failures, Duration timeout) {
      *
      * @throws TimeoutException if no response arrives within {@code timeout}
      */
-    public static <T> T await(Future<T> answer, Duration timeout)
+    public static <T> T await(Future<T> response, Duration timeout)
             throws ExecutionException, InterruptedException, TimeoutException {
         long left = timeout.toNanos();
         while (left > STEP_NANOS) {
             try {
-                return answer.get(STEP_NANOS, TimeUnit.NANOSECONDS);
+                return response.get(STEP_NANOS, TimeUnit.NANOSECONDS);
             } catch (TimeoutException e) {
                 left -= STEP_NANOS;
             }
         }
-        return answer.get(left, TimeUnit.NANOSECONDS);
+        return response.get(left, TimeUnit.NANOSECONDS);
     }
 }

@@ -13,19 +13,19 @@ import java.util.function.Consumer;
  * other side dead and evicts its members. Only these reconnect attempts merge the two sides again. This class is not
  * thread-safe.
  */
-final class Failed {
+final class Reconnector {
     static final Duration PERIOD = Duration.ofSeconds(30);
-    private static final Duration PATIENCE = Duration.ofHours(24);
+    private static final Duration RECONNECT_TIMEOUT = Duration.ofHours(24);
     /** The maximum number of dead members that are tracked. The oldest entries are evicted first. */
-    private static final int MOST = 10_000;
+    private static final int MAX_TRACKED = 10_000;
 
-    private final Map<InetSocketAddress, Long> since = new RecentlyUsed<>(MOST);
+    private final Map<InetSocketAddress, Long> since = new RecentlyUsed<>(MAX_TRACKED);
     private final Membership members;
     private final Wire wire;
     private final Randomness randomness;
     private final Consumer<InetSocketAddress> join;
 
-    Failed(Membership members, Wire wire, Randomness randomness, Consumer<InetSocketAddress> join) {
+    Reconnector(Membership members, Wire wire, Randomness randomness, Consumer<InetSocketAddress> join) {
         this.members = members;
         this.wire = wire;
         this.randomness = randomness;
@@ -45,7 +45,7 @@ final class Failed {
      */
     void tryOne() {
         long now = wire.nanoTime();
-        since.values().removeIf(death -> now - death > PATIENCE.toNanos());
+        since.values().removeIf(death -> now - death > RECONNECT_TIMEOUT.toNanos());
         members.all().stream().filter(member -> member.isHere()).forEach(member -> since.remove(member.address()));
         if (!since.isEmpty() && randomness.unit() * members.size() < since.size()) {
             join.accept(List.copyOf(since.keySet()).get(randomness.below(since.size())));

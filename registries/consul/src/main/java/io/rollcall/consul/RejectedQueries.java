@@ -11,7 +11,7 @@ import io.rollcall.registry.RegistryException.Kind;
  *
  * <p>This class is thread-safe. All state is guarded by this object's monitor.
  */
-final class Refusals {
+final class RejectedQueries {
     private boolean onlyService = true;
     private boolean answered;
     /**

@@ -8,14 +8,14 @@ import java.util.List;
  * share the traffic in proportion to their weights, scaled up to 10,000. All other records are backups and get weight
  * 1. For strict failover, use a route with a fallback on the {@code priority} metadata.
  */
-final class Shares {
-    private static final int MOST = 10_000;
+final class SrvWeights {
+    private static final int MAX_WEIGHT = 10_000;
 
     private final int first;
     private final int greatest;
     private final boolean equal;
 
-    Shares(List<Endpoint> endpoints) {
+    SrvWeights(List<Endpoint> endpoints) {
         this.first = endpoints.stream().mapToInt(Endpoint::priority).min().orElse(0);
         this.greatest = endpoints.stream()
                 .filter(this::isFirst)
@@ -40,6 +40,6 @@ final class Shares {
         if (!isFirst(endpoint)) {
             return 1;
         }
-        return greatest == 0 ? MOST : Math.max(1, Math.round((float) MOST * endpoint.weight() / greatest));
+        return greatest == 0 ? MAX_WEIGHT : Math.max(1, Math.round((float) MAX_WEIGHT * endpoint.weight() / greatest));
     }
 }

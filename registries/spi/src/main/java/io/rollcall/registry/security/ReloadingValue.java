@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
  *
  * @param <F> the type of the file content, which is compared with {@code equals}
  */
-final class LastGood<F, T> implements Supplier<T> {
-    private static final Logger LOG = LoggerFactory.getLogger(LastGood.class);
+final class ReloadingValue<F, T> implements Supplier<T> {
+    private static final Logger LOG = LoggerFactory.getLogger(ReloadingValue.class);
 
     private final String name;
     private final Supplier<F> files;
@@ -29,7 +29,7 @@ final class LastGood<F, T> implements Supplier<T> {
      *
      * @param name a singular noun that describes the value in log messages
      */
-    LastGood(String name, Supplier<F> files, Function<F, T> maker) {
+    ReloadingValue(String name, Supplier<F> files, Function<F, T> maker) {
         this.name = name;
         this.files = files;
         this.maker = maker;

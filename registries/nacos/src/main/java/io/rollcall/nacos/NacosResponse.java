@@ -10,10 +10,10 @@ import okhttp3.Response;
 import tools.jackson.databind.JsonNode;
 
 /** A fully read response from a Nacos server. */
-record Answer(Api api, int status, byte[] body) {
+record NacosResponse(Api api, int status, byte[] body) {
 
-    static Answer of(Api api, Response response) throws IOException {
-        return new Answer(api, response.code(), Untrusted.bytes(response.body().byteStream(), Untrusted.MAX_BODY));
+    static NacosResponse of(Api api, Response response) throws IOException {
+        return new NacosResponse(api, response.code(), Untrusted.bytes(response.body().byteStream(), Untrusted.MAX_BODY));
     }
 
     boolean isSuccessful() {

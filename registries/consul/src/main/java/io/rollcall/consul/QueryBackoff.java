@@ -16,7 +16,7 @@ import java.time.Duration;
  *
  * <p>This class is not thread-safe. Each query has a separate instance.
  */
-final class Pace {
+final class QueryBackoff {
     private static final Backoff GAP = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(1));
     private static final Backoff AFTER_FAILURE = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(30));
 

@@ -16,13 +16,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-class DetailsTest {
-    private static final Message NO_INSTANCES = new User(Details.write(List.of()));
+class DetailsFetcherTest {
+    private static final Message NO_INSTANCES = new User(DetailsFetcher.write(List.of()));
 
     private final Agenda time = new Agenda();
     private final List<String> found = new ArrayList<>();
     private final Map<String, Message> answers = new HashMap<>();
-    private final Details details = new Details(
+    private final DetailsFetcher details = new DetailsFetcher(
             new Streams(), (member, announcements) -> found.add(member.name() + " " + announcements.size()));
 
     /** Members that do not answer over TCP, but for some of them. */
@@ -94,7 +94,7 @@ class DetailsTest {
 
     @Test
     void damagedAnswersKeepNoOtherMemberWaiting() {
-        int last = Details.AT_ONCE + 1;
+        int last = DetailsFetcher.MAX_CONCURRENT_FETCHES + 1;
         for (int i = 1; i < last; i++) {
             answers.put("10.0.0." + i, new User(new byte[] {'R', (byte) 0xdd}));
         }

@@ -11,7 +11,7 @@ import java.time.Duration;
  *
  * <p>Only the watch thread may use this class, except for {@link #pushed}, which is thread-safe.
  */
-final class SparingPoll implements PollingWatch.Poll {
+final class ThrottledPoll implements PollingWatch.Poll {
     private static final Duration PUSHED = Duration.ofSeconds(45);
 
     private final FetchingPoll services;
@@ -24,7 +24,7 @@ final class SparingPoll implements PollingWatch.Poll {
      *
      * @param period the polling interval
      */
-    SparingPoll(FetchingPoll services, Duration period) {
+    ThrottledPoll(FetchingPoll services, Duration period) {
         this.services = services;
         this.pollsWhilePushed = PUSHED.dividedBy(period);
     }

@@ -24,9 +24,9 @@ import tools.jackson.databind.JsonNode;
  *
  * <p><b>Concurrency.</b> This class is thread-safe. This object's monitor is held while the command runs.
  */
-final class IssuedToken implements Supplier<String> {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Duration EARLY = Duration.ofMinutes(1);
+final class ExecTokenSource implements Supplier<String> {
+    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration RENEWAL_MARGIN = Duration.ofMinutes(1);
     private static final int MAX_BYTES = 64 << 10;
 
     private final Entry user;
@@ -34,7 +34,7 @@ final class IssuedToken implements Supplier<String> {
     private String token = "";
     private long renewedAtMillis;
 
-    IssuedToken(Entry user, TimeSource time) {
+    ExecTokenSource(Entry user, TimeSource time) {
         this.user = user;
         this.time = time;
     }
@@ -44,7 +44,7 @@ final class IssuedToken implements Supplier<String> {
         if (token.isEmpty() || time.currentTimeMillis() >= renewedAtMillis) {
             JsonNode status = issue().path("status");
             token = status.path("token").asString("");
-            renewedAtMillis = expiry(status.path("expirationTimestamp").asString("")) - EARLY.toMillis();
+            renewedAtMillis = expiry(status.path("expirationTimestamp").asString("")) - RENEWAL_MARGIN.toMillis();
         }
         return token;
     }
@@ -97,7 +97,7 @@ final class IssuedToken implements Supplier<String> {
     private static byte[] output(Process process) throws IOException {
         try (InputStream out = process.getInputStream()) {
             process.getOutputStream().close();
-            if (!process.waitFor(PATIENCE.toMillis(), TimeUnit.MILLISECONDS) || process.exitValue() != 0) {
+            if (!process.waitFor(COMMAND_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS) || process.exitValue() != 0) {
                 throw new IOException("the command failed or timed out");
             }
             return out.readNBytes(MAX_BYTES);

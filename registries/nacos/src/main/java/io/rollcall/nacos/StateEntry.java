@@ -21,7 +21,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param number the number in the key
  * @param version the version of the instance, or an empty string
  */
-record OwnState(long number, InstanceStatus status, long generation, long registeredAt, String id, String version) {
+record StateEntry(long number, InstanceStatus status, long generation, long registeredAt, String id, String version) {
     /** Matches only numbers that fit into a long. */
     private static final String NUMBER = "([0-8]?[0-9]{1,18})";
 
@@ -30,13 +30,13 @@ record OwnState(long number, InstanceStatus status, long generation, long regist
             Pattern.compile("(STARTING|UP|DRAINING|DOWN) " + NUMBER + " " + NUMBER + " (\\S+) ?(.*)", Pattern.DOTALL);
 
     /** Returns the state to register after {@code latest}. The number is incremented only if the state has changed. */
-    static OwnState after(@Nullable OwnState latest, ServiceInstance instance) {
-        OwnState same = of(instance, latest == null ? 1 : latest.number);
+    static StateEntry after(@Nullable StateEntry latest, ServiceInstance instance) {
+        StateEntry same = of(instance, latest == null ? 1 : latest.number);
         return latest == null || same.equals(latest) ? same : of(instance, latest.number + 1);
     }
 
-    private static OwnState of(ServiceInstance instance, long number) {
-        return new OwnState(
+    private static StateEntry of(ServiceInstance instance, long number) {
+        return new StateEntry(
                 number,
                 instance.status(),
                 instance.generation(),
@@ -46,15 +46,15 @@ record OwnState(long number, InstanceStatus status, long generation, long regist
     }
 
     /** Returns the latest state in a list entry, or null for a third-party instance. */
-    static @Nullable OwnState read(JsonNode json) {
-        OwnState latest = null;
+    static @Nullable StateEntry read(JsonNode json) {
+        StateEntry latest = null;
         for (Map.Entry<String, JsonNode> entry : json.path("metadata").properties()) {
             Matcher key = KEY.matcher(entry.getKey());
             long number = key.matches() ? Long.parseLong(key.group(1)) : -1;
             if (number > (latest == null ? -1 : latest.number)) {
                 Matcher value = VALUE.matcher(entry.getValue().asString(""));
                 latest = value.matches()
-                        ? new OwnState(
+                        ? new StateEntry(
                                 number,
                                 InstanceStatus.valueOf(value.group(1)),
                                 Long.parseLong(value.group(2)),

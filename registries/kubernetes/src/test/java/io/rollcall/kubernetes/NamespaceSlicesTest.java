@@ -15,14 +15,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** Two streams tell of the same slices, in any order. */
-class FollowedServicesTest {
+class NamespaceSlicesTest {
     private static final Set<String> BOTH = Set.of("orders", "orders-pr-417");
     private static final JsonNode WHOLE = slice().json();
     private static final JsonNode PART =
             slice().label("rollcall.io/service", "orders").json();
 
     private final ClockRevisions revisions = new ClockRevisions(new VirtualScheduler());
-    private final FollowedServices followed = new FollowedServices(
+    private final NamespaceSlices followed = new NamespaceSlices(
             BOTH,
             new SliceReader(
                     new RefusedEntries("cluster", (service, count) -> {}),

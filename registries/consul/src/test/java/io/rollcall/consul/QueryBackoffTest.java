@@ -8,8 +8,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("F20 when a service is asked for again")
-class PaceTest {
-    private final Pace pace = new Pace();
+class QueryBackoffTest {
+    private final QueryBackoff pace = new QueryBackoff();
 
     private static long millis(long nanos) {
         return Duration.ofNanos(nanos).toMillis();

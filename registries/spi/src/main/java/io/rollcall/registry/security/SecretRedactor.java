@@ -11,26 +11,26 @@ import java.util.Set;
  * Redacts recently sent secrets from strings, including their URL-encoded and JSON-escaped forms. If a string was
  * truncated with an ellipsis, a secret prefix before the ellipsis is also redacted. This class is thread-safe.
  */
-final class SentSecrets {
+final class SecretRedactor {
     private static final String HIDDEN = "…";
     /**
      * The shortest secret prefix that is redacted. The next constant is the longest prefix that can survive truncation.
      */
-    private static final int SHORTEST_BEGIN = 4;
+    private static final int MIN_PREFIX_LENGTH = 4;
 
-    private static final int LONGEST_BEGIN = 300;
+    private static final int MAX_PREFIX_LENGTH = 300;
 
-    private static final int MOST = 8;
+    private static final int MAX_SECRETS = 8;
 
     /** The encoded forms of each secret, with the least recently sent secret first. */
-    private final Map<String, Set<String>> forms = new LinkedHashMap<>(MOST, 1, true);
+    private final Map<String, Set<String>> forms = new LinkedHashMap<>(MAX_SECRETS, 1, true);
 
     synchronized void add(String secret) {
         if (!secret.isEmpty() && forms.get(secret) == null) {
             String encoded = URLEncoder.encode(secret, StandardCharsets.UTF_8);
             String inJson = secret.replaceAll("[\"\\\\]", "\\\\$0");
             forms.put(secret, Set.copyOf(List.of(secret, inJson, encoded, encoded.replace("+", "%20"))));
-            if (forms.size() > MOST) {
+            if (forms.size() > MAX_SECRETS) {
                 forms.remove(forms.keySet().iterator().next());
             }
         }
@@ -40,16 +40,16 @@ final class SentSecrets {
         String hidden = text;
         for (Set<String> each : forms.values()) {
             for (String form : each) {
-                hidden = withoutBegin(hidden.replace(form, HIDDEN), form);
+                hidden = withoutPrefix(hidden.replace(form, HIDDEN), form);
             }
         }
         return hidden;
     }
 
-    private static String withoutBegin(String text, String form) {
+    private static String withoutPrefix(String text, String form) {
         String hidden = text;
-        for (int length = Math.min(form.length() - 1, LONGEST_BEGIN);
-                length >= SHORTEST_BEGIN && hidden.contains(HIDDEN);
+        for (int length = Math.min(form.length() - 1, MAX_PREFIX_LENGTH);
+                length >= MIN_PREFIX_LENGTH && hidden.contains(HIDDEN);
                 length--) {
             hidden = hidden.replace(form.substring(0, length) + HIDDEN, HIDDEN);
         }

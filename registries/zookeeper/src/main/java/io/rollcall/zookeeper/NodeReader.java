@@ -19,7 +19,7 @@ import org.apache.zookeeper.data.Stat;
  * Reads the entries of services. Reads are batched, and the batch size is limited so that large entries cannot exhaust
  * the memory. The request timeout applies to each batch. This class is thread-safe.
  */
-final class Lists {
+final class NodeReader {
     private final Sessions sessions;
     private final String root;
     private final ClockRevisions revisions;
@@ -30,7 +30,7 @@ final class Lists {
      *
      * @param root the path of the parent node of all services
      */
-    Lists(Sessions sessions, String root, ClockRevisions revisions) {
+    NodeReader(Sessions sessions, String root, ClockRevisions revisions) {
         this.sessions = sessions;
         this.root = root;
         this.revisions = revisions;
@@ -53,14 +53,14 @@ final class Lists {
     }
 
     private List<Node> nodes(String operation, Session session, ServiceEntries service, Collection<String> ids) {
-        Reads reads = reads(operation, session);
-        ids.forEach(id -> reads.add(Op.getData(pathOf(service, id)), Reads.UNKNOWN));
+        ReadBatch reads = reads(operation, session);
+        ids.forEach(id -> reads.add(Op.getData(pathOf(service, id)), ReadBatch.UNKNOWN));
         Iterator<OpResult> results = reads.results().iterator();
         return ids.stream().map(id -> Node.of(id, results.next())).toList();
     }
 
-    private Reads reads(String operation, Session session) {
-        return new Reads(some -> sessions.await(operation, session.read(some)));
+    private ReadBatch reads(String operation, Session session) {
+        return new ReadBatch(some -> sessions.await(operation, session.read(some)));
     }
 
     private String pathOf(ServiceEntries service, String id) {
@@ -75,7 +75,7 @@ final class Lists {
      */
     Map<ServiceEntries, ServiceView> listAgain(String operation, Session session, Collection<ServiceEntries> services) {
         long revision = revisions.next();
-        Reads reads = reads(operation, session);
+        ReadBatch reads = reads(operation, session);
         for (ServiceEntries service : services) {
             reads.add(Op.getChildren(root + "/" + service.service()), 0);
             service.entries().forEach((id, entry) -> reads.add(Op.getData(pathOf(service, id)), entry.bytes()));

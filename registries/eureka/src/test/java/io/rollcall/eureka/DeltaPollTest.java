@@ -24,7 +24,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** What polls find, on virtual time. */
-class ChangesTest {
+class DeltaPollTest {
     private final VirtualClock clock = VirtualClock.create();
     private final MockRegistry registry =
             MockRegistry.builder().clock(clock).ttl(Duration.ofHours(1)).start();
@@ -32,7 +32,7 @@ class ChangesTest {
             EurekaUrl.of(URI.create("eureka://127.0.0.1:" + registry.uri().getPort()));
     private final BackendContext context = BackendContext.of(new ClockOfRegistry(), Duration.ofSeconds(60));
     private final EurekaServer server = new EurekaServer(url, context);
-    private final Changes changes = new Changes(
+    private final DeltaPoll changes = new DeltaPoll(
             server,
             url,
             new Views(new TimedViews(context.clock()), new RefusedEntries("test", (service, count) -> {})),

@@ -12,10 +12,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 @Tag("process")
-class FollowedServiceTest {
+class WatchedEntriesTest {
     private static final JsonMapper JSON = new JsonMapper();
 
-    private final FollowedService users = new FollowedService(
+    private final WatchedEntries users = new WatchedEntries(
             "users", new EtcdViews(new Keys("/shop/"), "etcd://localhost:2379", (service, refused) -> {}));
 
     private static JsonNode entry(String id, int port, int revision) {

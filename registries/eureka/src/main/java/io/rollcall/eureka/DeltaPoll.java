@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
  *
  * <p>This class is not thread-safe. Only the watch thread uses it.
  */
-final class Changes implements PollingWatch.Poll {
+final class DeltaPoll implements PollingWatch.Poll {
     private static final String OPERATION = "watching";
     /**
      * The maximum age of an update that a delta can continue. Servers keep changes for three minutes, and their cache
@@ -40,7 +40,7 @@ final class Changes implements PollingWatch.Poll {
     private @Nullable Applications known;
     private long updatedAt;
 
-    Changes(EurekaServer server, EurekaUrl url, Views views, Set<String> services) {
+    DeltaPoll(EurekaServer server, EurekaUrl url, Views views, Set<String> services) {
         this.server = server;
         this.url = url;
         this.views = views;
@@ -62,7 +62,7 @@ final class Changes implements PollingWatch.Poll {
             ServiceView view = isChanged || before != null && views.timed().mayHaveRestarted(before)
                     ? views.view(service, now.of(service), revision, before)
                     : before;
-            if (view != null && view.isNewsAfter(before)) {
+            if (view != null && view.differsFrom(before)) {
                 published.put(service, view);
                 events.changed(view);
             } else {

@@ -19,7 +19,7 @@ import tools.jackson.databind.JsonNode;
  * slices of the main Services, and the other delivers the slices of their parts. No view is published until both
  * streams have delivered their initial list. This class is thread-safe.
  */
-final class FollowedServices {
+final class NamespaceSlices {
     private final Set<String> services;
     private final SliceReader reader;
     private final ClockRevisions revisions;
@@ -28,7 +28,7 @@ final class FollowedServices {
     private final Set<Boolean> listed = new HashSet<>();
     private long newest;
 
-    FollowedServices(Set<String> services, SliceReader reader, ClockRevisions revisions) {
+    NamespaceSlices(Set<String> services, SliceReader reader, ClockRevisions revisions) {
         this.services = new TreeSet<>(services);
         this.reader = reader;
         this.revisions = revisions;
@@ -91,7 +91,7 @@ final class FollowedServices {
         List<ServiceView> changed = new ArrayList<>();
         for (String service : some) {
             ServiceView view = EndpointSlice.view(service, found.getOrDefault(service, List.of()), revision);
-            if (services.contains(service) && view.isNewsAfter(views.get(service))) {
+            if (services.contains(service) && view.differsFrom(views.get(service))) {
                 views.put(service, view);
                 changed.add(view);
             }

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
-class AnswersTest {
+class ResponseWaiterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration PERIOD = Duration.ofMillis(100);
 
@@ -38,16 +38,16 @@ class AnswersTest {
 
     @Test
     void timeInWhichThisProcessStandsStillHardlyCounts() throws Exception {
-        assertThat(Answers.await(new Late(TIMEOUT.multipliedBy(5), true), TIMEOUT))
+        assertThat(ResponseWaiter.await(new Late(TIMEOUT.multipliedBy(5), true), TIMEOUT))
                 .isEqualTo("answer");
     }
 
     @Test
     void silenceIsTimedExactly() throws Exception {
-        assertThat(Answers.await(new Late(TIMEOUT, false), TIMEOUT)).isEqualTo("answer");
+        assertThat(ResponseWaiter.await(new Late(TIMEOUT, false), TIMEOUT)).isEqualTo("answer");
 
         time = Duration.ZERO;
-        assertThatThrownBy(() -> Answers.await(new Late(TIMEOUT.plusNanos(1), false), TIMEOUT))
+        assertThatThrownBy(() -> ResponseWaiter.await(new Late(TIMEOUT.plusNanos(1), false), TIMEOUT))
                 .isInstanceOf(TimeoutException.class);
         assertThat(time).isEqualTo(TIMEOUT);
     }

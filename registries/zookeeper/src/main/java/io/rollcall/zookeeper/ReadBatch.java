@@ -8,18 +8,18 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 
 /** Batches node reads into as few requests as ZooKeeper permits. This class is not thread-safe. */
-final class Reads {
+final class ReadBatch {
     /**
      * The batch size limit. A server accepts requests of up to 1 MB. The response exceeds this limit only if nodes have
      * grown since the last read.
      */
-    private static final int MOST_BYTES = 1 << 19;
+    private static final int MAX_BATCH_BYTES = 1 << 19;
 
     /**
      * The assumed size of a node that has not been read yet. With this estimate, a batch fits into the response limit
      * even if every node has the maximum size.
      */
-    static final int UNKNOWN = MOST_BYTES / (Untrusted.MAX_BODY >> 20);
+    static final int UNKNOWN = MAX_BATCH_BYTES / (Untrusted.MAX_BODY >> 20);
 
     private final Function<List<Op>, List<OpResult>> request;
     private final List<Op> waiting = new ArrayList<>();
@@ -31,7 +31,7 @@ final class Reads {
      *
      * @param request a function that executes several reads and returns the results in the same order
      */
-    Reads(Function<List<Op>, List<OpResult>> request) {
+    ReadBatch(Function<List<Op>, List<OpResult>> request) {
         this.request = request;
     }
 
@@ -42,7 +42,7 @@ final class Reads {
      */
     void add(Op read, int size) {
         int more = read.getPath().length() + size;
-        if (bytes + more > MOST_BYTES) {
+        if (bytes + more > MAX_BATCH_BYTES) {
             send();
         }
         waiting.add(read);

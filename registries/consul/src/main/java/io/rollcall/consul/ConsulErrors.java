@@ -1,0 +1,25 @@
+package io.rollcall.consul;
+
+/**
+ * Recognizes Consul errors by their message. Consul sends errors as plain text, and the status code depends on the
+ * version. All matched messages are in this class. {@code ConsulErrorsTest} checks the token and check
+ * errors against a real agent.
+ */
+final class ConsulErrors {
+    private ConsulErrors() {}
+
+    /** Returns whether a response rejects the ACL token as unknown or unauthorized. */
+    static boolean isTokenRejected(int status, String body) {
+        return status == 401 || status == 403 || body.contains("Permission denied") || body.contains("ACL not found");
+    }
+
+    /** Returns whether a response reports that the TTL check of an instance does not exist. */
+    static boolean isUnknownCheck(String body) {
+        return body.contains("does not have associated TTL") || body.contains("Unknown check");
+    }
+
+    /** Returns whether the body of a 429 response reports that {@code http_max_conns_per_client} is exceeded. */
+    static boolean isConnectionLimit(String body) {
+        return body.contains("too many concurrent connections");
+    }
+}
