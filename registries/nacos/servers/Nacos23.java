@@ -15,7 +15,7 @@ import org.springframework.context.annotation.ComponentScan.Filter;
 import org.springframework.context.annotation.FilterType;
 import org.springframework.scheduling.annotation.EnableScheduling;
 
-/** Starts the part of Nacos 2.3 that has services: without configuration, console, users and database. */
+/** Starts the naming module of Nacos 2.3, without the configuration module, console, users or database. */
 @EnableScheduling
 @SpringBootApplication(
         exclude = {
@@ -34,7 +34,7 @@ import org.springframework.scheduling.annotation.EnableScheduling;
         })
 public class Nacos23 {
 
-    /** Requests are distributed by the methods that are known here. */
+    /** Registers the controller methods, which Nacos needs to distribute requests. */
     @Autowired
     void addMethods(ControllerMethodsCache methods) {
         methods.initClassMethod("com.alibaba.nacos.naming.controllers");

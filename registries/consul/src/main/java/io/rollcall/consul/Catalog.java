@@ -155,7 +155,8 @@ final class Catalog {
      * @throws RegistryException if the list is empty because the token lacks read permission
      */
     List<String> names(String operation, AgentResponse response) throws UnreadableException {
-        response.listIndex(); // Requires the index header, because any JSON object would otherwise parse as a list of names.
+        // Requires the index header, because any JSON object would otherwise parse as a list of names.
+        response.listIndex();
         List<String> names =
                 refusedEntries.legalNames(Json.object(response.body()).propertyNames());
         if (names.isEmpty() && response.filtered()) {

@@ -72,7 +72,7 @@ record ConsulUrl(
 
     private static IllegalArgumentException basicRefused(String url) {
         return new IllegalArgumentException("registry: " + url + " with a user and a password (expected: an ACL token,"
-                + " which is all that Consul supports; use token(…) or tokenFile(…) on the builder, or ?token=… in the URL)");
+                + " set with token(…) or tokenFile(…) on the builder, or with ?token=… in the URL)");
     }
 
     private static Consistency consistency(RegistryUrl url) {

@@ -61,8 +61,8 @@ final class QueryLimit {
         loweredNanos = time.nanoTime();
         if (lowered < before) {
             LOG.warn(
-                    "{}: Consul rejected a connection, because this host has too many connections. Rollcall lowers its blocking"
-                            + " queries to {} for now, and polls the other services. Next: {}",
+                    "{}: Consul rejected a connection, because this host has too many connections. Rollcall lowers"
+                            + " its blocking queries to {} for now, and polls the other services. Next: {}",
                     endpoint,
                     lowered,
                     ADVICE);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What is written at an agent goes by what it says of the instance. */
+/** Tests how the agent's current registration determines what the backend writes. */
 class AgentRegistrationTest {
     private static final ServiceInstance ORDERS = ServiceInstance.named("orders")
             .id("o-1")
@@ -48,7 +48,7 @@ class AgentRegistrationTest {
 
     @Test
     @DisplayName("F10 a newer generation is neither replaced nor renewed nor removed")
-    void newerGenerationIsLeftAlone() {
+    void doesNotOverwriteNewerGeneration() {
         has(6, "passing");
 
         assertKind(Kind.CONFLICT, () -> backend.register(ORDERS));
@@ -106,7 +106,7 @@ class AgentRegistrationTest {
     }
 
     @Test
-    void whatIsGoneMeanwhileIsRemoved() {
+    void deregistrationSucceedsIfInstanceIsAlreadyGone() {
         has(5, "passing");
         AGENT.server()
                 .stubFor(put(urlPathMatching("/v1/agent/service/deregister/.*"))

@@ -17,7 +17,7 @@ import org.assertj.core.api.AbstractThrowableAssert;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 
-/** Backends without the SDK around them. */
+/** Creates Consul backends for tests that do not need the SDK. */
 final class Backend {
     static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofSeconds(60));
 
@@ -36,7 +36,7 @@ final class Backend {
         return new ConsulRegistry(ConsulUrl.of(uri), context, WatchConfig.of(50));
     }
 
-    /** One that adds the entries that it leaves out to {@code refused}. */
+    /** Returns a backend that adds the number of dropped entries to {@code refused}. */
     static ConsulRegistry counting(URI uri, AtomicInteger refused) {
         BackendContext context = CONTEXT.withRefusedEntries((service, count) -> refused.addAndGet(count));
         return new ConsulRegistry(ConsulUrl.of(uri), context, WatchConfig.of(50));

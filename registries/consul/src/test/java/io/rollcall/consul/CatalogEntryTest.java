@@ -6,7 +6,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Entries of Consul versions that the tests cannot run. */
+/** Tests catalog entries from Consul versions that the build cannot run. */
 class CatalogEntryTest {
     @ParameterizedTest
     @CsvSource({"0, 8080", "7070, 7070"})

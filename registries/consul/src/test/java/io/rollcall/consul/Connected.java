@@ -6,13 +6,13 @@ import io.rollcall.model.ServiceInstance;
 import java.net.URI;
 import java.time.Duration;
 
-/** What tests through the public API begin with. */
+/** Common setup for tests that use the public API. */
 final class Connected {
     static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(20);
 
     private Connected() {}
 
-    /** Drains for a moment only. */
+    /** Returns a builder with a short drain time. */
     static RollcallBuilder to(URI uri) {
         return Rollcall.builder().registry(uri.toString()).drainDelay(Duration.ofMillis(200));
     }

@@ -36,10 +36,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** An agent that denies everything to whoever has no token. */
+/** Tests against an agent that denies all requests without a token. */
 @Tag("process")
 class ConsulAclTest {
-    /** As docs/registries/consul.md has it. */
+    /** The policy from docs/registries/consul.md. */
     private static final String RULES = """
             service "orders" { policy = "write" }
             service_prefix "" { policy = "read" }
@@ -161,7 +161,7 @@ class ConsulAclTest {
             rollcall.service("open").awaitInstances(1, AWAIT_TIMEOUT);
 
             agent.put("/v1/acl/policy/" + policy.path("ID").stringValue(), readable("open"));
-            // A query that waits at the agent is answered by the rights with which it came.
+            // A blocking query keeps the permissions that it had when it started.
             AtomicInteger port = new AtomicInteger(1_000);
             await().atMost(AWAIT_TIMEOUT).pollInterval(Duration.ofSeconds(1)).until(() -> {
                 registerSecret(port.incrementAndGet());
@@ -189,7 +189,7 @@ class ConsulAclTest {
         agent.registerForeign("{\"ID\":\"s\",\"Name\":\"secret\",\"Port\":" + port + "}");
     }
 
-    /** A policy to read these services. */
+    /** Returns a policy that allows reading the given services. */
     private static String readable(String... services) {
         String rules = Stream.of(services)
                 .map(service -> "service \"" + service + "\" { policy = \"read\" } ")
@@ -199,7 +199,7 @@ class ConsulAclTest {
 
     @Test
     @DisplayName("F05 an instance can be removed after the token that registered it is gone")
-    void removalOutlivesTheToken() {
+    void deregistersAfterTokenRotation() {
         JsonNode old = newToken();
         AtomicReference<String> token = new AtomicReference<>(secret(old));
         try (ConsulRegistry backend = Backend.with(agent.uri(""), Credentials.token(token::get), null)) {
@@ -217,7 +217,7 @@ class ConsulAclTest {
 
     @Test
     @DisplayName("F15 an instance falls silent after its token was replaced, and the servers hear of it")
-    void silenceOutlivesTheToken() {
+    void leaseExpiryIsReportedAfterTokenRotation() {
         JsonNode old = newToken();
         AtomicReference<String> token = new AtomicReference<>(secret(old));
         try (ConsulRegistry backend = Backend.with(agent.uri("ttl=3s"), Credentials.token(token::get), null)) {

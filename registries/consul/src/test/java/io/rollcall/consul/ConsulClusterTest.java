@@ -19,7 +19,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three real servers, of which some are killed while six instances are registered with them and one process calls. */
+/** Kills some of three real servers while six instances are registered and a client is calling them. */
 @Tag("slow")
 class ConsulClusterTest {
     private static final int INSTANCES = 6;

@@ -4,7 +4,7 @@ import io.rollcall.testing.RegistryFaultsContract;
 import io.rollcall.testing.process.ConsulAgent;
 import io.rollcall.testing.process.RegistryServer;
 
-/** The faults of all registries, on a real agent. */
+/** Runs the common fault tests against a real agent. */
 class ConsulFaultsContractTest extends RegistryFaultsContract {
     @Override
     protected RegistryServer launch() {

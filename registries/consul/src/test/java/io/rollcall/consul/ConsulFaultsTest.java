@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What an agent, or something on the way to it, can answer that it should not. */
+/** Tests invalid responses from an agent or from a proxy in front of it. */
 class ConsulFaultsTest {
     @RegisterExtension
     static final PlayedAgent AGENT = PlayedAgent.start();
@@ -121,7 +121,7 @@ class ConsulFaultsTest {
 
     @Test
     @DisplayName("F12 hidden names are refused, and an instance in a hidden list is not lost")
-    void hiddenListsSayNothing() {
+    void filteredListDoesNotCountAsLostRegistration() {
         AGENT.every(list(7, "{}").withHeader("X-Consul-Results-Filtered-By-ACLs", "true"));
         AGENT.server()
                 .stubFor(listOf("orders")
@@ -204,7 +204,7 @@ class ConsulFaultsTest {
 
     @ParameterizedTest
     @CsvSource({"403, ACL not found", "500, rpc error making call: ACL not found", "403, Permission denied"})
-    void refusedTokenIsAskedForAgainAndTheRequestMadeOnceMore(int status, String body) {
+    void retriesOnceWithRotatedTokenAfterRejection(int status, String body) {
         AGENT.every(aResponse().withStatus(status).withBody(body));
         AGENT.server()
                 .stubFor(listOf("orders")
@@ -227,7 +227,7 @@ class ConsulFaultsTest {
     }
 
     @Test
-    void aTokenThatStaysIsNotShownAgain() {
+    void doesNotRetryWithUnchangedToken() {
         AGENT.every(aResponse().withStatus(403).withBody("ACL not found"));
 
         assertKind(Kind.UNAUTHORIZED, () -> backend.fetch("orders", null));
@@ -250,7 +250,7 @@ class ConsulFaultsTest {
     }
 
     @Test
-    void certificateThatNobodyVouchesForIsRefused() {
+    void rejectsUntrustedCertificate() {
         AGENT.every(list(7, "[]"));
         URI secure = URI.create("consuls://localhost:" + AGENT.server().httpsPort());
 
@@ -264,7 +264,7 @@ class ConsulFaultsTest {
     @Test
     @DisplayName(
             "F14 F20 a lagging server's lower index is asked about, and an older list is not taken for a newer one")
-    void laggingServerIsAskedAgainConsistently() {
+    void confirmsLowerIndexWithConsistentQuery() {
         AGENT.every(list(9, "[" + entry("orders", 80) + "]"));
         var before = backend.fetch("orders", null).orElseThrow();
         AGENT.server().stubFor(listOf("orders").willReturn(list(5, "[]")));

@@ -1,10 +1,10 @@
 package io.rollcall.consul;
 
-import io.rollcall.registry.test.ForeignAnswersContract;
+import io.rollcall.registry.test.ForeignResponsesContract;
 import java.net.URI;
 
-/** Another server than Consul at its address. */
-class ConsulForeignAnswersTest extends ForeignAnswersContract {
+/** Tests responses from a server that is not Consul. */
+class ConsulForeignAnswersTest extends ForeignResponsesContract {
     @Override
     protected URI uri(String authority) {
         return URI.create("consul://" + authority);

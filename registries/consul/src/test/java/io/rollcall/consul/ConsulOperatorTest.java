@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What operators and their monitoring set at a real agent for an instance of Rollcall. */
+/** Tests the checks and the maintenance mode that operators set for a Rollcall instance at a real agent. */
 @Tag("process")
 class ConsulOperatorTest {
     private static final ServiceInstance ORDERS =
@@ -109,7 +109,7 @@ class ConsulOperatorTest {
 
     @Test
     @DisplayName("F79 an instance that Nomad registers, too, goes with Rollcall's own, and comes back with a new one")
-    void strangersEntryGoesAlong() {
+    void thirdPartyDuplicateSharesStatusOfInstance() {
         try (Rollcall caller = Connected.to(AGENT.get().uri("")).build();
                 Rollcall rollcall = Connected.to(AGENT.get().uri("ttl=3s")).build()) {
             nomadRegisters("task-1");

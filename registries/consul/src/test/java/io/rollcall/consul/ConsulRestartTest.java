@@ -16,13 +16,13 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Agents that are killed and come back, with their data or without. */
+/** Tests agents that are killed and restart with or without their data. */
 @Tag("process")
 class ConsulRestartTest {
 
     @Test
     @DisplayName("F26 an agent that was killed and comes back with its data goes on where it was")
-    void agentWithItsDataGoesOn() {
+    void continuesAfterAgentRestartsWithItsData() {
         try (ConsulAgent agent = ConsulAgent.withData();
                 ConsulRegistry backend = Backend.of(agent, "")) {
             backend.register(orders(8080));
@@ -43,11 +43,12 @@ class ConsulRestartTest {
 
     @Test
     @DisplayName("F20 an index that falls is another life of the registry, found also by a backend that is new to it")
-    void fallenIndexIsAnotherLife() {
+    void lowerIndexStartsNewIncarnation() {
         try (ConsulAgent agent = ConsulAgent.inMemory();
                 ConsulRegistry backend = Backend.of(agent, "");
                 ConsulRegistry other = Backend.of(agent, "")) {
-            // So many that the index is lower after a restart, whose own steps raise it too.
+            // Register enough instances for the index to be lower after a restart, although startup also raises the
+            // index.
             for (int port = 8080; port < 8110; port++) {
                 backend.register(orders(port));
             }
@@ -68,7 +69,7 @@ class ConsulRestartTest {
 
     @Test
     @DisplayName("F26 without a leader reads are UNAVAILABLE, never an empty list")
-    void withoutALeaderNothingIsSaidToBeEmpty() {
+    void reportsNoEmptyListWithoutLeader() {
         try (ConsulAgent agent = ConsulAgent.withoutLeader();
                 ConsulRegistry patient = Backend.within(agent.uri(""), Duration.ofSeconds(15));
                 ConsulRegistry backend = Backend.within(agent.uri(""), Duration.ofSeconds(2))) {

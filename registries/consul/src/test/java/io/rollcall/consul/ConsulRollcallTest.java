@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Rollcall's public API over a real agent. */
+/** Tests Rollcall's public API against a real agent. */
 @Tag("process")
 class ConsulRollcallTest {
     @RegisterExtension
@@ -27,7 +27,7 @@ class ConsulRollcallTest {
 
     @Test
     @DisplayName("F18 the lease of a process whose clock ran ahead locks its successor out no longer than it lasts")
-    void expiredLeaseLocksNobodyOut() {
+    void expiredLeaseDoesNotBlockRegistration() {
         ServiceInstance killed =
                 orders(8080).toBuilder().id("o-1").generation(9).build();
         ServiceInstance successor =
@@ -36,7 +36,7 @@ class ConsulRollcallTest {
             backend.register(killed);
             Backend.assertKind(Kind.CONFLICT, () -> backend.register(successor));
 
-            // The agent lists it for a minute more.
+            // The agent keeps listing the instance for another minute.
             await().atMost(AWAIT_TIMEOUT).ignoreExceptions().untilAsserted(() -> backend.register(successor));
 
             assertThat(backend.holds(successor)).isTrue();
@@ -77,7 +77,7 @@ class ConsulRollcallTest {
 
     @Test
     @DisplayName("F15 an instance that falls silent gets no traffic once its TTL is over")
-    void silentInstanceGetsNoTraffic() {
+    void instanceWithoutHeartbeatsGetsNoTraffic() {
         try (ConsulRegistry silent = backend("ttl=3s");
                 Rollcall caller = Connected.to(AGENT.get().uri("")).build()) {
             silent.register(orders(8080));
@@ -108,7 +108,7 @@ class ConsulRollcallTest {
 
     @Test
     @DisplayName("F23 two services may have an instance of one id at one agent")
-    void servicesShareNoIds() {
+    void sameIdInTwoServicesDoesNotCollide() {
         ServiceInstance users = ServiceInstance.named("users")
                 .id("host-1")
                 .host("10.0.0.1")

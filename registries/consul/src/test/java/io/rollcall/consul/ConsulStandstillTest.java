@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A fleet whose way to a real agent stands still for longer than a TTL, while that of its caller does not. */
+/**
+ * Stalls the connections from the instances to a real agent for longer than the TTL, while the caller stays connected.
+ */
 @Tag("process")
 class ConsulStandstillTest {
     private static final int INSTANCES = 6;
@@ -115,7 +117,7 @@ class ConsulStandstillTest {
         AGENT.get().put("/v1/agent/service/deregister/" + id, "");
     }
 
-    /** Adds a check that nobody reports to: it is critical. */
+    /** Adds a TTL check that is never updated and is therefore critical. */
     private static void failCheck(String id) {
         AGENT.get()
                 .put(
@@ -137,7 +139,7 @@ class ConsulStandstillTest {
                 .count();
     }
 
-    /** No call fails: what one instance refuses, another answers. */
+    /** Makes a call, which must succeed because a rejected request is retried on another instance. */
     private boolean call() throws IOException {
         try (Response response = caller.httpClient().newCall(REQUEST).execute()) {
             assertThat(response.code()).isEqualTo(200);

@@ -21,12 +21,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real agent that shows a certificate of a private authority, and wants to see one. */
+/** Tests a real agent that uses a private CA and requires a client certificate. */
 @Tag("process")
 class ConsulTlsTest {
     private static final HeldCertificate AUTHORITY =
             new HeldCertificate.Builder().certificateAuthority(0).build();
-    private static final HeldCertificate STRANGER =
+    private static final HeldCertificate UNTRUSTED =
             new HeldCertificate.Builder().certificateAuthority(0).build();
 
     @TempDir
@@ -78,7 +78,7 @@ class ConsulTlsTest {
 
     @Test
     void anAgentOfAnotherAuthorityIsRefused() throws IOException {
-        Path other = pem("stranger.pem", STRANGER.certificatePem());
+        Path other = pem("untrusted.pem", UNTRUSTED.certificatePem());
         Tls tls = Tls.builder().trust(other).identity(own, own).build();
         try (ConsulRegistry backend = Backend.with(agent.secureUri(""), Credentials.none(), tls)) {
             assertKind(Kind.UNAVAILABLE, () -> backend.fetch("orders", null))
@@ -96,7 +96,7 @@ class ConsulTlsTest {
     }
 
     @Test
-    void anAgentThatWantsToSeeACertificateRefusesOthers() {
+    void failsWithoutRequiredClientCertificate() {
         Tls tls = Tls.builder().trust(authority).build();
         try (ConsulRegistry backend = Backend.with(agent.secureUri(""), Credentials.none(), tls)) {
             assertKind(Kind.UNAVAILABLE, () -> backend.fetch("orders", null));

@@ -30,12 +30,12 @@ class ConsulUrlTest {
         "consul://consul_1:9000, http://consul_1:9000/v1",
         "consul://proxy/consul/, http://proxy:8500/consul/v1"
     })
-    void saysWhereTheAgentIs(String text, String api) {
+    void parsesAgentAddress(String text, String api) {
         assertThat(url(text).path("v1").build()).hasToString(api);
     }
 
     @Test
-    void saysHowToSpeakToIt() {
+    void parsesOptions() {
         ConsulUrl url =
                 url("consul://h?dc=dc2&consistency=STALE&ttl=2m&queries=7&tag=blue&tag=eu&query-tag=prod&token=t-1");
 
@@ -76,7 +76,7 @@ class ConsulUrlTest {
     }
 
     @Test
-    void aTokenIsOfTheBuilderOrOfTheUrl() {
+    void acceptsTokenFromEitherBuilderOrUrl() {
         Credentials given = Credentials.token(() -> "s3cret");
 
         assertThat(url("consul://h").credentials(given)).isSameAs(given);
@@ -121,7 +121,7 @@ class ConsulUrlTest {
                 "consul://a@h",
                 "consul://:a@h"
             })
-    void refusesWhatItDoesNotKnow(String text) {
+    void rejectsInvalidUrl(String text) {
         assertThatIllegalArgumentException().isThrownBy(() -> url(text)).withMessageStartingWith("registry: ");
     }
 }

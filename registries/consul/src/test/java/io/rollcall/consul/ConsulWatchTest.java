@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Many services, and how fast news of one travels, at a real agent. */
+/** Tests watching many services, and the latency of updates, against a real agent. */
 @Tag("process")
 class ConsulWatchTest {
     @RegisterExtension
@@ -85,11 +85,11 @@ class ConsulWatchTest {
 
     @Test
     @Tag("slow")
-    void newsTravelFastEachTime() throws InterruptedException {
+    void everyChangeArrivesQuickly() throws InterruptedException {
         changeAndWait(500);
     }
 
-    /** From the request that changes an instance to a plan that picks it as it is now. */
+    /** Changes an instance repeatedly, and waits each time until the load balancer reflects the change. */
     private static void changeAndWait(int changes) throws InterruptedException {
         TimeSource time = TimeSource.system();
         SynchronousQueue<Integer> weights = new SynchronousQueue<>();
@@ -103,7 +103,7 @@ class ConsulWatchTest {
                     .onChange(change ->
                             offer(weights, caller.service("orders").choose().weight()));
             for (int i = 0; i < changes; i++) {
-                // Longer than the space between two answers with news: what is measured is one change of a quiet
+                // Wait longer than the minimum query interval, so that each measurement covers one change of an idle
                 // service.
                 assertThat(weights.poll(30, TimeUnit.MILLISECONDS)).isNull();
                 long begin = time.nanoTime();

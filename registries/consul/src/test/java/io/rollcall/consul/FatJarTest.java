@@ -14,7 +14,7 @@ import java.util.Enumeration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Shade and Shadow keep only one of several service files with the same name, unless they are told to merge them. */
+/** Tests fat jars in which Shade or Shadow kept only one of several service files with the same name. */
 class FatJarTest {
 
     @Test

@@ -14,8 +14,8 @@ import io.rollcall.testing.process.ConsulAgent;
 import java.net.URI;
 
 /**
- * A real agent behind a proxy that marks empty lists as filtered by ACLs, as agents do from Consul 1.11 on; the one of
- * these tests is older.
+ * A proxy for a real agent that marks empty lists as filtered by ACLs. Consul does this since 1.11, but the test agent
+ * is older.
  */
 final class FilteringAgent implements AutoCloseable {
     private final WireMockServer proxy = new WireMockServer(
@@ -24,7 +24,7 @@ final class FilteringAgent implements AutoCloseable {
     static FilteringAgent before(ConsulAgent agent) {
         FilteringAgent filtering = new FilteringAgent();
         filtering.proxy.start();
-        // Else lists would come packed.
+        // Otherwise, the lists would be compressed.
         filtering.proxy.stubFor(any(anyUrl())
                 .willReturn(aResponse()
                         .proxiedFrom("http://127.0.0.1:" + agent.port())

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Services that other tools registered, at a real agent. */
+/** Tests services that third-party tools registered at a real agent. */
 @Tag("process")
 class ForeignServiceTest {
     private static ConsulAgent agent;
@@ -79,7 +79,7 @@ class ForeignServiceTest {
 
     @ParameterizedTest
     @CsvSource({"passing, passing, UP", "passing, warning, UP", "warning, critical, DOWN", "critical, passing, DOWN"})
-    void anyCriticalCheckTakesItOut(String one, String other, InstanceStatus status) {
+    void criticalCheckExcludesInstance(String one, String other, InstanceStatus status) {
         agent.registerForeign("""
                 {"Name":"web","Port":80,"Checks":[{"TTL":"1h","Status":"%s"},{"TTL":"1h","Status":"%s"}]}""".formatted(one, other));
 
@@ -103,7 +103,7 @@ class ForeignServiceTest {
 
     @Test
     @DisplayName("F25 weights of Consul count where one was chosen, and warnings have their own")
-    void weightsCountWhereOneWasChosen() {
+    void usesConsulWeightsIfAnyIsNotDefault() {
         agent.registerForeign("{\"ID\":\"a\",\"Name\":\"web\",\"Port\":80}");
         agent.registerForeign("{\"ID\":\"b\",\"Name\":\"web\",\"Port\":81}");
         assertThat(listed("web", 2)).allMatch(i -> i.weight() == ServiceInstance.DEFAULT_WEIGHT);
@@ -116,7 +116,7 @@ class ForeignServiceTest {
 
     @Test
     @DisplayName("F23 ids of any form become legal ones, each its own")
-    void anyIdBecomesALegalOne() {
+    void convertsAnyConsulIdToValidId() {
         for (String id : List.of("web:80", "web 80", "web/80", "web")) {
             agent.registerForeign("{\"ID\":\"" + id + "\",\"Name\":\"web\",\"Port\":80}");
         }
@@ -127,7 +127,7 @@ class ForeignServiceTest {
     }
 
     @Test
-    void whatCannotBeCalledIsLeftOutAndCounted() {
+    void dropsAndCountsInvalidEntries() {
         int before = REFUSED.get();
         agent.registerForeign("{\"ID\":\"a\",\"Name\":\"web\"}");
         agent.registerForeign("{\"ID\":\"b\",\"Name\":\"web\",\"Port\":80,\"Address\":\"h/../x?\"}");
@@ -181,7 +181,7 @@ class ForeignServiceTest {
     }
 
     @Test
-    void foreignServiceUnderOurIdGivesWay() {
+    void replacesThirdPartyServiceWithSameId() {
         agent.registerForeign("{\"ID\":\"orders:" + orders(80).id() + "\",\"Name\":\"orders\",\"Port\":99}");
 
         backend.register(orders(80));

@@ -19,12 +19,12 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** No registry says more about an instance than Consul: what a process can read of it, it can read of all. */
+/** Tests the size limits with Consul, which has the largest entries of all supported registries. */
 @Tag("process")
 class LargeFleetTest {
     private static final int SIZE = 10_000;
 
-    /** As Consul 1.21 lists an instance with the check of its node and one of its own. */
+    /** An instance with a node check and a service check, as Consul 1.21 lists it. */
     private static final String ENTRY = """
             {"Node":{"ID":"5d2a1f8e-0c1b-4a57-9d0f-3f3e8f5b7a10","Node":"n-%1$d","Address":"10.0.0.1","Datacenter":"dc1",
             "TaggedAddresses":{"lan":"10.0.0.1","lan_ipv4":"10.0.0.1","wan":"10.0.0.1","wan_ipv4":"10.0.0.1"},

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a critical check says of an instance: that it was not heard from, or that it fails. */
+/** Tests the difference between an expired lease check and a failing health check. */
 class LeaseCheckTest {
     private static final String LEASE = "rollcall-lease:orders:o-1";
 
@@ -59,7 +59,7 @@ class LeaseCheckTest {
         "DOWN, rollcall-lease:orders:o-1 rollcall-status:orders:o-1"
     })
     @DisplayName("F36 an instance that fails a check, is in maintenance, or did not say that it is UP, is believed")
-    void otherReasonsAreBelieved(String reported, String critical) {
+    void instanceIsNotSuspectIfOtherCheckFails(String reported, String critical) {
         ServiceView view = listed(reported, critical.split(" "));
 
         assertThat(status(view)).isEqualTo(InstanceStatus.DOWN);

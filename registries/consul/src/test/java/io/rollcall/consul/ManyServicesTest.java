@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A backend with two blocking queries. */
+/** Tests a backend that is limited to two blocking queries. */
 class ManyServicesTest {
     @RegisterExtension
     static final PlayedAgent AGENT = PlayedAgent.start();

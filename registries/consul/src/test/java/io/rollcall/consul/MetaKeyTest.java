@@ -26,7 +26,7 @@ class MetaKeyTest {
         "rollcall-status, _x72_ollcall-status",
         "😀, _x1F600_"
     })
-    void keysThatConsulRefusesAreWrittenAnotherWay(String key, String encoded) {
+    void encodesKeysThatConsulRejects(String key, String encoded) {
         assertThat(MetaKey.encode(key)).isEqualTo(encoded).matches("[A-Za-z0-9_-]+");
         assertThat(MetaKey.decode(encoded)).isEqualTo(key);
     }
@@ -39,14 +39,14 @@ class MetaKeyTest {
     }
 
     @Test
-    void noTwoKeysBecomeOne() {
+    void encodedKeysDoNotCollide() {
         List<String> keys = List.of("a.b", "a_x2E_b", "a_x5F_x2E_b", "a_b", "a__b");
 
         assertThat(keys.stream().map(MetaKey::encode)).doesNotHaveDuplicates();
     }
 
     @Test
-    void whatIsNoCodePointIsLeftAsItIs() {
+    void keepsInvalidEscapeWhenDecoding() {
         assertThat(MetaKey.decode("a_xFFFFFF_b")).isEqualTo("a_xFFFFFF_b");
     }
 }

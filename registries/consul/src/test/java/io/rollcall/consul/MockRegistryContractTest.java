@@ -7,7 +7,7 @@ import io.rollcall.registry.test.RegistryBackendContract;
 import java.net.URI;
 import org.junit.jupiter.api.AfterEach;
 
-/** The contract of all backends against mock-registry, as it is also kept with a real agent. */
+/** Runs the backend contract against mock-registry, which must behave like a real agent. */
 class MockRegistryContractTest extends RegistryBackendContract {
     private final MockRegistry registry = MockRegistry.start();
 

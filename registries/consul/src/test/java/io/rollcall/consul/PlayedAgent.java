@@ -16,9 +16,12 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** An agent that says what it is told to. As a static extension it is as new for each test, and ends with its class. */
+/**
+ * A stub agent with scripted responses. As a static extension, it is reset for each test and stopped after the last
+ * test.
+ */
 final class PlayedAgent implements BeforeEachCallback, AfterAllCallback, AutoCloseable {
-    /** Bodies that come slowly would be held back to be packed. */
+    /** Disable gzip, because compression would buffer slow bodies. */
     private final WireMockServer server = new WireMockServer(
             WireMockConfiguration.options().dynamicPort().dynamicHttpsPort().gzipDisabled(true));
 
@@ -36,12 +39,12 @@ final class PlayedAgent implements BeforeEachCallback, AfterAllCallback, AutoClo
         return URI.create("consul://localhost:" + server.port() + query);
     }
 
-    /** A backend whose queries wait for 3 s. */
+    /** Returns a backend whose queries block for 3 seconds. */
     ConsulRegistry connect(String query) {
         return Backend.of(uri(query), new WatchConfig(10, Duration.ofSeconds(3), Duration.ofSeconds(1)));
     }
 
-    /** Answers everything so. */
+    /** Responds to every request with {@code answer}. */
     void every(ResponseDefinitionBuilder answer) {
         server.stubFor(any(anyUrl()).willReturn(answer));
     }

@@ -20,7 +20,7 @@ class QueryBackoffTest {
     }
 
     @Test
-    void afterALongWaitAtOnce() {
+    void hasNoDelayAfterLongBlockingQuery() {
         assertThat(pace.afterNoChange(nanos(30_000))).isZero();
         assertThat(pace.afterChange(nanos(30_000))).isZero();
     }
@@ -32,7 +32,7 @@ class QueryBackoffTest {
     }
 
     @Test
-    void answersForNothingAreSpacedMoreAndMore() {
+    void delayGrowsWithUnchangedResponses() {
         assertThat(LongStream.range(0, 8).map(i -> millis(pace.afterNoChange(0))))
                 .containsExactly(20L, 40L, 80L, 160L, 320L, 640L, 1_000L, 1_000L);
         pace.afterChange(0);
@@ -40,7 +40,7 @@ class QueryBackoffTest {
     }
 
     @Test
-    void nonsenseIsSpacedMost() {
+    void delayIsLongestAfterFailures() {
         assertThat(LongStream.range(0, 7).map(i -> millis(pace.afterFailure())))
                 .containsExactly(1_000L, 2_000L, 4_000L, 8_000L, 16_000L, 30_000L, 30_000L);
         assertThat(pace.isAfterFailure()).isTrue();

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** A real agent for all tests of a class, which each of them leaves empty. To be registered as a static extension. */
+/** A static extension that runs one real agent for a test class, and clears the agent after each test. */
 final class SharedAgent implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
     private @Nullable ConsulAgent agent;
 
@@ -26,7 +26,7 @@ final class SharedAgent implements BeforeAllCallback, AfterEachCallback, AfterAl
         get().clear();
     }
 
-    /** Also after an agent that could not start. */
+    /** Stops the agent, if it was started. */
     @Override
     public void afterAll(ExtensionContext context) {
         if (agent != null) {

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a watch does with answers that an agent should not give. */
+/** Tests how a watch handles invalid responses from an agent. */
 class WatchFaultsTest {
     @RegisterExtension
     static final PlayedAgent AGENT = PlayedAgent.start();
@@ -47,7 +47,7 @@ class WatchFaultsTest {
     }
 
     @Test
-    @DisplayName("F20 a watch that returns at once is slowed down")
+    @DisplayName("F20 a watch that returns immediately is slowed down")
     void spinningWatchIsSlowedDown() {
         AGENT.every(list(7, "[]"));
 
@@ -68,7 +68,9 @@ class WatchFaultsTest {
         assertSlowedDown();
     }
 
-    /** A few queries soon, and again after each that took a second; otherwise one a second. */
+    /**
+     * Asserts that queries slow down to one per second. A short burst is allowed at first and after each slow query.
+     */
     private void assertSlowedDown() {
         RecordingListener listener = new RecordingListener();
         long begin = TimeSource.system().nanoTime();
@@ -121,7 +123,7 @@ class WatchFaultsTest {
         }
     }
 
-    /** Those that speak to the agent; OkHttp puts the URL into their names. */
+    /** Counts the threads that query the agent. OkHttp includes the URL in their names. */
     private static long queryThreads() {
         String agent = "localhost:" + AGENT.server().port();
         return Thread.getAllStackTraces().keySet().stream()
@@ -216,7 +218,7 @@ class WatchFaultsTest {
 
     @Test
     @DisplayName("F37 a watch whose every list is hidden goes on: the agent answers")
-    void hiddenListsAreSignsOfLife() {
+    void filteredListCountsAsKeepAlive() {
         AGENT.every(hidden(7));
         RecordingListener listener = new RecordingListener();
 
@@ -250,7 +252,7 @@ class WatchFaultsTest {
 
     @Test
     @DisplayName("F37 a body that breaks off concerns its service only")
-    void aBrokenBodyHarmsNoOther() {
+    void brokenBodyDoesNotAffectOtherServices() {
         AGENT.server().stubFor(listOf("bad").willReturn(list(7, "[]").withFault(Fault.MALFORMED_RESPONSE_CHUNK)));
         AGENT.server().stubFor(listOf("good").willReturn(list(7, "[" + entry("good", 80) + "]")));
         RecordingListener listener = new RecordingListener();
@@ -293,7 +295,7 @@ class WatchFaultsTest {
 
     @Test
     @DisplayName("F37 an error, of memory or of a library, costs the service a pause and no more")
-    void anErrorHarmsNoOther() {
+    void errorDoesNotAffectOtherServices() {
         AGENT.server().stubFor(listOf("bad").willReturn(list(7, "[" + entry("bad", 80) + "]")));
         AGENT.server().stubFor(listOf("good").willReturn(list(7, "[" + entry("good", 80) + "]")));
         RecordingListener listener = new RecordingListener();
@@ -327,13 +329,14 @@ class WatchFaultsTest {
 
     @Test
     @DisplayName("F37 an error while a query is prepared costs the service a pause and no more")
-    void anErrorBeforeAQueryIsSentEndsNothing() {
+    void errorBeforeSendingQueryDoesNotEndWatch() {
         AGENT.every(list(7, "[" + entry("orders", 80) + "]"));
         AtomicBoolean failing = new AtomicBoolean();
         TimeSource clock = new TimeSource() {
             @Override
             public long nanoTime() {
-                // After a pause, nothing else would catch it. Responses are handled on OkHttp's threads.
+                // Throw only in a delayed task, where no caller can catch the failure. Responses are handled on
+                // OkHttp's threads.
                 if (!Thread.currentThread().getName().startsWith("OkHttp") && failing.getAndSet(false)) {
                     throw new OutOfMemoryError("on purpose");
                 }
@@ -371,7 +374,7 @@ class WatchFaultsTest {
     }
 
     @Test
-    void oneUnreadableServiceHarmsNoOther() {
+    void unreadableServiceDoesNotAffectOtherServices() {
         AGENT.server().stubFor(listOf("bad").willReturn(list(7, "<html>")));
         AGENT.server().stubFor(listOf("good").willReturn(list(7, "[" + entry("good", 80) + "]")));
         RecordingListener listener = new RecordingListener();

@@ -1,4 +1,4 @@
-/** Consul's backend against real agents, and against answers that a real one does not give. */
+/** Tests the Consul backend against real agents and against stubs that send invalid responses. */
 @NullMarked
 package io.rollcall.consul;
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.xbill.DNS.Type;
 
-/** The contract of all backends against a real name server. */
+/** Runs the backend contract against a real name server. */
 @Tag("process")
 class DnsContractTest extends RegistryBackendContract {
     @RegisterExtension
@@ -32,7 +32,7 @@ class DnsContractTest extends RegistryBackendContract {
         KNOT.srv(instance.service());
     }
 
-    /** What an SRV record says. */
+    /** Keeps the fields that an SRV record can hold. */
     @Override
     protected ServiceInstance kept(ServiceInstance instance) {
         return ServiceInstance.named(instance.service())

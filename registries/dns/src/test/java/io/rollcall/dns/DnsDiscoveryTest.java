@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.xbill.DNS.Type;
 
-/** How records become instances, by a real name server. */
+/** Tests how the records of a real name server are converted to instances. */
 @Tag("process")
 class DnsDiscoveryTest {
     private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofSeconds(10));
@@ -60,7 +60,7 @@ class DnsDiscoveryTest {
     }
 
     @Test
-    void theServiceStandsWhereTheDomainSaysSo() {
+    void substitutesServiceNameInDomainPattern() {
         KNOT.address("n1", "10.0.0.1");
         KNOT.srv("_http._tcp.orders.prod", "0 0 8080 n1");
 
@@ -71,7 +71,7 @@ class DnsDiscoveryTest {
     }
 
     @Test
-    void weightsAreSharesAndFurtherPrioritiesAreForLater() {
+    void mapsSrvWeightsAndTreatsLowerPrioritiesAsBackups() {
         KNOT.address("n1", "10.0.0.1");
         KNOT.srv("orders", "10 60 1 n1", "10 30 2 n1", "10 0 3 n1", "20 100 4 n1");
 
@@ -101,7 +101,7 @@ class DnsDiscoveryTest {
 
     @Test
     @DisplayName("hundreds of instances arrive whole: what a datagram cuts off is asked for over TCP")
-    void truncatedAnswersAreAskedForAgain() {
+    void retriesTruncatedResponseOverTcp() {
         KNOT.address("n1", "10.0.0.1");
         KNOT.srv(
                 "orders",
@@ -134,7 +134,7 @@ class DnsDiscoveryTest {
     }
 
     @Test
-    void whatDnsCannotDoIsSaid() {
+    void reportsUnsupportedOperations() {
         try (RegistryBackend backend = new DnsRegistryProvider().create(KNOT.uri("domain=shop.test"), CONTEXT)) {
             assertThat(backend.capabilities()).isEmpty();
             assertThatThrownBy(backend::services).isInstanceOf(RegistryException.class);

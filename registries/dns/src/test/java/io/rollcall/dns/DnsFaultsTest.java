@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Rcode;
 
-/** Name servers that fail, are lost or lie. */
+/** Tests name servers that fail, become unreachable or send invalid responses. */
 @Tag("process")
 class DnsFaultsTest {
     private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofSeconds(3));
@@ -74,7 +74,7 @@ class DnsFaultsTest {
     }
 
     @Test
-    @DisplayName("F12 a name that is gone at once counts as a registry that lost its instances")
+    @DisplayName("F12 a name that suddenly disappears counts as a registry that lost its instances")
     void vanishedNamesAreLostRatherThanRemoved() {
         try (RegistryBackend backend = connect(KNOT.uri(OPTIONS))) {
             ServiceView before = backend.fetch("orders", null).orElseThrow();
@@ -113,7 +113,7 @@ class DnsFaultsTest {
 
     @Test
     @DisplayName("F26 a server that stands still is given up in time, and asked again once it moves")
-    void standstillIsATimeout() throws Exception {
+    void timesOutIfServerIsUnresponsive() throws Exception {
         try (TcpProxy network = TcpProxy.to(URI.create("tcp://127.0.0.1:" + KNOT.port()));
                 RegistryBackend backend = connect(
                         URI.create("dns://127.0.0.1:" + network.uri().getPort() + "?transport=tcp&" + OPTIONS))) {
@@ -128,9 +128,10 @@ class DnsFaultsTest {
     }
 
     @Test
-    void aLostDatagramIsSentAgain() throws Exception {
+    void retriesLostDatagram() throws Exception {
         AtomicInteger asked = new AtomicInteger();
-        BackendContext patient = BackendContext.of(TimeSource.system(), Duration.ofSeconds(9)); // 3 s for each time
+        // Each attempt gets 3 seconds.
+        BackendContext patient = BackendContext.of(TimeSource.system(), Duration.ofSeconds(9));
         try (PlayedNameServer server = PlayedNameServer.start(
                         query -> asked.incrementAndGet() == 1 ? null : PlayedNameServer.address(query, "10.0.0.1"));
                 RegistryBackend backend =
@@ -141,7 +142,7 @@ class DnsFaultsTest {
 
     @Test
     @DisplayName("F37 a service that cannot be looked up does not end the watch of others")
-    void oneFailingNameConcernsItself() throws Exception {
+    void failingNameDoesNotAffectOtherServices() throws Exception {
         RecordingListener listener = new RecordingListener();
         try (PlayedNameServer server = PlayedNameServer.start(
                         query -> PlayedNameServer.nameOf(query).startsWith("users")
@@ -159,13 +160,13 @@ class DnsFaultsTest {
     }
 
     @Test
-    @DisplayName("F68 a look-up asks nothing more once its time is over, or its client is closed")
+    @DisplayName("F68 a lookup sends no more queries after its timeout, or after its client is closed")
     void aLookupEndsWithItsTime() throws Exception {
         Set<String> asked = ConcurrentHashMap.newKeySet();
         BackendContext brief = BackendContext.of(TimeSource.system(), Duration.ofSeconds(1));
         try (PlayedNameServer server = PlayedNameServer.start(query -> {
             asked.add(PlayedNameServer.nameOf(query));
-            return PlayedNameServer.targets(query, 56); // More than are asked for at once; and then it is silent.
+            return PlayedNameServer.targets(query, 56); // Exceed the concurrency limit, then stop responding.
         })) {
             RegistryBackend backend = new DnsRegistryProvider().create(server.uri("domain=shop.test"), brief);
             assertThat(failure(backend)).isEqualTo(Kind.TIMEOUT);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Rollcall's public API over a real name server. */
+/** Tests Rollcall's public API against a real name server. */
 @Tag("process")
 class DnsRollcallTest {
     @RegisterExtension

@@ -40,7 +40,7 @@ class DnsUrlTest {
                 "dns://10.0.0.2?tld=test",
                 "dns://10.0.0.2?port=1&port=2",
             })
-    void whatItDoesNotKnowIsRefused(String url) {
+    void rejectsInvalidUrl(String url) {
         assertThatThrownBy(() -> DnsUrl.of(URI.create(url)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("registry: ");

@@ -21,9 +21,9 @@ import org.xbill.DNS.Type;
 import org.xbill.DNS.Update;
 
 /**
- * A real name server on a free port of the loopback address, with the zone {@code shop.test}. Its records are changed
- * while it runs, by dynamic updates (RFC 2136) as nsupdate sends them. As a static extension it has its first records
- * again before each test. Not threadsafe.
+ * A real name server for the zone {@code shop.test} on a free loopback port. Tests change its records with dynamic
+ * updates (RFC 2136). As a static extension, it restores the initial records before each test. This class is not
+ * thread-safe.
  */
 final class KnotServer implements AutoCloseable, BeforeAllCallback, BeforeEachCallback, AfterAllCallback {
     private static final String ZONE = "shop.test.";
@@ -35,7 +35,7 @@ final class KnotServer implements AutoCloseable, BeforeAllCallback, BeforeEachCa
 
     private final int port = ServerProcess.freePort();
 
-    @SuppressWarnings("NullAway.Init") // before the tests of a class, which run once more after a failure
+    @SuppressWarnings("NullAway.Init") // Set in beforeAll, which runs again if a failed class is retried.
     private ServerProcess process;
 
     @Override
@@ -80,20 +80,20 @@ final class KnotServer implements AutoCloseable, BeforeAllCallback, BeforeEachCa
         process.kill();
     }
 
-    /** Starts it, with its first records. */
+    /** Starts the server with its initial records. */
     void launch() {
         process.launch();
         process.awaitReady(() -> ask().getRcode() == Rcode.NOERROR);
     }
 
-    /** Starts it without a zone that it can read: it answers every question with SERVFAIL. */
+    /** Starts the server with an unreadable zone, so that it responds to every query with SERVFAIL. */
     void launchBroken() {
         write("zone", "this is no zone");
         process.launch();
         process.awaitReady(() -> ask().getRcode() == Rcode.SERVFAIL);
     }
 
-    /** Makes its zone readable again, and restarts it. */
+    /** Repairs the zone and restarts the server. */
     void mend() {
         process.kill();
         write("zone", RECORDS);
@@ -111,7 +111,7 @@ final class KnotServer implements AutoCloseable, BeforeAllCallback, BeforeEachCa
         return resolver.send(message);
     }
 
-    /** Replaces all records of {@code type} of a name; without {@code data} it has none. */
+    /** Replaces all records of {@code type} for a name. An empty {@code data} list deletes the records. */
     void set(String name, int type, List<String> data) {
         try {
             Name zone = Name.fromString(ZONE);
@@ -138,7 +138,7 @@ final class KnotServer implements AutoCloseable, BeforeAllCallback, BeforeEachCa
         set(name, Type.A, List.of(data));
     }
 
-    /** {@code dns://127.0.0.1:port} with the query {@code options}. */
+    /** Returns {@code dns://127.0.0.1:port} with the query {@code options}. */
     URI uri(String options) {
         return URI.create("dns://127.0.0.1:" + port + "?" + options);
     }

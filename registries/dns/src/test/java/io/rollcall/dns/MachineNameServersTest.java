@@ -19,7 +19,10 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.ResolverConfig;
 
-/** This machine's name servers and search path. dnsjava reads system properties instead of resolv.conf. */
+/**
+ * Tests the system's name servers and search path. dnsjava reads them from system properties instead of resolv.conf
+ * here.
+ */
 @Tag("process")
 @Isolated
 class MachineNameServersTest {
@@ -78,7 +81,7 @@ class MachineNameServersTest {
         }
     }
 
-    /** knot refuses names outside its zone. */
+    /** Knot responds with REFUSED to names outside its zone. */
     @Test
     void searchContinuesAfterABrokenDomain() {
         assertThat(fetch("orders", "broken.test,shop.test", SECOND.port())).hasSize(1);

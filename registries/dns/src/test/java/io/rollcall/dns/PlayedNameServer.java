@@ -21,11 +21,11 @@ import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** A name server over UDP that does what no real one does on demand. It answers on one thread. */
+/** A single-threaded UDP name server stub that produces faults on demand. */
 final class PlayedNameServer implements AutoCloseable {
     private static final int MAX_DATAGRAM = 4_096;
 
-    /** Returns the bytes of an answer, or null for none. */
+    /** Returns the bytes of a response, or null to send no response. */
     interface Script {
         byte @Nullable [] answer(Message query) throws IOException;
     }
@@ -57,7 +57,7 @@ final class PlayedNameServer implements AutoCloseable {
                 }
                 packet.setLength(MAX_DATAGRAM);
             } catch (IOException e) {
-                // Closed.
+                // The socket was closed.
             }
         }
     }
@@ -70,7 +70,7 @@ final class PlayedNameServer implements AutoCloseable {
         return query.getQuestion().getName().toString();
     }
 
-    /** An address record if one is asked for, else nothing. */
+    /** Responds to an A query with {@code address}, and to other queries with no records. */
     static byte[] address(Message query, String address) throws IOException {
         InetAddress parsed = InetAddress.getByName(address);
         return query.getQuestion().getType() == Type.A
@@ -82,13 +82,13 @@ final class PlayedNameServer implements AutoCloseable {
         return response(query, code, name -> null);
     }
 
-    /** The name is an alias of a longer one. */
+    /** Responds with a CNAME that points to a longer name. */
     static byte[] nextAlias(Message query) throws IOException {
         Name next = Name.concatenate(Name.fromString("a"), query.getQuestion().getName());
         return response(query, 0, name -> new CNAMERecord(name, DClass.IN, 1, next));
     }
 
-    /** The name is an alias of two others. */
+    /** Responds with two conflicting CNAME records. */
     static byte[] twoAliases(Message query) throws IOException {
         Name name = query.getQuestion().getName();
         return response(
@@ -99,7 +99,7 @@ final class PlayedNameServer implements AutoCloseable {
                         new CNAMERecord(name, DClass.IN, 1, Name.fromString("b."))));
     }
 
-    /** So many hosts if SRV records are asked for, else no answer. */
+    /** Responds to an SRV query with {@code count} targets, and ignores other queries. */
     static byte @Nullable [] targets(Message query, int count) throws IOException {
         Name name = query.getQuestion().getName();
         List<Record> records = new ArrayList<>();

@@ -1,4 +1,4 @@
-/** DNS' backend against a real name server. */
+/** Tests the DNS backend against a real name server. */
 @NullMarked
 package io.rollcall.dns;
 

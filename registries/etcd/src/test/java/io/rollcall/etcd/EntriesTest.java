@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What other tools read of our entries, and we of theirs. */
+/** Tests that Rollcall and third-party tools can read each other's entries. */
 @Tag("process")
 class EntriesTest {
     @RegisterExtension
@@ -51,7 +51,7 @@ class EntriesTest {
     }
 
     @Test
-    void entriesOfOthersAreRead() {
+    void readsThirdPartyEntries() {
         ETCD.put(
                 "/shop/users/10.0.0.1:80", "{\"Op\":0,\"Addr\":\"10.0.0.1:80\",\"Metadata\":{\"zone\":\"a\",\"n\":7}}");
         ETCD.put("/shop/users/plain", "http://10.0.0.2:81/");

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Operators change the authentication of a real etcd, which issues JWTs, while clients run. */
+/** Tests authentication changes while clients are running, using a real etcd that issues JWTs. */
 @Tag("process")
 class EtcdAuthenticationTest {
     private static final BackendContext ROOT = BackendContext.of(TimeSource.system(), Duration.ofSeconds(30))

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A real etcd behind a real nginx. */
+/** Tests a real etcd behind a real nginx. */
 @Tag("process")
 class EtcdBehindProxyTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

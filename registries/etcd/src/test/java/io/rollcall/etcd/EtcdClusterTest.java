@@ -13,7 +13,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three real members, of which some are killed while six instances are registered and one process calls. */
+/** Kills some of three real members while six instances are registered and a client is calling them. */
 @Tag("slow")
 class EtcdClusterTest {
     private static final int INSTANCES = 6;

@@ -6,7 +6,7 @@ import io.rollcall.registry.test.RegistryBackendContract;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The contract of all backends against a real server. */
+/** Runs the backend contract against a real server. */
 @Tag("process")
 class EtcdContractTest extends RegistryBackendContract {
     @RegisterExtension

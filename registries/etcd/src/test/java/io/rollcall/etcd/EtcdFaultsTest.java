@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Leases that end, watches that are interrupted, and credentials that are refused. */
+/** Tests expired leases, interrupted watches and rejected credentials. */
 @Tag("process")
 class EtcdFaultsTest {
     private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofSeconds(10));
@@ -37,7 +37,7 @@ class EtcdFaultsTest {
 
     private final EtcdRegistry backend = connect(ETCD, CONTEXT);
 
-    /** Its streams are replaced after a short silence. */
+    /** Returns a backend with a short idle timeout for streams. */
     private static EtcdRegistry connect(EtcdServer server, BackendContext context) {
         return connect(server, context, Duration.ofMillis(300));
     }
@@ -104,7 +104,7 @@ class EtcdFaultsTest {
 
     @Test
     @DisplayName("F20 a silent stream is replaced, whatever etcd has forgotten meanwhile, and nothing is lost")
-    void silentStreamsAreReplaced() {
+    void replacesIdleStreams() {
         RecordingListener listener = new RecordingListener();
         try (Watch watch = backend.watch(Set.of("orders", "users"), listener)) {
             assertThat(watch).isNotNull();
@@ -209,7 +209,10 @@ class EtcdFaultsTest {
         }
     }
 
-    /** As etcd does when a password is set, when a token was not used for five minutes, or after some restarts. */
+    /**
+     * Invalidates the user's token. etcd does this after a password change, after five idle minutes, and after some
+     * restarts.
+     */
     private static void forgetToken(EtcdServer server, String user, String password) {
         BackendContext root = CONTEXT.withCredentials(Credentials.basic("root", "r"));
         try (Gateway admin = new Gateway(EtcdUrl.of(server.uri("")), root, Duration.ofSeconds(1))) {
@@ -220,7 +223,7 @@ class EtcdFaultsTest {
         }
     }
 
-    /** Lets the role read and write one service. */
+    /** Grants the role read and write access to one service. */
     private static void grant(EtcdServer server, String service) {
         String key = "/rollcall/services/" + service;
         server.call(

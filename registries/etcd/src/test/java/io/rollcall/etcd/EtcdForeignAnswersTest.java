@@ -1,10 +1,10 @@
 package io.rollcall.etcd;
 
-import io.rollcall.registry.test.ForeignAnswersContract;
+import io.rollcall.registry.test.ForeignResponsesContract;
 import java.net.URI;
 
-/** Another server than etcd at its address. */
-class EtcdForeignAnswersTest extends ForeignAnswersContract {
+/** Tests responses from a server that is not etcd. */
+class EtcdForeignAnswersTest extends ForeignResponsesContract {
     @Override
     protected URI uri(String authority) {
         return URI.create("etcd://" + authority);

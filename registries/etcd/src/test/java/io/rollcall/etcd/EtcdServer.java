@@ -27,8 +27,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A real etcd on free ports of the loopback address. As a static extension it is {@link #shared()}: emptied after each
- * test, and closed after the last one. Not threadsafe.
+ * A real etcd on free loopback ports. As a {@link #shared()} static extension, it is cleared after each test and
+ * stopped after the last test. This class is not thread-safe.
  */
 final class EtcdServer implements RegistryServer, BeforeAllCallback, AfterEachCallback, AfterAllCallback {
     private static final OkHttpClient HTTP = new OkHttpClient();
@@ -45,14 +45,14 @@ final class EtcdServer implements RegistryServer, BeforeAllCallback, AfterEachCa
         this.name = name;
     }
 
-    /** One server. */
+    /** Starts a single server. */
     static EtcdServer start() {
         EtcdServer server = shared();
         server.launch();
         return server;
     }
 
-    /** One server that starts before the first test of a class. */
+    /** Returns a server that starts before the first test of a class. */
     static EtcdServer shared() {
         EtcdServer server = new EtcdServer("solo");
         server.configure(List.of(server));
@@ -68,7 +68,7 @@ final class EtcdServer implements RegistryServer, BeforeAllCallback, AfterEachCa
         return server;
     }
 
-    /** One server that speaks TLS only, and wants to see a certificate of {@code authority}. */
+    /** Starts a server that requires TLS and a client certificate from {@code authority}. */
     static EtcdServer secure(HeldCertificate own, HeldCertificate authority) {
         EtcdServer server = shared();
         String url = "https://127.0.0.1:" + server.port;
@@ -89,7 +89,7 @@ final class EtcdServer implements RegistryServer, BeforeAllCallback, AfterEachCa
         }
     }
 
-    /** Three members of a cluster. */
+    /** Starts a cluster of three members. */
     static List<EtcdServer> cluster() {
         List<EtcdServer> members =
                 IntStream.range(0, 3).mapToObj(i -> new EtcdServer("n" + i)).toList();
@@ -131,7 +131,7 @@ final class EtcdServer implements RegistryServer, BeforeAllCallback, AfterEachCa
         process.kill();
     }
 
-    /** With users it answers them alone: so this waits until it listens. */
+    /** Restarts the server and waits only for the port, because requests may need authentication. */
     @Override
     public void restart() {
         process.launch();
@@ -141,7 +141,7 @@ final class EtcdServer implements RegistryServer, BeforeAllCallback, AfterEachCa
         });
     }
 
-    /** As if its disk had been replaced. */
+    /** Restarts the server without its data. */
     @Override
     public void restartEmpty() {
         process.kill();
@@ -164,12 +164,12 @@ final class EtcdServer implements RegistryServer, BeforeAllCallback, AfterEachCa
         put("/rollcall/services/" + service + "/broken", "{\"Addr\":7,");
     }
 
-    /** {@code etcd://127.0.0.1:port}, with {@code query} if it is not empty. */
+    /** Returns {@code etcd://127.0.0.1:port} with the optional {@code query}. */
     URI uri(String query) {
         return URI.create("etcd://127.0.0.1:" + port + (query.isEmpty() ? "" : "?" + query));
     }
 
-    /** {@code etcds://127.0.0.1:port}. */
+    /** Returns {@code etcds://127.0.0.1:port}. */
     URI secureUri() {
         return URI.create("etcds://127.0.0.1:" + port);
     }
@@ -183,7 +183,7 @@ final class EtcdServer implements RegistryServer, BeforeAllCallback, AfterEachCa
         return status.path("leader").equals(status.path("header").path("member_id"));
     }
 
-    /** Writes an entry as another tool would. */
+    /** Writes an entry as a third-party tool would. */
     void put(String key, String value) {
         call("kv/put", "{\"key\":\"" + encoded(key) + "\",\"value\":\"" + encoded(value) + "\"}");
     }
@@ -195,7 +195,7 @@ final class EtcdServer implements RegistryServer, BeforeAllCallback, AfterEachCa
         return new String(Keys.decoded(entry.path("value").asString("")), UTF_8);
     }
 
-    /** How many keys begin with {@code prefix}, which ends with a slash. */
+    /** Returns the number of keys that start with {@code prefix}, which must end with a slash. */
     long count(String prefix) {
         String end = prefix.substring(0, prefix.length() - 1) + "0";
         return call(
@@ -206,7 +206,7 @@ final class EtcdServer implements RegistryServer, BeforeAllCallback, AfterEachCa
                 .asLong(0);
     }
 
-    /** How many users have logged in since it started. */
+    /** Returns the number of logins since the server started. */
     long logins() {
         Request request = new Request.Builder().url(url() + "/metrics").build();
         try (Response response = HTTP.newCall(request).execute()) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A real etcd that shows a certificate of a private authority, and wants to see one. */
+/** Tests a real etcd that uses a private CA and requires a client certificate. */
 @Tag("process")
 class EtcdTlsTest {
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(20);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A process with many instances, such as a relay, over a proxy that counts its requests. */
+/** Tests a process with many instances, such as a relay. A proxy counts the requests to etcd. */
 @Tag("process")
 class SharedLeaseTest {
     private static final Duration HEARTBEAT = Duration.ofSeconds(10);
@@ -29,7 +29,7 @@ class SharedLeaseTest {
     @RegisterExtension
     static final EtcdServer ETCD = EtcdServer.shared();
 
-    /** Only decides when heartbeats are due. */
+    /** The virtual time controls only when heartbeats are due. */
     private final VirtualScheduler time = new VirtualScheduler();
 
     private final TcpProxy line = TcpProxy.to(new InetSocketAddress(InetAddress.getLoopbackAddress(), ETCD.port()));
@@ -69,7 +69,7 @@ class SharedLeaseTest {
     }
 
     @Test
-    void instanceThatIsNotRenewedEndsThoughOthersAre() {
+    void removesAbandonedInstanceFromSharedLease() {
         ServiceInstance renewed = registered(2).get(0);
 
         for (int i = 0; i < 3; i++) {
@@ -81,7 +81,7 @@ class SharedLeaseTest {
     }
 
     @Test
-    void removalThatFailedIsMadeUpFor() {
+    void removesInstanceLaterIfDeregistrationFailed() {
         List<ServiceInstance> instances = registered(2);
         line.refuse();
         assertThatThrownBy(() -> process.deregister(instances.get(1))).isInstanceOf(RegistryException.class);
@@ -96,7 +96,7 @@ class SharedLeaseTest {
     }
 
     @Test
-    void instanceThatSomebodyRemovedIsToldSo() {
+    void renewalDetectsExternallyRemovedInstance() {
         ServiceInstance removed = registered(3).get(0);
         ETCD.call("kv/deleterange", "{\"key\":\"" + EtcdServer.encoded("/rollcall/services/till/t-0") + "\"}");
 

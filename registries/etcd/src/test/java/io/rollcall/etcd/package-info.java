@@ -1,4 +1,4 @@
-/** etcd's backend against real servers. */
+/** Tests the etcd backend against real servers. */
 @NullMarked
 package io.rollcall.etcd;
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What polls find, on virtual time. */
+/** Tests which changes the polls detect, using virtual time. */
 class DeltaPollTest {
     private final VirtualClock clock = VirtualClock.create();
     private final MockRegistry registry =
@@ -79,7 +79,7 @@ class DeltaPollTest {
 
         register("new");
         registry.deregister("orders", "old");
-        server.applications("polling as others do", url.path("apps", "delta")); // MockRegistry notices changes then.
+        server.applications("polling as others do", url.path("apps", "delta")); // MockRegistry detects the changes now.
         clock.advance(Duration.ofMinutes(4));
         changes.run(events);
 

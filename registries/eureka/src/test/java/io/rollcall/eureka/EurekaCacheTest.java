@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A real Eureka server responds from a cache. */
+/** Tests the effects of the response cache of a real Eureka server. */
 @Tag("process")
 class EurekaCacheTest {
     @RegisterExtension

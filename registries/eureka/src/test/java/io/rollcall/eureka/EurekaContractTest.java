@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The contract of all backends in Eureka's protocol. */
+/** Runs the backend contract over Eureka's protocol. */
 class EurekaContractTest extends RegistryBackendContract {
     private final MockRegistry registry = MockRegistry.start();
 

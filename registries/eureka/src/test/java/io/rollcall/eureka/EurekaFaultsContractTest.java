@@ -4,7 +4,7 @@ import io.rollcall.testing.RegistryFaultsContract;
 import io.rollcall.testing.process.EurekaProcess;
 import io.rollcall.testing.process.RegistryServer;
 
-/** The faults of all registries, on Spring Cloud's Eureka server. */
+/** Runs the common fault tests against Spring Cloud's Eureka server. */
 class EurekaFaultsContractTest extends RegistryFaultsContract {
     @Override
     protected RegistryServer launch() {

@@ -1,10 +1,10 @@
 package io.rollcall.eureka;
 
-import io.rollcall.registry.test.ForeignAnswersContract;
+import io.rollcall.registry.test.ForeignResponsesContract;
 import java.net.URI;
 
-/** Another server than Eureka at its address. */
-class EurekaForeignAnswersTest extends ForeignAnswersContract {
+/** Tests responses from a server that is not Eureka. */
+class EurekaForeignAnswersTest extends ForeignResponsesContract {
     @Override
     protected URI uri(String authority) {
         return URI.create("eureka://" + authority);

@@ -28,14 +28,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What an operator sets at a real Eureka server, as Eureka's documentation says: a status that overrides another. */
+/** Tests the status overrides that an operator sets on a real Eureka server. */
 @Tag("process")
 class EurekaOperatorTest {
     @RegisterExtension
     static final EurekaProcess EUREKA = EurekaProcess.shared();
 
     private static final Duration SOON = Duration.ofSeconds(30);
-    /** Longer than several heartbeats. */
+    /** A duration that spans several heartbeats. */
     private static final Duration A_WHILE = Duration.ofSeconds(4);
 
     private static final OkHttpClient HTTP = new OkHttpClient();
@@ -141,7 +141,7 @@ class EurekaOperatorTest {
         }
     }
 
-    /** Empty if the instance is not registered. */
+    /** Returns the status, or an empty string if the instance is not registered. */
     private static String status() throws IOException {
         Request request = new Request.Builder()
                 .url(instance())

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Two servers that replicate to each other, as Eureka is run. */
+/** Tests two servers that replicate to each other, as in a typical Eureka deployment. */
 @Tag("slow")
 class EurekaPeersTest {
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rollcall's public API in Eureka's protocol. */
+/** Tests Rollcall's public API over Eureka's protocol. */
 class EurekaRollcallTest {
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
@@ -45,7 +45,7 @@ class EurekaRollcallTest {
         registry.close();
     }
 
-    /** As Spring Cloud Netflix registers an application. */
+    /** Registers an application in the same way as Spring Cloud Netflix. */
     private void registerForeign(String application, String id, int port, String more) throws IOException {
         String json = "{\"instance\":{\"instanceId\":\"" + id + "\",\"app\":\"" + application
                 + "\",\"hostName\":\"10.0.0.1\",\"ipAddr\":\"10.0.0.1\",\"status\":\"UP\",\"vipAddress\":\""
@@ -83,11 +83,11 @@ class EurekaRollcallTest {
 
         registerForeign("USERS", "host:users:80", 80, ",\"" + kind + "\":\"staff.example,people.example\"");
 
-        rollcall.service("people.example").awaitInstances(1, AWAIT_TIMEOUT); // by the watch
+        rollcall.service("people.example").awaitInstances(1, AWAIT_TIMEOUT); // Found by the watch.
         try (Rollcall late = Patient.to(
                         URI.create("eureka://127.0.0.1:" + registry.uri().getPort()))
                 .build()) {
-            assertThat(late.service("people.example").instances()).hasSize(1); // by a request
+            assertThat(late.service("people.example").instances()).hasSize(1); // Found by a fetch.
         }
     }
 
@@ -101,7 +101,7 @@ class EurekaRollcallTest {
         assertThat(registry.instances("users")).allMatch(one -> one.secure() && one.port() == 8443);
     }
 
-    /** Operators return an instance to traffic with the status UP as often as by deleting theirs. */
+    /** Operators restore traffic either by overriding the status with UP or by deleting their override. */
     @ParameterizedTest
     @EnumSource(names = {"DOWN", "DRAINING"})
     void instanceThatAnOperatorReturnedMayLeaveByItself(InstanceStatus status) throws IOException {

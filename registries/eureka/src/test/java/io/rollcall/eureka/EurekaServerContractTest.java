@@ -7,7 +7,7 @@ import io.rollcall.testing.process.EurekaProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The contract of all backends against a real server. */
+/** Runs the backend contract against a real server. */
 @Tag("process")
 class EurekaServerContractTest extends RegistryBackendContract {
     @RegisterExtension

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Applications with Spring Cloud Netflix and with Rollcall at one server. */
+/** Tests Spring Cloud Netflix and Rollcall applications that share one server. */
 @Tag("process")
 class SpringCloudNetflixTest {
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);

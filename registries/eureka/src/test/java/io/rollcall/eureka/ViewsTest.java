@@ -26,17 +26,17 @@ class ViewsTest {
 
     @Test
     @DisplayName("F79 what Eureka's client registers by the machine's name has the address of Rollcall's own entry")
-    void machinesNameIsNoSecondAddress() {
+    void usesIpAddressForHostOfRollcallInstance() {
         JsonNode own = InstanceInfo.write(OWN, Duration.ofSeconds(30)).path("instance");
-        JsonNode here = stranger("here", "10.0.0.1");
-        JsonNode elsewhere = stranger("elsewhere", "10.0.0.2");
+        JsonNode here = outsider("here", "10.0.0.1");
+        JsonNode elsewhere = outsider("elsewhere", "10.0.0.2");
 
         assertThat(views.view("orders", List.of(own, here, elsewhere), 1, null).instances())
                 .extracting(ServiceInstance::authority)
                 .containsExactlyInAnyOrder("10.0.0.1:8080", "10.0.0.1:8080", "elsewhere:8080");
     }
 
-    private static JsonNode stranger(String name, String address) {
+    private static JsonNode outsider(String name, String address) {
         return Json.newObject()
                 .put("instanceId", name + ".orders.8080")
                 .put("hostName", name)

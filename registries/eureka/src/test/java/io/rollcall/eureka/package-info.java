@@ -1,4 +1,4 @@
-/** Eureka's backend against mock-registry, which speaks Eureka's protocol. */
+/** Tests the Eureka backend against mock-registry and real Eureka servers. */
 @NullMarked
 package io.rollcall.eureka;
 

@@ -60,7 +60,7 @@ final class GossipRegistry implements RegistryBackend {
         this.failures = new RegistryFailures(
                 url.toString(),
                 new Advice(
-                        "Check that a seed is running, that its port is reachable by UDP and TCP, and that all members have the same key.",
+                        "Check that a seed is reachable by UDP and TCP, and that all members have the same key.",
                         "Check the instance.",
                         "Give all members the same key."),
                 context.credentials());

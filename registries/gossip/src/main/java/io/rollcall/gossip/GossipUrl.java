@@ -98,8 +98,8 @@ record GossipUrl(
         if (keyFile == null && !url.isLocal() && !"true".equals(first.parameter("unencrypted"))) {
             throw new IllegalArgumentException(
                     "registry: gossip beyond this machine without a key (expected: keyFile=FILE,"
-                            + " with a key from \"serf keygen\" or \"openssl rand -base64 32\"; or unencrypted=true, which lets"
-                            + " anyone who can reach the port add and remove instances)");
+                            + " with a key from \"serf keygen\" or \"openssl rand -base64 32\"; or unencrypted=true,"
+                            + " which lets anyone who can reach the port add and remove instances)");
         }
         return url;
     }

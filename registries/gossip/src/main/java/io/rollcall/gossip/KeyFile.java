@@ -54,8 +54,8 @@ record KeyFile(Path path, Keyring keys) {
             Files.writeString(path, list); // Write in place to keep the owner and permissions.
         } catch (IOException e) {
             LOG.warn(
-                    "gossip: the cluster keys have changed, but {} cannot be written: {}. Next: add the new key to that file"
-                            + " before this process starts again.",
+                    "gossip: the cluster keys have changed, but {} cannot be written: {}. Next: add the new key to"
+                            + " that file before this process starts again.",
                     path,
                     e.toString());
         }

@@ -149,8 +149,8 @@ final class Membership {
         if (!hasSurplus) {
             hasSurplus = true;
             LOG.warn(
-                    "gossip: ignoring {} and any further new members, which this process will not call, because it already knows {} members"
-                            + " (the maximum). Next: split the cluster, or use a registry.",
+                    "gossip: ignoring {} and any further new members, because this process already knows {} members"
+                            + " (the maximum). They get no calls. Next: split the cluster, or use a registry.",
                     update.node(),
                     MAX_MEMBERS);
         }

@@ -8,7 +8,7 @@ class BroadcastsTest {
     private final Broadcasts broadcasts = new Broadcasts();
 
     @Test
-    void newsOfTheMostMembersIsKeptAndTheOldestGivesWay() {
+    void evictsOldestUpdateWhenQueueIsFull() {
         for (int i = 0; i <= Membership.MAX_MEMBERS; i++) {
             broadcasts.add("m" + i, new byte[0]);
         }

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** memberlist's packets and streams, encoded and parsed. */
+/** Tests the encoding and parsing of memberlist's packets and streams. */
 class CodecTest {
     private static final String KEY = "MDEyMzQ1Njc4OWFiY2RlZg==";
     private static final String OTHER_KEY = "ZmVkY2JhOTg3NjU0MzIxMA==";
@@ -92,7 +92,7 @@ class CodecTest {
 
     @ParameterizedTest
     @MethodSource("keyrings")
-    void stateIsReadWhenAllOfItHasCome(Keyring keys) {
+    void readsStateOnlyWhenComplete(Keyring keys) {
         Streams streams = new Streams(keys);
         List<MemberState> members = Stream.iterate(1, i -> i + 1)
                 .limit(200)
@@ -113,7 +113,7 @@ class CodecTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 255, 4_000, 300_000})
-    void compressedDataIsTheSameAgain(int length) {
+    void compressionRoundTrips(int length) {
         Random random = new Random(SEED);
         for (int letters : new int[] {1, 2, 20, 256}) {
             byte[] data = new byte[length];
@@ -134,7 +134,7 @@ class CodecTest {
     }
 
     @Test
-    void packetsWithoutAKeyOrOfLongAgoAreRefused() {
+    void rejectsPacketsWithoutKeyAndReplays() {
         byte[] plain = new Ack(1).encode();
         Packets receiver = new Packets(new Keyring(List.of(OTHER_KEY, KEY)));
         byte[] packet = new Packets(new Keyring(List.of(KEY))).write(List.of(plain));
@@ -168,7 +168,7 @@ class CodecTest {
                 .isEqualTo(new ErrorResponse("not now WARN"));
     }
 
-    /** Each packet is one of ours with a few bytes changed, cut off or repeated. */
+    /** Each input is a valid packet with a few bytes changed, removed or repeated. */
     @ParameterizedTest
     @ValueSource(ints = 100_000)
     void damagedPacketsAreRefusedAndNothingElse(int count) {
@@ -200,7 +200,7 @@ class CodecTest {
                 }
                 read++;
             } catch (IllegalArgumentException | BufferUnderflowException e) {
-                // As expected of most.
+                // Most damaged packets are rejected.
             } catch (RuntimeException | Error e) {
                 throw new AssertionError(
                         "-Drollcall.fuzz.seed=" + SEED + ": " + HexFormat.of().formatHex(packet), e);

@@ -16,7 +16,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Consul's agents are members of a fleet that gossips, too: their LAN pool. */
+/** Tests joining the LAN gossip pool of Consul agents. */
 @Tag("process")
 class ConsulPoolTest {
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A site whose line to the registry keeps its connections open and passes nothing; its members gossip meanwhile. */
-@Tag("process") // a busy machine loses its short leases
+/** Tests the gossip fallback of an offline site, whose registry connections stay open but carry no data. */
+@Tag("process") // The short leases would expire on a busy machine.
 class CutLineTest {
     private static final Duration LEASE = Duration.ofMillis(1_500);
     private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -25,7 +25,7 @@ class DetailsFetcherTest {
     private final DetailsFetcher details = new DetailsFetcher(
             new Streams(), (member, announcements) -> found.add(member.name() + " " + announcements.size()));
 
-    /** Members that do not answer over TCP, but for some of them. */
+    /** A wire on which only some members respond over TCP. */
     private final class Streams implements Wire {
         @Override
         public long nanoTime() {
@@ -58,7 +58,7 @@ class DetailsFetcherTest {
     }
 
     @Test
-    void silentMembersDelayAProcessForThreeSecondsAtMost() {
+    void waitsAtMostThreeSecondsForUnresponsiveMembers() {
         fetchFromAll(20);
         List<Long> known = new ArrayList<>();
 
@@ -69,7 +69,7 @@ class DetailsFetcherTest {
     }
 
     @Test
-    void silentMembersHideNoOthersFromANewProcess() {
+    void unresponsiveMembersDoNotHideOtherMembers() {
         IntStream.rangeClosed(1, 200)
                 .filter(member -> member % 10 > 0)
                 .forEach(member -> answers.put("10.0.0." + member, NO_INSTANCES));
@@ -81,7 +81,7 @@ class DetailsFetcherTest {
     }
 
     @Test
-    void newsWaitsForNoMemberThatWasSilentBefore() {
+    void fetchesUpdatesBeforeRetryingUnresponsiveMembers() {
         fetchFromAll(100);
         time.pass(Duration.ofMinutes(1).toNanos());
         answers.put("10.0.0.200", NO_INSTANCES);

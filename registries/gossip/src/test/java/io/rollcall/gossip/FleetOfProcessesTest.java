@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Thirty processes of one machine, each a member, and a caller among them. */
+/** Tests a cluster of 30 processes and one caller on a single host. */
 @Tag("slow")
 class FleetOfProcessesTest {
     private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(2);

@@ -6,7 +6,7 @@ import io.rollcall.registry.test.RegistryBackendContract;
 import io.rollcall.testing.process.ServerProcess;
 import java.net.URI;
 
-/** The contract of all backends, on real sockets: the first member of a fleet. */
+/** Runs the backend contract on real sockets, with the backend as the first member of a cluster. */
 class GossipContractTest extends RegistryBackendContract {
 
     @Override

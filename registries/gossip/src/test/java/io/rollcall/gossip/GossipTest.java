@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Fleets on a virtual network: what members see of each other while it fails. */
+/** Tests how members see each other during failures of a virtual network. */
 class GossipTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private final VirtualNetwork network = new VirtualNetwork(1, GossipTiming.LAN);
@@ -66,7 +66,7 @@ class GossipTest {
     }
 
     @Test
-    void memberThatLeavesIsGoneAtOnceAndNobodySuspectsIt() {
+    void leavingMemberIsRemovedWithoutSuspicion() {
         List<Node> fleet = network.fleet(50);
         fleet.forEach(node -> node.changes.clear());
         Node leaver = fleet.get(10);
@@ -81,7 +81,7 @@ class GossipTest {
 
     @ParameterizedTest
     @ValueSource(doubles = {0.05, 0.15, 0.3})
-    void lostPacketsCostNoMember(double loss) {
+    void packetLossRemovesNoMember(double loss) {
         List<Node> fleet = network.fleet(50);
         fleet.forEach(node -> node.changes.clear());
 
@@ -107,7 +107,7 @@ class GossipTest {
 
         observer.cannotSendTo(fleet.get(1));
         network.pass(MINUTE);
-        fleet.get(1).kill(); // else it would tell
+        fleet.get(1).kill(); // Otherwise, it would spread the update.
         fleet.get(2).kill();
         network.pass(MINUTE);
 
@@ -116,7 +116,7 @@ class GossipTest {
     }
 
     @Test
-    void memberThatIsHeardOfOneAloneStays() {
+    void memberReachableByOnlyOnePeerStaysAlive() {
         List<Node> fleet = network.fleet(20);
         Node deaf = fleet.get(1);
         Node silent = fleet.get(2);
@@ -145,7 +145,7 @@ class GossipTest {
     }
 
     @Test
-    void memberThatStoodStillIsBackSoonAndHarmsNobody() {
+    void pausedMemberRecoversWithoutAffectingOthers() {
         List<Node> fleet = network.fleet(20);
         Node still = fleet.get(3);
         fleet.forEach(node -> node.changes.clear());
@@ -162,7 +162,7 @@ class GossipTest {
     }
 
     @Test
-    void processThatIsStartedAgainWithItsNameIsBelieved() {
+    void acceptsRestartedProcessWithSameName() {
         List<Node> fleet = network.fleet(20);
         fleet.get(3).gossip.say(new byte[] {1});
         fleet.get(3).gossip.say(new byte[] {2});
@@ -191,7 +191,7 @@ class GossipTest {
     }
 
     @Test
-    void statementsThatSkipMostIncarnationsAreIgnored() {
+    void ignoresImplausiblyHighIncarnation() {
         List<Node> fleet = network.fleet(3);
         Node accused = fleet.get(1);
         fleet.forEach(node -> node.changes.clear());
@@ -230,7 +230,7 @@ class GossipTest {
     }
 
     @Test
-    void damagedMessageCostsNoOtherInItsPacket() {
+    void damagedMessageDoesNotAffectRestOfPacket() {
         Node node = network.start("m001");
         byte[] damaged = {99};
         byte[] news = new Alive(1, "other", node.address, new byte[0], Alive.VERSIONS).encode();
@@ -241,7 +241,7 @@ class GossipTest {
     }
 
     @Test
-    void whatAMemberSaysOfItselfReachesAll() {
+    void metadataChangeReachesAllMembers() {
         List<Node> fleet = network.fleet(50);
 
         fleet.get(7).gossip.say(new byte[] {1});

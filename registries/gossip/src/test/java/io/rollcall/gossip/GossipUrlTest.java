@@ -40,7 +40,7 @@ class GossipUrlTest {
     }
 
     @Test
-    void fleetOfSeveralMachinesHasAKeyOrIsToldToDoWithout(@TempDir Path folder) throws IOException {
+    void multiHostClusterRequiresKeyOrUnencryptedOption(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("key"), KEY + "\n");
         String seeds = "gossip://10.0.0.1,seeds.example:8000";
 
@@ -51,7 +51,7 @@ class GossipUrlTest {
     }
 
     @Test
-    void keyThatIsNoneIsRefused(@TempDir Path folder) throws IOException {
+    void rejectsInvalidKey(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("key"), "c2hvcnQ=");
 
         assertThatThrownBy(() -> url("gossip://10.0.0.1?keyFile=" + file))
@@ -86,7 +86,7 @@ class GossipUrlTest {
     }
 
     @Test
-    void singleTimesReplaceThoseOfTheProfile() {
+    void timingOptionsOverrideProfile() {
         GossipTiming timing = url("gossip:///?profile=local&probe=2s&probeTimeout=900ms&suspicion=5&gossipTo=4")
                 .timing();
 

@@ -31,7 +31,7 @@ class KnowledgeOfOthersTest {
     private static final int MEMBERS = 10_000;
     private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofSeconds(60));
 
-    /** A member at an address of this machine where nobody answers. */
+    /** Returns a member at a local address where nothing is listening. */
     private static MemberState member(int number) {
         try {
             byte[] ip = {127, 1, (byte) (number >> 8), (byte) number};
@@ -73,7 +73,7 @@ class KnowledgeOfOthersTest {
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 
-    /** What is used once nothing of earlier tests is let go any more. */
+    /** Returns the heap usage after the garbage of earlier tests has been collected. */
     private static long settledHeap() {
         AtomicLong last = new AtomicLong(heap());
         await().until(() -> Math.abs(last.getAndSet(heap()) - last.get()) < 10L * MEMBERS);
@@ -92,7 +92,7 @@ class KnowledgeOfOthersTest {
         int services = member.call(() -> member.directory().services()).join().size();
 
         assertThat(services).isEqualTo(100);
-        // The message itself is let go a moment later.
+        // The message itself is released shortly afterwards.
         await().atMost(Duration.ofSeconds(60))
                 .untilAsserted(() -> assertThat((heap() - before) / MEMBERS)
                         .as("bytes for each other member")

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class KnownPeersTest {
 
     @Test
-    void aProcessThatStandsStillMissesNoSeedThatIsAnAddress() {
+    void lookupTimeoutDoesNotApplyToIpAddresses() {
         List<InetSocketAddress> seeds = List.of(
                 InetSocketAddress.createUnresolved("127.0.0.1", 7946), InetSocketAddress.createUnresolved("::1", 7946));
 

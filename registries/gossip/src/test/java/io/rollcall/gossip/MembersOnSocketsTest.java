@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members on real sockets, without anybody else. */
+/** Tests Rollcall members on real sockets, without Serf agents. */
 class MembersOnSocketsTest {
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
     private static final ServiceInstance ORDERS = ServiceInstance.named("orders")
@@ -59,7 +59,7 @@ class MembersOnSocketsTest {
     }
 
     @Test
-    void memberThatFindsNobodySaysSoUntilThereIsSomebody() {
+    void requestsFailUntilAnotherMemberResponds() {
         RegistryBackend lost = member("gossip://127.0.0.1:" + port);
 
         assertThatThrownBy(() -> lost.register(ORDERS))
@@ -104,8 +104,8 @@ class MembersOnSocketsTest {
         first.register(ORDERS);
 
         for (String options : List.of("", "?keyFile=" + other)) {
-            RegistryBackend stranger = member("gossip://127.0.0.1:" + port + options);
-            assertThatThrownBy(() -> stranger.fetch("orders", null)).hasMessageContaining("no other member responds");
+            RegistryBackend outsider = member("gossip://127.0.0.1:" + port + options);
+            assertThatThrownBy(() -> outsider.fetch("orders", null)).hasMessageContaining("no other member responds");
         }
 
         assertThat(orders(first)).containsExactly(ORDERS);
@@ -127,7 +127,7 @@ class MembersOnSocketsTest {
     }
 
     @Test
-    void memberJoinsByThoseOfLastTimeIfThereIsNoSeed(@TempDir Path folder) throws IOException {
+    void joinsThroughSavedPeersIfSeedIsDown(@TempDir Path folder) throws IOException {
         Path peers = Files.writeString(folder.resolve("peers"), "127.0.0.1 " + port + "\n");
         first("").register(ORDERS);
 

@@ -14,10 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * An agent of Serf as a process, on free ports of the loopback address: a member like others, by which they join. Not
- * threadsafe.
- */
+/** A Serf agent process on free loopback ports, which test members use as their seed. This class is not thread-safe. */
 final class SerfAgent implements RegistryServer {
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
@@ -36,7 +33,11 @@ final class SerfAgent implements RegistryServer {
         return Prerequisite.program("serf", "ROLLCALL_SERF_DIR", "serf-0.9", "registries/gossip/install-serf.sh");
     }
 
-    /** @param options of {@code serf agent} */
+    /**
+     * Starts an agent.
+     *
+     * @param options the options for {@code serf agent}
+     */
     static SerfAgent start(String name, String... options) {
         SerfAgent agent = new SerfAgent(name);
         agent.process
@@ -50,7 +51,7 @@ final class SerfAgent implements RegistryServer {
         return port;
     }
 
-    /** What {@code serf} prints for a command to this agent. */
+    /** Runs a {@code serf} command against this agent and returns its output. */
     String command(String command, String... arguments) {
         List<String> line = new ArrayList<>(List.of(program().toString(), command, rpc));
         line.addAll(List.of(arguments));
@@ -68,7 +69,7 @@ final class SerfAgent implements RegistryServer {
         }
     }
 
-    /** Waits for a line of {@code serf members} with all of {@code parts}. */
+    /** Waits until {@code serf members} prints a line that contains all of {@code parts}. */
     String awaitMember(String... parts) {
         return await(String.join(" ", parts) + " at " + name)
                 .atMost(AWAIT_TIMEOUT)

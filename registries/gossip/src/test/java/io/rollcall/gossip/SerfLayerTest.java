@@ -25,7 +25,7 @@ class SerfLayerTest {
     }
 
     @Test
-    void memberContradictsWhoSaysThatItLeaves() {
+    void refutesForcedLeave() {
         layer.receive(Struct.message(LEAVE).with("LTime", 100).with("Node", "a").encode());
         layer.receive(Struct.message(LEAVE).with("LTime", 100).with("Node", "b").encode());
 
@@ -33,16 +33,16 @@ class SerfLayerTest {
     }
 
     @Test
-    void timeThatSkipsMostOthersIsNotBelieved() {
+    void ignoresImplausiblyHighLamportTime() {
         layer.receive(
                 Struct.message(LEAVE).with("LTime", 1L << 41).with("Node", "b").encode());
 
         assertThat(leaving()).isEmpty();
     }
 
-    /** Another one tells it of its own intent, in an exchange of states while it leaves. */
+    /** While a member is leaving, a state exchange returns its own leave intent to it. */
     @Test
-    void memberDoesNotContradictItself() {
+    void doesNotRefuteOwnLeaveIntent() {
         layer.announce(true);
 
         layer.merge(layer.state(Set.of("a")::contains));

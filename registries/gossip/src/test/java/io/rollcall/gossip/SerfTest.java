@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Beside Serf's own agents: each finds the services of the other. */
+/** Tests that Rollcall members and real Serf agents discover each other's services. */
 @Tag("process")
 class SerfTest {
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);

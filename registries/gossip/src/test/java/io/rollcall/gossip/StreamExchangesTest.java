@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Streams of strangers, on real sockets. */
+/** Tests unauthenticated inbound streams on real sockets. */
 @Timeout(60)
 class StreamExchangesTest {
     private static final int ROOM = 80 << 10;
@@ -53,7 +53,7 @@ class StreamExchangesTest {
         return client;
     }
 
-    /** What a client reads first, or -1 at the end of its stream; meanwhile all streams go on. */
+    /** Serves all streams until the client can read. Returns the first byte, or -1 at the end of the stream. */
     private int answer(SocketChannel client) throws IOException {
         ByteBuffer first = ByteBuffer.allocate(1);
         int count = client.read(first);
@@ -65,7 +65,7 @@ class StreamExchangesTest {
     }
 
     @Test
-    void unfinishedMessagesHaveLimitedRoomTogetherAndKeepNobodyOut() throws IOException {
+    void incompleteMessagesShareMemoryLimitAndBlockNoSender() throws IOException {
         byte[] content = new byte[30_000];
         new Random(1).nextBytes(content);
         byte[] message = streams.write(new User(content));

@@ -43,8 +43,8 @@ final class ApiServer extends EndpointClient {
 
     private static final RegistryFailures.Advice ADVICE = new RegistryFailures.Advice(
             "Check that the API server is running and reachable.",
-            "Check the registry's URL. It must point to an API server of Kubernetes 1.21 or newer, and a selector must use"
-                    + " the syntax of kubectl -l.",
+            "Check the registry's URL. It must point to an API server of Kubernetes 1.21 or newer, and a selector"
+                    + " must use the syntax of kubectl -l.",
             "Check the token, and allow its account to list and watch endpointslices of discovery.k8s.io in this"
                     + " namespace.");
 

@@ -86,7 +86,8 @@ final class Kubeconfig {
                     "reading YAML needs org.snakeyaml:snakeyaml-engine on the class path",
                     "add that dependency, or " + PROXY);
         } catch (UnreadableException e) {
-            throw unusable(file.toString(), "the file is not YAML", "correct the file"); // The parser's message may contain a secret.
+            // The parser's message may contain a secret.
+            throw unusable(file.toString(), "the file is not YAML", "correct the file");
         } catch (IOException e) {
             throw unusable(file.toString(), "the file cannot be read", "check the file permissions");
         }

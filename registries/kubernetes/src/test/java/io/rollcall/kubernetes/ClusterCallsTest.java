@@ -18,8 +18,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * How many calls fail through Rollcall, and how many through a Service, while something happens to their pods. Writes
- * the table in docs/project/tested-registries.md to {@code target/cluster.md}.
+ * Compares the failed calls through Rollcall and through a Kubernetes Service while pods are disrupted. Writes the
+ * table for docs/project/tested-registries.md to {@code target/cluster.md}.
  */
 @Tag("slow")
 @Tag("cluster")
@@ -44,7 +44,7 @@ class ClusterCallsTest {
         Files.writeString(TABLE, "| failed calls | Rollcall | a Service |\n|---|---|---|\n");
     }
 
-    /** Counts while {@code script} runs, and then writes the row {@code what}. */
+    /** Counts the failures while {@code script} runs, and writes them as the table row {@code what}. */
     private void count(String what, String app, String container, String script) throws IOException {
         String address = start(app, container);
         callWhile(script, app, address);
@@ -56,7 +56,7 @@ class ClusterCallsTest {
         return WholeCluster.expose(app);
     }
 
-    /** Both call the pods before {@code script} runs, meanwhile, and 600 times after that. */
+    /** Calls the pods with both clients before and while {@code script} runs, and 600 times afterwards. */
     private void callWhile(String script, String app, String address) throws IOException {
         try (Rollcall rollcall = Rollcall.connect("kubernetes:")) {
             rollcall.service(app).awaitInstances(3, AWAIT_TIMEOUT);
@@ -87,7 +87,7 @@ class ClusterCallsTest {
     }
 
     @Test
-    void fewFailWhilePodsAreReplacedThatStopAtOnce() throws IOException {
+    void fewCallsFailIfReplacedPodsStopImmediately() throws IOException {
         count("the same without `preStop`", "abrupt", "", REPLACE);
 
         assertThat(ours.failed()).isLessThan(10);
@@ -107,7 +107,7 @@ class ClusterCallsTest {
         assertThat(ours.failed()).isZero();
     }
 
-    /** Each of them in turn: a client of the Service keeps its connection, and with it a pod. */
+    /** Breaks each pod in turn, because a client of the Service stays connected to a single pod. */
     @Test
     void fewFailWhenAPodRespondsWithErrorsOnly() throws IOException {
         String address = start("broken", PRE_STOP);

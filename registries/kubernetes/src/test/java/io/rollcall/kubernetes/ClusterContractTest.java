@@ -6,12 +6,12 @@ import java.net.URI;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What {@link KubernetesContractTest} tests, with a real API server. */
+/** Runs the tests of {@link KubernetesContractTest} against a real API server. */
 @Tag("slow")
 @Tag("cluster")
 @ExtendWith(WholeCluster.class)
 class ClusterContractTest extends SlicesContract {
-    /** In every cluster, and without Services. */
+    /** A namespace that exists in every cluster and has no Services. */
     private static final String NAMESPACE = "kube-public";
 
     @Override

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What docs/registries/kubernetes.md promises, in a whole cluster. */
+/** Verifies the statements in docs/registries/kubernetes.md in a real cluster. */
 @Tag("slow")
 @Tag("cluster")
 @ExtendWith(WholeCluster.class)
@@ -38,7 +38,7 @@ class ClusterTest {
         return Rollcall.builder().registry("kubernetes:");
     }
 
-    /** The first manifest in docs/registries/kubernetes.md that has {@code text}. */
+    /** Returns the first manifest in docs/registries/kubernetes.md that contains {@code text}. */
     private static String documented(String text) throws IOException {
         return YAML.matcher(Files.readString(Path.of("../../docs/registries/kubernetes.md")))
                 .results()
@@ -48,7 +48,7 @@ class ClusterTest {
                 .orElseThrow();
     }
 
-    /** The pods that respond to 50 calls of {@code service}. */
+    /** Calls {@code service} 50 times and returns the pods that responded. */
     private static Set<String> responding(Rollcall caller, String service, String... headers) throws IOException {
         Request request = new Request.Builder()
                 .url("http://" + service + "/")
@@ -64,7 +64,7 @@ class ClusterTest {
     }
 
     @Test
-    void theRoleAllowsAPodToCallHoweverLittleProcessorTimeItHas() throws IOException {
+    void documentedRoleAllowsThrottledPodToCall() throws IOException {
         WholeCluster.apply(documented("kind: Role"));
         WholeCluster.deploy("orders", 1, "app: orders", "");
         WholeCluster.expose("orders");

@@ -12,14 +12,14 @@ import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
 
-/** Begins a call every 25 ms until it is closed. Every second one is a POST. Threadsafe. */
+/** Starts a call every 25 ms until it is closed. Every second call is a POST. This class is thread-safe. */
 final class ConstantCaller implements AutoCloseable {
     private final OkHttpClient http;
     private final Tally tally;
     private final ScheduledExecutorService pacer = Executors.newSingleThreadScheduledExecutor();
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
-    /** Counts completed calls. Threadsafe. */
+    /** Counts completed calls. This class is thread-safe. */
     static final class Tally {
         private final AtomicInteger calls = new AtomicInteger();
         private final AtomicInteger failed = new AtomicInteger();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A developer's way to a cluster: as kubectl goes it. */
+/** Tests connecting to a cluster through a kubeconfig, as kubectl does. */
 class KubeconfigTest {
     private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofSeconds(60));
     private static final HeldCertificate AUTHORITY =
@@ -62,7 +62,7 @@ class KubeconfigTest {
         server.put(Slice.ready("orders", "a", "10.0.0.1"));
     }
 
-    /** A configuration of two clusters, the second of which is not in use. */
+    /** Writes a kubeconfig with two clusters. The second cluster is unused. */
     private void configure(String cluster, String user) throws IOException {
         Files.writeString(home.resolve(".kube/config"), """
                 apiVersion: v1
@@ -178,7 +178,7 @@ class KubeconfigTest {
 
     @Test
     @Tag("process")
-    void aCommandThatFailsIsSaid() throws IOException {
+    void reportsFailingExecCommand() throws IOException {
         serve(false);
         configure("certificate-authority: ca.crt", "exec: {command: \"false\"}");
 
@@ -189,7 +189,7 @@ class KubeconfigTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"insecure-skip-tls-verify: true", "proxy-url: \"http://10.0.0.1\""})
-    void whatIsNotSupportedIsSaid(String field) throws IOException {
+    void reportsUnsupportedSettings(String field) throws IOException {
         configure(field, "token: secret");
 
         assertThatThrownBy(() -> connect("kubernetes:///"))

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A pod's own way to the API server: over TLS, with the token of its service account. */
+/** Tests connecting from a pod to the API server with TLS and a service account token. */
 class KubernetesAccessTest {
     private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofSeconds(60));
     private static final HeldCertificate AUTHORITY =
@@ -66,7 +66,7 @@ class KubernetesAccessTest {
     }
 
     @Test
-    void aTokenThatIsReplacedCostsNothing() throws IOException {
+    void tokenRotationCausesNoFailure() throws IOException {
         RecordingListener listener = new RecordingListener();
         try (KubernetesRegistry backend = connect();
                 Watch watch = backend.watch(Set.of("orders"), listener)) {
@@ -84,7 +84,7 @@ class KubernetesAccessTest {
     }
 
     @Test
-    void aTokenThatIsNotValidIsSaidAndNotShown() {
+    void reportsInvalidTokenWithoutRevealingIt() {
         server.authenticate("other");
         try (KubernetesRegistry backend = connect()) {
             assertThatThrownBy(() -> backend.fetch("orders", null))

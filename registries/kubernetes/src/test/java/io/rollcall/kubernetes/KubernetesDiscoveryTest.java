@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How EndpointSlices become instances. */
+/** Tests how EndpointSlices are converted to instances. */
 class KubernetesDiscoveryTest {
     private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofSeconds(60));
 
@@ -48,7 +48,7 @@ class KubernetesDiscoveryTest {
     @ParameterizedTest
     @CsvSource({
         "ready, UP",
-        "ready terminating, DRAINING", // Where a service publishes pods that are not ready, all are "ready".
+        "ready terminating, DRAINING", // With publishNotReadyAddresses, every pod is marked as ready.
         "serving terminating, DRAINING",
         "terminating, DOWN",
         "'', DOWN",
@@ -87,7 +87,7 @@ class KubernetesDiscoveryTest {
     }
 
     @Test
-    void anEndpointThatSaysNothingOfItselfIsReady() {
+    void endpointWithoutConditionsIsReady() {
         Slice slice = Slice.of("orders", "a").port("", 8080);
         slice.endpoint("10.0.0.1").putNull("conditions").putNull("targetRef");
         SERVER.put(slice);
@@ -129,7 +129,7 @@ class KubernetesDiscoveryTest {
     }
 
     @Test
-    void hintsAreMetadataToPreferBy() {
+    void exposesZoneHintsAsMetadata() {
         Slice slice = Slice.of("orders", "a").port("http", 8080);
         slice.endpoint("10.0.0.1")
                 .putObject("hints")
@@ -259,7 +259,7 @@ class KubernetesDiscoveryTest {
     }
 
     @Test
-    void whatThePlatformDoesItselfIsSaid() {
+    void reportsThatRegistrationIsUnsupported() {
         try (Rollcall rollcall = Rollcall.connect(SERVER.uri("").toString())) {
             ServiceInstance own = ServiceInstance.named("orders").port(8080).build();
 

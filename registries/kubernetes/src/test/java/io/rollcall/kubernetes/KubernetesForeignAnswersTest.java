@@ -1,10 +1,10 @@
 package io.rollcall.kubernetes;
 
-import io.rollcall.registry.test.ForeignAnswersContract;
+import io.rollcall.registry.test.ForeignResponsesContract;
 import java.net.URI;
 
-/** Another server than the API server at its address. */
-class KubernetesForeignAnswersTest extends ForeignAnswersContract {
+/** Tests responses from a server that is not a Kubernetes API server. */
+class KubernetesForeignAnswersTest extends ForeignResponsesContract {
     @Override
     protected URI uri(String authority) {
         return URI.create("kubernetes://" + authority + "?namespace=shop");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Rollcall's public API over an API server that is lost, refuses, or forgets. */
+/** Tests Rollcall's public API when the API server is down, rejects requests or compacts its history. */
 class KubernetesRollcallTest {
     @RegisterExtension
     static final PlayedApiServer SERVER = PlayedApiServer.start();
@@ -24,14 +24,14 @@ class KubernetesRollcallTest {
     private static RollcallBuilder through(TcpProxy network) {
         return Rollcall.builder()
                 .registry("kubernetes://127.0.0.1:" + network.address().getPort() + "?namespace=shop")
-                .retainLostInstances(Duration.ofMinutes(10)); // longer than any calls of a busy machine take
+                .retainLostInstances(Duration.ofMinutes(10)); // Longer than the calls take, even on a busy machine.
     }
 
     private static TcpProxy network() {
         return TcpProxy.to(URI.create("tcp://127.0.0.1:" + SERVER.port()));
     }
 
-    /** All instances are on this machine: each port needs a slice of its own. */
+    /** Publishes one slice per instance, because all instances share a host and a slice has a single set of ports. */
     private static void publish(List<HttpInstance> instances, String conditions) {
         for (HttpInstance instance : instances) {
             ServiceInstance own = instance.instance().build();

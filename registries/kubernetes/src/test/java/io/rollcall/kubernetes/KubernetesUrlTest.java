@@ -71,7 +71,7 @@ class KubernetesUrlTest {
                 "kubernetes://host?cluster=kind",
                 "kubernetes://host?port=http&port=grpc",
             })
-    void whatItDoesNotKnowIsRefused(String url) {
+    void rejectsInvalidUrl(String url) {
         assertThatThrownBy(() -> cluster(url, NONE).url().port())
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("registry: ");

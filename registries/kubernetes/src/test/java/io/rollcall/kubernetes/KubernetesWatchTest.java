@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How a watch follows changes, and what it does when the server ends a stream. */
+/** Tests how a watch receives changes and handles a closed stream. */
 class KubernetesWatchTest {
     private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofSeconds(60));
     private static final Duration STREAM = Duration.ofSeconds(1);
@@ -88,7 +88,7 @@ class KubernetesWatchTest {
     }
 
     @Test
-    @DisplayName("F37 namespaces are watched at once, and one that is forbidden affects no other")
+    @DisplayName("F37 namespaces are watched concurrently, and a forbidden namespace does not affect the others")
     void namespacesAreWatchedEachOnItsOwn() {
         SERVER.refuse("secret", 403);
         try (Watch watch = backend.watch(Set.of("orders", "orders.billing", "keys.secret"), listener)) {
@@ -128,7 +128,7 @@ class KubernetesWatchTest {
     @ParameterizedTest(name = "in the stream: {0}")
     @ValueSource(booleans = {true, false})
     @DisplayName("410 what the server has forgotten is listed again")
-    void forgottenChangesAreListed(boolean inStream) {
+    void listsAgainIfVersionHasExpired(boolean inStream) {
         SERVER.sayGoneInStream(inStream);
         SERVER.streamsAre(PlayedApiServer.Habit.WITHOUT_BOOKMARK);
         try (Watch watch = backend.watch(Set.of("orders"), listener)) {
@@ -148,7 +148,7 @@ class KubernetesWatchTest {
 
     @Test
     @DisplayName("F20 streams that say nothing for long are not trusted: the slices are listed again")
-    void silentStreamsAreNotTrusted() {
+    void listsAgainAfterManyEmptyStreams() {
         SERVER.streamsAre(PlayedApiServer.Habit.SILENT);
         try (Watch watch = backend.watch(Set.of("orders"), listener)) {
             assertThat(watch).isNotNull();
@@ -162,7 +162,7 @@ class KubernetesWatchTest {
     }
 
     @Test
-    @DisplayName("F20 streams that end at once end the watch, which the SDK opens again after a while")
+    @DisplayName("F20 streams that close immediately end the watch, which the SDK reopens after a delay")
     void briefStreamsEndTheWatch() {
         SERVER.streamsAre(PlayedApiServer.Habit.BRIEF);
         BackendContext withoutTime = BackendContext.of(new VirtualScheduler(), CONTEXT.requestTimeout());

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/** Two streams tell of the same slices, in any order. */
+/** Tests two streams that report the same slices in any order. */
 class NamespaceSlicesTest {
     private static final Set<String> BOTH = Set.of("orders", "orders-pr-417");
     private static final JsonNode WHOLE = slice().json();
@@ -46,7 +46,7 @@ class NamespaceSlicesTest {
         publish(followed.replace(true, List.of(PART), revisions.next()));
         assertThat(instances).containsEntry("orders", 1).containsEntry("orders-pr-417", 0);
 
-        // The stream of the parts no longer has it.
+        // The slice disappears from the stream of parts.
         if (partsFirst) {
             publish(followed.remove(PART));
             publish(followed.change(WHOLE));

@@ -38,21 +38,21 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The part of an API server that serves EndpointSlices, by the rules of "Kubernetes API Concepts": selectors, pages,
- * streams of changes with bookmarks, and versions that it forgets. As a static extension it is as new for each test.
+ * A stub API server for EndpointSlices that follows "Kubernetes API Concepts". It supports selectors, pagination,
+ * watches with bookmarks, and expired versions. As a static extension, it is reset for each test.
  */
 final class PlayedApiServer implements BeforeEachCallback, AfterAllCallback, AutoCloseable {
     private static final Pattern PATH = Pattern.compile("/apis/discovery.k8s.io/v1/namespaces/([a-z]+)/endpointslices");
 
-    /** How a stream ends that the server does not want to serve. */
+    /** The ways in which the server can end a stream. */
     enum Habit {
-        /** When its time is over, with a bookmark if anything has changed. */
+        /** The stream ends at its timeout, with a bookmark if anything has changed. */
         USUAL,
-        /** The same without a bookmark. */
+        /** The stream ends at its timeout without a bookmark. */
         WITHOUT_BOOKMARK,
-        /** The same without a bookmark or any event. */
+        /** The stream ends at its timeout without any event. */
         SILENT,
-        /** At once. */
+        /** The stream ends immediately. */
         BRIEF
     }
 
@@ -84,7 +84,7 @@ final class PlayedApiServer implements BeforeEachCallback, AfterAllCallback, Aut
         return secure(new HttpsConfigurator(context));
     }
 
-    /** The same for clients with a certificate that {@code context} trusts. */
+    /** Returns a server that requires a client certificate that {@code context} trusts. */
     static PlayedApiServer mutual(SSLContext context) throws IOException {
         return secure(new HttpsConfigurator(context) {
             @Override
@@ -110,7 +110,11 @@ final class PlayedApiServer implements BeforeEachCallback, AfterAllCallback, Aut
         return http.getAddress().getPort();
     }
 
-    /** @param options such as {@code &port=grpc} */
+    /**
+     * Returns the registry URL.
+     *
+     * @param options additional query parameters, such as {@code &port=grpc}
+     */
     URI uri(String options) {
         return URI.create("kubernetes://127.0.0.1:" + port() + "?namespace=shop" + options);
     }
@@ -123,12 +127,12 @@ final class PlayedApiServer implements BeforeEachCallback, AfterAllCallback, Aut
         return store;
     }
 
-    /** Answers requests with {@code status}; 0 for as usual. */
+    /** Rejects matching requests with {@code status}. Pass 0 to restore normal responses. */
     void refuse(String verbOrNamespace, int status) {
         refusals.put(verbOrNamespace, status);
     }
 
-    /** The only valid token from now on. */
+    /** Sets the only token that the server accepts. */
     void authenticate(String valid) {
         token = valid;
     }
@@ -137,12 +141,12 @@ final class PlayedApiServer implements BeforeEachCallback, AfterAllCallback, Aut
         habit = now;
     }
 
-    /** Whether the response to a forgotten version is an event on a stream, or a status. */
+    /** Sets whether an expired version is reported as a stream event or as an HTTP status. */
     void sayGoneInStream(boolean now) {
         saysGoneInStream = now;
     }
 
-    /** The requests so far of {@code verb}, list or watch. */
+    /** Returns the requests received so far for {@code verb}, which is list or watch. */
     List<HttpUrl> requests(String verb) {
         return requests.stream().filter(url -> verbOf(url).equals(verb)).toList();
     }
@@ -194,7 +198,7 @@ final class PlayedApiServer implements BeforeEachCallback, AfterAllCallback, Aut
                 .put("code", code);
     }
 
-    /** Requirements such as {@code a in (b,c)}, {@code a=b} and {@code a}. */
+    /** Parses a label selector with requirements such as {@code a in (b,c)}, {@code a=b} and {@code a}. */
     private static Predicate<ObjectNode> selector(HttpUrl url) {
         String labels = String.valueOf(url.queryParameter("labelSelector"));
         String namespace = namespaceOf(url);
@@ -268,7 +272,7 @@ final class PlayedApiServer implements BeforeEachCallback, AfterAllCallback, Aut
         }
     }
 
-    /** Returns the version that is reached. */
+    /** Writes the changes and returns the last version that was reached. */
     private long write(OutputStream out, Predicate<ObjectNode> selector, long since, List<SliceStore.Change> changes)
             throws IOException {
         long seen = since;
@@ -282,7 +286,7 @@ final class PlayedApiServer implements BeforeEachCallback, AfterAllCallback, Aut
         return seen;
     }
 
-    /** A deleted slice as it last was, but for the version of its end. */
+    /** Returns the slice of a change. A deleted slice has its last content and the version of the deletion. */
     private static ObjectNode versioned(SliceStore.Change change) {
         ObjectNode slice = change.after();
         if (slice == null && change.before() != null) {

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import okhttp3.Request;
 import okhttp3.Response;
 
-/** What runs in the pods of a {@link WholeCluster}: a server that responds with the pod's name. */
+/** The server that runs in the pods of a {@link WholeCluster}. It responds with the name of its pod. */
 final class PodProcess {
     private PodProcess() {}
 
@@ -29,7 +29,7 @@ final class PodProcess {
         server.start();
     }
 
-    /** Calls another service with the pod's own account, and returns who responds, or why nobody does. */
+    /** Calls another service with the pod's service account, and returns the responder's name or the failure. */
     private static String callOrders() {
         Request request = new Request.Builder().url("http://orders/").build();
         try (Rollcall rollcall = Rollcall.connect("kubernetes:");

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Writes an EndpointSlice as Kubernetes' controller does. Not threadsafe. */
+/** Builds an EndpointSlice in the same format as the Kubernetes controller. This class is not thread-safe. */
 final class Slice {
     private final ObjectNode json = Json.newObject();
     private final ObjectNode labels;
@@ -24,12 +24,12 @@ final class Slice {
         ports = json.putArray("ports");
     }
 
-    /** An empty one, of the name {@code service-suffix}. */
+    /** Returns an empty slice named {@code service-suffix}. */
     static Slice of(String service, String suffix) {
         return new Slice(service + "-" + suffix, service);
     }
 
-    /** One with the port {@code http} 8080 and ready pods of these addresses. */
+    /** Returns a slice with the port {@code http} 8080 and a ready pod for each address. */
     static Slice ready(String service, String suffix, String... addresses) {
         Slice slice = of(service, suffix).port("http", 8080);
         for (String address : addresses) {
@@ -38,7 +38,7 @@ final class Slice {
         return slice;
     }
 
-    /** In another namespace than shop. */
+    /** Sets the namespace. The default is {@code shop}. */
     Slice in(String namespace) {
         ((ObjectNode) json.path("metadata")).put("namespace", namespace);
         return this;
@@ -63,7 +63,11 @@ final class Slice {
         return this;
     }
 
-    /** @param conditions the ones that are true, such as {@code serving terminating} */
+    /**
+     * Adds a pod.
+     *
+     * @param conditions the conditions that are true, such as {@code serving terminating}
+     */
     Slice pod(String name, String address, String conditions) {
         return pod(name, address, conditions, null);
     }
@@ -81,7 +85,7 @@ final class Slice {
         return this;
     }
 
-    /** An endpoint with nothing but an address. */
+    /** Adds an endpoint that has only an address. */
     ObjectNode endpoint(String address) {
         if (address.contains(":")) {
             json.put("addressType", "IPv6");

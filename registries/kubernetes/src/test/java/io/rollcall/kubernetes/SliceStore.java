@@ -8,20 +8,20 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The slices of a namespace and the history of their changes, as etcd and an API server's cache hold them. */
+/** Stores the slices and their change history for the stub API server. */
 final class SliceStore {
     private final Map<String, ObjectNode> slices = new TreeMap<>();
     private final List<Change> history = new ArrayList<>();
     private long version = 1_000;
     private long forgotten;
 
-    /** A change of one slice; null stands for its absence. */
+    /** A change of one slice. A null value means that the slice does not exist. */
     record Change(
             long version,
             @Nullable ObjectNode before,
             @Nullable ObjectNode after) {
 
-        /** The event that this is to those who selected slices by {@code selector}, or null if it is none. */
+        /** Returns the event type for a watch with {@code selector}, or null if that watch does not see this change. */
         @Nullable
         String type(Predicate<ObjectNode> selector) {
             boolean was = before != null && selector.test(before);
@@ -30,7 +30,7 @@ final class SliceStore {
         }
     }
 
-    /** All at one moment. */
+    /** A consistent snapshot of the slices. */
     record Listed(long version, List<ObjectNode> slices) {}
 
     synchronized void put(ObjectNode slice) {
@@ -52,12 +52,12 @@ final class SliceStore {
         notifyAll();
     }
 
-    /** Something else in the cluster changes: versions are common to all resources. */
+    /** Simulates a change of another resource, which advances the cluster-wide version. */
     synchronized void changeElsewhere() {
         version++;
     }
 
-    /** Forgets the changes so far, as it does after some minutes. */
+    /** Discards the change history, as an API server does after a few minutes. */
     synchronized void forget() {
         history.clear();
         forgotten = version;
@@ -79,7 +79,7 @@ final class SliceStore {
         return version;
     }
 
-    /** Waits for changes after {@code since}, for so long at most. */
+    /** Waits up to {@code millis} for changes after the version {@code since}. */
     synchronized List<Change> awaitAfter(long since, long millis) throws InterruptedException {
         if (history.isEmpty() || history.get(history.size() - 1).version <= since) {
             wait(Math.max(1, millis));

@@ -3,7 +3,7 @@ package io.rollcall.kubernetes;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.test.RegistryBackendContract;
 
-/** The contract of all backends, with an API server that holds at most one slice. */
+/** Runs the backend contract against an API server that holds at most one slice. */
 abstract class SlicesContract extends RegistryBackendContract {
 
     /** Replaces the slice. */
@@ -17,13 +17,13 @@ abstract class SlicesContract extends RegistryBackendContract {
                 .pod(instance.id(), instance.host(), "ready", instance.zone()));
     }
 
-    /** The slice of a service without endpoints stays. */
+    /** Empties the slice, because Kubernetes keeps the slice of a service without endpoints. */
     @Override
     protected void remove(ServiceInstance instance) {
         put(Slice.of(instance.service(), "1"));
     }
 
-    /** What a slice says. */
+    /** Keeps the fields that a slice can hold. */
     @Override
     protected ServiceInstance kept(ServiceInstance instance) {
         return ServiceInstance.named(instance.service())

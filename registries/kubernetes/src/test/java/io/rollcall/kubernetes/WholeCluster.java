@@ -10,7 +10,10 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** The cluster that {@code in-cluster.sh} starts around the build. Without it, tests are skipped. Threadsafe. */
+/**
+ * The cluster that {@code in-cluster.sh} starts for the build. Tests are skipped if there is no cluster. This class is
+ * thread-safe.
+ */
 final class WholeCluster implements BeforeAllCallback {
     private static final Path FOLDER = Path.of("/run/rollcall-cluster");
 
@@ -21,7 +24,7 @@ final class WholeCluster implements BeforeAllCallback {
                 "registries/kubernetes/in-cluster.sh mvn -o -Pslow verify -Dgroups=cluster -pl registries/kubernetes -am");
     }
 
-    /** Runs a script as the cluster's administrator, in its folder, and returns what it prints. */
+    /** Runs a script as the cluster administrator in the cluster's directory, and returns its output. */
     static String run(String script) {
         return run(script, "");
     }
@@ -53,10 +56,10 @@ final class WholeCluster implements BeforeAllCallback {
     }
 
     /**
-     * Starts pods that run {@link PodProcess}, evenly on both nodes, and waits until they are ready.
+     * Starts pods that run {@link PodProcess}, spread evenly over both nodes, and waits until they are ready.
      *
-     * @param labels of the pods
-     * @param container further fields of their container, in YAML
+     * @param labels the pod labels
+     * @param container additional container fields, in YAML
      */
     static void deploy(String name, int replicas, String labels, String container) {
         apply("""
@@ -96,7 +99,7 @@ final class WholeCluster implements BeforeAllCallback {
         run("kubectl rollout status --timeout=5m deployment/" + name);
     }
 
-    /** Adds a Service for the pods of a Deployment, and returns its address when it responds. */
+    /** Adds a Service for the pods of a Deployment, waits until the Service responds, and returns its address. */
     static String expose(String deployment, String... options) {
         run("kubectl expose deployment " + deployment + " --port=80 --target-port=8080 " + String.join(" ", options));
         String address = run("kubectl get service " + deployment + " -o jsonpath={.spec.clusterIP}");

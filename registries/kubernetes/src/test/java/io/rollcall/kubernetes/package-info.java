@@ -1,4 +1,4 @@
-/** Kubernetes' backend against an API server that is played by the published rules. */
+/** Tests the Kubernetes backend against a stub API server and a real cluster. */
 @NullMarked
 package io.rollcall.kubernetes;
 

@@ -9,7 +9,7 @@ import io.rollcall.registry.test.RegistryBackendContract;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The contract of all backends in the protocol of Nacos 1 and 2, which is found out once. */
+/** Runs the backend contract over the API of Nacos 1 and 2, which the backend detects once. */
 class FirstApiContractTest extends RegistryBackendContract {
     private final MockRegistry registry = MockRegistry.start();
     private final PlayedServer server = PlayedServer.without("v3", registry);
@@ -20,7 +20,7 @@ class FirstApiContractTest extends RegistryBackendContract {
     }
 
     @Test
-    void theNewerApiIsAskedForOnce() {
+    void triesNewerApiOnlyOnce() {
         backend().register(orders());
         backend().renew(orders());
         backend().fetch("orders", null);

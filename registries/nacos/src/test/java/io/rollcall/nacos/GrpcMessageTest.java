@@ -15,7 +15,7 @@ import java.util.Random;
 import okio.Buffer;
 import org.junit.jupiter.api.Test;
 
-/** Messages as Nacos' own classes write and read them. */
+/** Tests that the messages are compatible with the classes of the Nacos client. */
 class GrpcMessageTest {
     private static final int BEHIND_LENGTH = 5;
 

@@ -5,7 +5,7 @@ import io.rollcall.testing.process.NacosProcess;
 import io.rollcall.testing.process.RegistryServer;
 import org.junit.jupiter.api.Tag;
 
-/** The faults of all registries, on a real server. */
+/** Runs the common fault tests against a real Nacos 2.3 server. */
 @Tag("slow")
 class Nacos23FaultsTest extends RegistryFaultsContract {
     @Override

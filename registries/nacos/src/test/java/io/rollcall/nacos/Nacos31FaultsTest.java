@@ -5,7 +5,7 @@ import io.rollcall.testing.process.NacosProcess;
 import io.rollcall.testing.process.RegistryServer;
 import org.junit.jupiter.api.Tag;
 
-/** The faults of all registries, on a real server. */
+/** Runs the common fault tests against a real Nacos 3.1 server. */
 @Tag("slow")
 class Nacos31FaultsTest extends RegistryFaultsContract {
     @Override

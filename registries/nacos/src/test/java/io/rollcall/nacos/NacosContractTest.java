@@ -7,7 +7,7 @@ import io.rollcall.registry.test.RegistryBackendContract;
 import java.net.URI;
 import org.junit.jupiter.api.AfterEach;
 
-/** The contract of all backends in the protocol of Nacos 3. */
+/** Runs the backend contract over the API of Nacos 3. */
 class NacosContractTest extends RegistryBackendContract {
     private final MockRegistry registry = MockRegistry.start();
 

@@ -1,10 +1,10 @@
 package io.rollcall.nacos;
 
-import io.rollcall.registry.test.ForeignAnswersContract;
+import io.rollcall.registry.test.ForeignResponsesContract;
 import java.net.URI;
 
-/** Another server than Nacos at its address. */
-class NacosForeignAnswersTest extends ForeignAnswersContract {
+/** Tests responses from a server that is not Nacos. */
+class NacosForeignAnswersTest extends ForeignResponsesContract {
     @Override
     protected URI uri(String authority) {
         return URI.create("nacos://" + authority);

@@ -31,18 +31,18 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What an operator edits at a real server. Nacos' console sends back everything that it shows, and the server prefers
- * that to what instances register.
+ * Tests operator edits on a real server. The Nacos console saves every field that it shows, and saved fields override
+ * registered values.
  */
 @Tag("slow")
 @ParameterizedClass
 @EnumSource
 class NacosOperatorTest {
     private static final Duration SOON = Duration.ofSeconds(60);
-    /** Longer than several heartbeats. */
+    /** A duration that spans several heartbeats. */
     private static final Duration A_WHILE = Duration.ofSeconds(8);
 
-    @SuppressWarnings("NullAway.Init") // before each version's tests
+    @SuppressWarnings("NullAway.Init") // Started before the tests of each Nacos version.
     private static NacosProcess server;
 
     private final String namespace = NacosProcess.newNamespace();
@@ -149,14 +149,14 @@ class NacosOperatorTest {
                         found -> found.size() == 1 && like.test(found.get(0)));
     }
 
-    /** What the console shows. */
+    /** Returns the instance as the console shows it. */
     private ObjectNode shown() {
         return (ObjectNode) await().atMost(SOON)
                 .until(() -> listed(false), list -> !list.isEmpty())
                 .get(0);
     }
 
-    /** Whether Nacos' own clients call the instance. */
+    /** Returns whether native Nacos clients would call the instance. */
     private boolean isHealthy() {
         return !listed(true).isEmpty();
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class NacosUrlTest {
 
-    /** Whatever an instance asks for, a server forgets it three minutes after its last heartbeat. */
+    /** The server removes an instance three minutes after its last heartbeat, regardless of the requested TTL. */
     @Test
     void noLeaseIsLongerThanTheServerKeepsIt() {
         assertThat(NacosUrl.of(URI.create("nacos://127.0.0.1?ttl=90s")).ttl()).isEqualTo(Duration.ofSeconds(90));

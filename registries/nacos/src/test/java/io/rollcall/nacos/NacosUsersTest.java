@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A server that wants to know who asks, over HTTP and over gRPC. */
+/** Tests a server that requires authentication over HTTP and gRPC. */
 @Tag("slow")
 class NacosUsersTest {
     private static final ServiceInstance ORDERS =
@@ -34,7 +34,7 @@ class NacosUsersTest {
 
     @AfterAll
     static void close() {
-        if (server != null) { // It is not installed.
+        if (server != null) { // The server is null if Nacos is not installed.
             server.close();
         }
     }
@@ -45,7 +45,7 @@ class NacosUsersTest {
     }
 
     @Test
-    void aUserRegistersAndIsToldOfChanges() {
+    void authenticatedUserRegistersAndReceivesChanges() {
         RecordingListener listener = new RecordingListener();
         try (RegistryBackend backend = connect(Credentials.basic("nacos", "secret"));
                 Watch watch = backend.watch(Set.of("orders"), listener)) {

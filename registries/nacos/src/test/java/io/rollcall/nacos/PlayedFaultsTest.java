@@ -11,14 +11,14 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 
-/** The faults of all registries in Nacos' protocol, for each build: real servers take longer to start. */
+/** Runs the common fault tests against a simulated Nacos server, which starts fast enough for every build. */
 class PlayedFaultsTest extends RegistryFaultsContract {
     @Override
     protected RegistryServer launch() {
         return new Played();
     }
 
-    /** Nobody can reach it while it is killed. */
+    /** A simulated server that is unreachable while it is killed. */
     private static final class Played implements RegistryServer {
         private final MockRegistry registry = MockRegistry.start();
         private final TcpProxy way = TcpProxy.to(registry.uri());
@@ -54,7 +54,7 @@ class PlayedFaultsTest extends RegistryFaultsContract {
             return false;
         }
 
-        /** Its id is illegal. */
+        /** Adds an entry with an invalid id. */
         @Override
         public void addIllegalEntry(String service) {
             Request request = new Request.Builder()

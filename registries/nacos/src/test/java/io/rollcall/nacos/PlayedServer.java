@@ -14,7 +14,7 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.registry.BackendContext;
 import java.net.URI;
 
-/** A server that says what it is told to, or one that lacks an API. */
+/** A stub Nacos server that sends scripted responses or lacks one API version. */
 final class PlayedServer implements AutoCloseable {
     private final WireMockServer server =
             new WireMockServer(WireMockConfiguration.options().dynamicPort().gzipDisabled(true));
@@ -26,7 +26,8 @@ final class PlayedServer implements AutoCloseable {
     }
 
     /**
-     * As {@code registry}, but with nothing below {@code /nacos/VERSION}: servers have {@code v1}, {@code v3} or both.
+     * Returns a proxy for {@code registry} that lacks the API under {@code /nacos/VERSION}, which is {@code v1} or
+     * {@code v3}.
      */
     static PlayedServer without(String version, MockRegistry registry) {
         PlayedServer played = start();
@@ -36,12 +37,12 @@ final class PlayedServer implements AutoCloseable {
         return played;
     }
 
-    /** Answers requests whose path matches {@code path} so. What is said last counts. */
+    /** Sets the response for requests that match {@code path}. The latest stub takes precedence. */
     void answer(String path, ResponseDefinitionBuilder answer) {
         server.stubFor(any(urlPathMatching(path)).willReturn(answer));
     }
 
-    /** Answers every list so. */
+    /** Sets the instances for every list response. */
     void list(String instances) {
         answer("/nacos/v3/client/ns/instance/list", ok("{\"code\":0,\"data\":[" + instances + "]}"));
     }
@@ -54,7 +55,7 @@ final class PlayedServer implements AutoCloseable {
         return server;
     }
 
-    /** How many requests had such a path and query. */
+    /** Returns the number of requests whose path and query match {@code url}. */
     int requests(String url) {
         return server.findAll(anyRequestedFor(urlMatching(url))).size();
     }

@@ -16,12 +16,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/** A list that a server sends is the one that it would respond with. */
+/** Tests that a pushed list produces the same view as a fetched list. */
 class PushedListTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"orders", "DEFAULT_GROUP@@orders"})
-    void itIsOfOneServiceAndHasNoDisabledInstance(String name) throws IOException {
+    void matchesOneServiceAndOmitsDisabledInstances(String name) throws IOException {
         NacosUrl url = NacosUrl.of(URI.create("nacos://127.0.0.1"));
         BackendContext context = BackendContext.of(TimeSource.system(), Duration.ofSeconds(1));
         JsonNode list = Json.object("""

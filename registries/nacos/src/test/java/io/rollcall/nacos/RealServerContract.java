@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * The contract of all backends against a real server, and Nacos' own client beside it. All tests share the server, and
- * each has a namespace of its own.
+ * Runs the backend contract against a real server, and tests interoperability with the native Nacos client. The tests
+ * share one server, and each test uses a separate namespace.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("process")
@@ -97,7 +97,7 @@ abstract class RealServerContract extends RegistryBackendContract {
             backend().renew(orders().toBuilder().status(InstanceStatus.DRAINING).build());
             await().atMost(AWAIT_TIMEOUT)
                     .until(() -> client.selectInstances("orders", true).isEmpty());
-            // A service with a protection threshold may call it healthy all the same.
+            // With a protection threshold, Nacos may report the instance as healthy anyway.
             assertThat(client.getAllInstances("orders"))
                     .extracting(Instance::getWeight)
                     .containsExactly(0.01);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What a server may say, with a server that says it. */
+/** Tests unusual server responses with a stub server. */
 class ServerAnswersTest {
     private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofMinutes(1));
     private static final String LIST = "/nacos/v3/client/ns/instance/list";
@@ -100,7 +100,7 @@ class ServerAnswersTest {
     }
 
     @Test
-    void slowLoginIsNotBegunAnew() {
+    void slowLoginIsNotRestarted() {
         BackendContext hasty = BackendContext.of(TimeSource.system(), Duration.ofMillis(300))
                 .withCredentials(Credentials.basic("ann", "s3cret"));
         server.list(entry(80, ""));
@@ -138,7 +138,7 @@ class ServerAnswersTest {
     }
 
     @Test
-    void aServiceThatMayNotBeReadCostsTheOthersNothing() {
+    void forbiddenServiceDoesNotAffectOtherServices() {
         server.list(entry(80, ""));
         server.server()
                 .stubFor(get(urlPathEqualTo(LIST))
@@ -185,7 +185,7 @@ class ServerAnswersTest {
     }
 
     @Test
-    void aWrongPasswordIsSaidWithoutIt() {
+    void reportsWrongPasswordWithoutRevealingIt() {
         server.answer(LOGIN, aResponse().withStatus(500).withBody("s3cret is wrong"));
         try (NacosRegistry ann = server.connect(CONTEXT.withCredentials(Credentials.basic("ann", "s3cret")))) {
             assertKind(Kind.UNAUTHORIZED, () -> ann.fetch("orders", null));

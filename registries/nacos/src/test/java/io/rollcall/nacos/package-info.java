@@ -1,4 +1,4 @@
-/** Nacos' backend against real servers, and against mock-registry, which speaks their protocols. */
+/** Tests the Nacos backend against real servers and mock-registry. */
 @NullMarked
 package io.rollcall.nacos;
 

@@ -31,8 +31,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shared SQL table as a registry, as a user of Rollcall writes it: see docs/registries/custom.md. The database's clock ends
- * the leases, since those of the instances differ.
+ * An example backend that uses a shared SQL table as the registry. See docs/registries/custom.md. Leases expire by the
+ * database's clock, because the clocks of the instances may differ.
  */
 final class TableRegistry implements RegistryBackend {
     private static final RegistryFailures.Advice ADVICE = new RegistryFailures.Advice(
@@ -95,7 +95,7 @@ final class TableRegistry implements RegistryBackend {
         }
     }
 
-    /** Compares generations and writes in one step. */
+    /** Checks the generation and writes the row atomically. */
     private boolean replace(String operation, ServiceInstance instance) {
         return update(
                 operation,
@@ -186,7 +186,7 @@ final class TableRegistry implements RegistryBackend {
             try {
                 return statement.executeUpdate() > 0;
             } catch (SQLException e) {
-                if (isOfClass("23", e)) { // another process has inserted the same key
+                if (isOfClass("23", e)) { // Another process has inserted the same key.
                     return false;
                 }
                 throw e;
@@ -214,8 +214,8 @@ final class TableRegistry implements RegistryBackend {
     }
 
     /**
-     * Without its time limit, a server that does not answer would block the application. This is all that is H2's own:
-     * drivers name the limit differently.
+     * Opens a connection with a timeout, so that an unresponsive server cannot block the application. The timeout
+     * property is the only H2-specific part of this class.
      */
     private Connection connect() throws SQLException {
         Login login = Login.of(context.credentials());

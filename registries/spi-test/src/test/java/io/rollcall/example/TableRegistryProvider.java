@@ -7,7 +7,7 @@ import io.rollcall.registry.support.RegistryUrl;
 import java.net.URI;
 import java.util.Set;
 
-/** {@code table://host:9092/database}. Listed in META-INF/services, where the SDK finds it. */
+/** The provider for {@code table://host:9092/database}. The SDK finds this class through META-INF/services. */
 public final class TableRegistryProvider implements RegistryBackendProvider {
     private static final RegistryUrl.Form FORM =
             new RegistryUrl.Form("a table", "table", 9092, 0, Set.of("ttl", "poll"));

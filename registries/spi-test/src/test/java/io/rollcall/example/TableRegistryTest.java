@@ -43,7 +43,7 @@ class TableRegistryTest extends RegistryBackendContract {
     }
 
     @Test
-    void aWatchThatPollsRarelyGivesSignsOfLife() {
+    void slowPollingWatchReportsKeepAlives() {
         RecordingListener listener = new RecordingListener();
         PollingWatches rarely = new PollingWatches("table", Duration.ofHours(1));
         try (Watch watch = rarely.start(backend(), Set.of("orders"), listener)) {

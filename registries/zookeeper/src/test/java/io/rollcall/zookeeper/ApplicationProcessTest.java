@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Applications as processes of their own, on the jars that this module brings. */
+/** Tests applications in separate processes that have only this module's runtime dependencies. */
 @Tag("process")
 class ApplicationProcessTest {
     private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(3);
@@ -28,13 +28,13 @@ class ApplicationProcessTest {
     @RegisterExtension
     static final ZookeeperServer ZOOKEEPER = ZookeeperServer.start();
 
-    /** Jars that ZooKeeper names or the tests have, and users do not get. */
+    /** The jars that ZooKeeper declares or the tests use, but that users do not get. */
     private static final List<String> NOT_BROUGHT =
             List.of("netty", "curator", "logback", "jackson-databind-2", "snappy", "metrics");
 
     @Test
     void onlyZookeepersOwnJarsAreBrought() throws IOException {
-        assertThat(Files.readString(Path.of("target", "runtime-class-path"))) // as the build has found out
+        assertThat(Files.readString(Path.of("target", "runtime-class-path"))) // As resolved by the build.
                 .contains("zookeeper-3", "zookeeper-jute-3")
                 .doesNotContain(NOT_BROUGHT);
     }
@@ -72,7 +72,7 @@ class ApplicationProcessTest {
                 new HeldCertificate.Builder().certificateAuthority(0).build();
         HeldCertificate own = new HeldCertificate.Builder()
                 .signedBy(authority)
-                .addSubjectAlternativeName("localhost") // To which the client resolves the address.
+                .addSubjectAlternativeName("localhost") // The client resolves the address to this name.
                 .build();
         Path trusted = Files.writeString(folder.resolve("ca.pem"), authority.certificatePem());
         Path key = Files.writeString(folder.resolve("own.pem"), own.certificatePem() + own.privateKeyPkcs8Pem());

@@ -18,7 +18,7 @@ class CurrentIncarnationTest {
 
     @Test
     @DisplayName("F14 an answer from before the registry had its present data brings no former incarnation back")
-    void lateAnswerChangesNothing() {
+    void ignoresStaleResponse() {
         CurrentIncarnation current = new CurrentIncarnation();
         String before = current.after(1, made(7));
         String now = current.after(3, made(2));
@@ -30,7 +30,7 @@ class CurrentIncarnationTest {
 
     @Test
     @DisplayName("F12 what registers after all data was lost belongs to the incarnation that began with the loss")
-    void lossBeginsAnIncarnation() {
+    void dataLossStartsNewIncarnation() {
         CurrentIncarnation current = new CurrentIncarnation();
         String before = current.after(1, made(7));
 

@@ -40,7 +40,7 @@ import org.springframework.cloud.zookeeper.discovery.dependency.ZookeeperDepende
 import org.springframework.cloud.zookeeper.serviceregistry.ServiceInstanceRegistration;
 import org.springframework.cloud.zookeeper.serviceregistry.ZookeeperServiceRegistry;
 
-/** What Curator's service discovery and Spring Cloud Zookeeper read of our entries, and we of theirs. */
+/** Tests that Rollcall, Curator and Spring Cloud Zookeeper can read each other's entries. */
 @Tag("process")
 class EntriesTest {
     @RegisterExtension
@@ -102,7 +102,7 @@ class EntriesTest {
         return backend.fetch("users", null).orElseThrow();
     }
 
-    /** Curator removes what it has registered, and registers it again, when it hears that it is connected. */
+    /** Waits for the instances, because Curator deregisters and registers again when it connects. */
     private List<ServiceInstance> awaitUsers(int count) {
         RegistryBackend backend = backend("spring");
         return await().until(() -> users(backend).instances(), found -> found.size() == count);

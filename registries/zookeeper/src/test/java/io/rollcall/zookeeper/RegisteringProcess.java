@@ -5,11 +5,11 @@ import io.rollcall.model.ServiceInstance;
 import io.rollcall.testing.process.ChildProcess;
 import java.time.Duration;
 
-/** A process of its own that registers one instance of "orders" and finds it. It needs no class of the tests. */
+/** A separate process that registers and discovers one instance of "orders". It depends on no other test class. */
 final class RegisteringProcess {
     private RegisteringProcess() {}
 
-    /** Runs until it is killed. Its argument is the registry's URL. */
+    /** Runs until the process is killed. The only argument is the registry URL. */
     public static void main(String[] arguments) {
         try (Rollcall rollcall = Rollcall.connect(arguments[0])) {
             rollcall.register(

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three real servers, of which some are killed while six instances are registered and one process calls. */
+/** Kills some of three real servers while six instances are registered and a client is calling them. */
 @Tag("slow")
 class ZookeeperClusterTest {
     private static final int INSTANCES = 6;
@@ -46,7 +46,7 @@ class ZookeeperClusterTest {
         return Duration.ofNanos(time.nanoTime() - begin).toMillis();
     }
 
-    private void registerAnew() {
+    private void registerAgain() {
         fleet.register();
         await().atMost(AWAIT_TIMEOUT).until(() -> fleet.known() == 2 * INSTANCES);
     }
@@ -69,7 +69,7 @@ class ZookeeperClusterTest {
                 servers.stream().filter(server -> server != leader).toList();
 
         leader.kill();
-        long changed = millis(this::registerAnew);
+        long changed = millis(this::registerAgain);
 
         others.get(1).kill();
         pass(Duration.ofSeconds(15));

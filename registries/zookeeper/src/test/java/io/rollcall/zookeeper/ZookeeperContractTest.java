@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The contract of all backends against a real server, below a path that does not exist at first. */
+/** Runs the backend contract against a real server, under a path that does not exist initially. */
 @Tag("process")
 class ZookeeperContractTest extends RegistryBackendContract {
     private static final int INSTANCES = 60;

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Sessions that end, watches that are interrupted, credentials that are refused, and what is too large. */
+/** Tests expired sessions, interrupted watches, rejected credentials and oversized data. */
 @Tag("process")
 class ZookeeperFaultsTest {
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
@@ -47,7 +47,7 @@ class ZookeeperFaultsTest {
 
     private final ZookeeperRegistry backend = connect(ZOOKEEPER.uri(""), CONTEXT);
 
-    /** Its watches ask for an answer after a short silence. */
+    /** Returns a backend whose watches check the connection after a short idle time. */
     private static ZookeeperRegistry connect(URI uri, BackendContext context) {
         return new ZookeeperRegistry(ZookeeperUrl.of(uri), context, Duration.ofMillis(300));
     }
@@ -159,7 +159,7 @@ class ZookeeperFaultsTest {
     }
 
     @Test
-    @DisplayName("F20 a quiet watch gives signs of life, and each view after a change is newer")
+    @DisplayName("F20 an idle watch reports keep-alives, and each view after a change is newer")
     void watchesGoOn() {
         RecordingListener listener = new RecordingListener();
         try (Watch watch = backend.watch(Set.of("orders", "users"), listener)) {
@@ -263,7 +263,7 @@ class ZookeeperFaultsTest {
 
     @Test
     @DisplayName("F37 an entry or a service that an ACL hides costs only itself, until it may be read")
-    void hiddenNodesHarmNoOther() {
+    void unreadableNodesDoNotAffectOtherNodes() {
         backend.register(orders(1));
         asAnn(client -> createHidden(client, "/services/orders/hidden"));
         asAnn(client -> createHidden(client, "/services/secret"));

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * ZooKeeper's own server as a process, on free ports of the loopback address. Its classes are in the client's jar. As a
- * static extension it is emptied after each test, and closed after the last one. Not threadsafe.
+ * A real ZooKeeper server process on free loopback ports. The server classes come from the client jar. As a static
+ * extension, it is cleared after each test and stopped after the last test. This class is not thread-safe.
  */
 final class ZookeeperServer implements RegistryServer, BeforeAllCallback, AfterEachCallback, AfterAllCallback {
     private static final String SETTINGS = """
@@ -58,7 +58,7 @@ final class ZookeeperServer implements RegistryServer, BeforeAllCallback, AfterE
         process.with("org.apache.zookeeper.server.quorum.QuorumPeerMain", process.folder() + "/zoo.cfg");
     }
 
-    /** One server, with lines of its configuration. */
+    /** Starts a single server with additional configuration lines. */
     static ZookeeperServer start(String... settings) {
         ZookeeperServer server = new ZookeeperServer(1, settings);
         server.configure(List.of());
@@ -66,7 +66,7 @@ final class ZookeeperServer implements RegistryServer, BeforeAllCallback, AfterE
         return server;
     }
 
-    /** Three servers, of which one leads. */
+    /** Starts an ensemble of three servers. */
     static List<ZookeeperServer> cluster() {
         List<ZookeeperServer> servers = IntStream.rangeClosed(1, 3)
                 .mapToObj(number -> new ZookeeperServer(number))
@@ -100,14 +100,14 @@ final class ZookeeperServer implements RegistryServer, BeforeAllCallback, AfterE
 
     private String status() throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            // A server that is not ready for it may never answer.
+            // A server that is still starting may never respond.
             socket.setSoTimeout(2_000);
             socket.getOutputStream().write("srvr".getBytes(UTF_8));
             return new String(socket.getInputStream().readAllBytes(), UTF_8);
         }
     }
 
-    /** The number of requests that it has had, with the pings of clients, and one for each call of this method. */
+    /** Returns the number of requests received, including client pings and one request per call of this method. */
     long received() throws IOException {
         return status().lines()
                 .filter(line -> line.startsWith("Received: "))
@@ -134,7 +134,7 @@ final class ZookeeperServer implements RegistryServer, BeforeAllCallback, AfterE
         awaitReady();
     }
 
-    /** As if its disk had been replaced. */
+    /** Restarts the server without its data. */
     @Override
     public void restartEmpty() {
         process.kill();
@@ -142,7 +142,10 @@ final class ZookeeperServer implements RegistryServer, BeforeAllCallback, AfterE
         restart();
     }
 
-    /** Clients that lost their server pause for up to a second between attempts: 3 s are short on a busy machine. */
+    /**
+     * Returns the registry URL. Clients wait up to a second between reconnects, so a TTL of 3 seconds is too short on a
+     * busy machine.
+     */
     @Override
     public URI uri() {
         return uri("?ttl=5s");
@@ -162,17 +165,17 @@ final class ZookeeperServer implements RegistryServer, BeforeAllCallback, AfterE
         return "127.0.0.1:" + port;
     }
 
-    /** {@code zookeeper://127.0.0.1:port}, with {@code rest} behind it: a path, a query or both. */
+    /** Returns {@code zookeeper://127.0.0.1:port} followed by {@code rest}, which is a path, a query or both. */
     URI uri(String rest) {
         return URI.create("zookeeper://" + address() + rest);
     }
 
-    /** Something that a client of ZooKeeper does. */
+    /** An operation of a ZooKeeper client. */
     interface Task<T> {
         T with(ZooKeeper client) throws KeeperException, InterruptedException;
     }
 
-    /** Does {@code task} in a session of its own. */
+    /** Runs {@code task} in a separate session. */
     <T> T call(Task<T> task) {
         try (ZooKeeper client = new ZooKeeper(address(), 10_000, event -> {})) {
             await().atMost(Duration.ofSeconds(60))
@@ -187,7 +190,7 @@ final class ZookeeperServer implements RegistryServer, BeforeAllCallback, AfterE
         }
     }
 
-    /** Writes a persistent node as another tool would, and those above it. */
+    /** Writes a persistent node and its ancestors, as a third-party tool would. */
     void put(String path, String data) {
         call(client -> {
             for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
@@ -203,7 +206,7 @@ final class ZookeeperServer implements RegistryServer, BeforeAllCallback, AfterE
         try {
             client.create(path, data.getBytes(UTF_8), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         } catch (KeeperException.NodeExistsException e) {
-            // As it should be.
+            // The node already exists.
         }
     }
 
@@ -211,12 +214,12 @@ final class ZookeeperServer implements RegistryServer, BeforeAllCallback, AfterE
         return call(client -> new String(client.getData(path, false, new Stat()), UTF_8));
     }
 
-    /** The names below {@code path}; none if it does not exist. */
+    /** Returns the names of the children of {@code path}, or an empty list if the path does not exist. */
     List<String> list(String path) {
         return call(client -> client.exists(path, false) == null ? List.of() : client.getChildren(path, false));
     }
 
-    /** Removes a node and all below it. */
+    /** Deletes a node and its descendants. */
     void delete(String path) {
         call(client -> {
             delete(client, path);
@@ -233,11 +236,11 @@ final class ZookeeperServer implements RegistryServer, BeforeAllCallback, AfterE
             }
             delete(client, path);
         } catch (KeeperException.NoNodeException e) {
-            // Its session has ended meanwhile.
+            // The node's session has ended in the meantime.
         }
     }
 
-    /** A class that runs again after a failure has closed it. */
+    /** Starts the server again if a failed test class is retried. */
     @Override
     public void beforeAll(ExtensionContext context) {
         if (!process.isRunning()) {

@@ -1,4 +1,4 @@
-/** ZooKeeper's backend against real servers. */
+/** Tests the ZooKeeper backend against real servers. */
 @NullMarked
 package io.rollcall.zookeeper;
 

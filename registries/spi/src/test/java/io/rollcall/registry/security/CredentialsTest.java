@@ -85,7 +85,7 @@ class CredentialsTest {
     }
 
     @Test
-    void aRejectionMakesTheFileBeReadAtOnce() throws IOException {
+    void rereadsFileImmediatelyAfterRejection() throws IOException {
         Path file = written("first");
         Credentials credentials = Credentials.tokenFile(file, time);
         assertThat(credentials.renewedAfter(credentials.authorization())).isFalse();

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class Pkcs8Test {
 
-    /** @param header the length of what PKCS #8 has in front of the key itself */
+    /** The parameter {@code header} is the length of the PKCS #8 prefix before the key. */
     @ParameterizedTest
     @CsvSource({"RSA, 2048, 26", "RSA, 4096, 26", "EC, 256, 28", "EC, 384, 25"})
     void traditionalKeysAreRead(String algorithm, int size, int header) throws GeneralSecurityException {
@@ -37,7 +37,9 @@ class Pkcs8Test {
         return generator.generateKeyPair();
     }
 
-    /** The search for two new primes takes seconds: these are the ones that the JDK has for other algorithms. */
+    /**
+     * Builds an RSA key from primes that the JDK ships for other algorithms, because generating primes takes seconds.
+     */
     private static KeyPair rsa(int size) throws GeneralSecurityException {
         BigInteger p = ((DSAPublicKey) generated("DSA", size / 2).getPublic())
                 .getParams()

@@ -16,7 +16,7 @@ class RefusedEntriesTest {
 
     @Test
     @DisplayName("F37 an entry costs itself only, also if it meets a mistake in the code that reads it")
-    void aReaderThatFailsCostsOneEntry() {
+    void parserFailureDropsOnlyOneEntry() {
         RefusedEntries.Entries<Integer> read =
                 entries.read("orders", List.of("1", "x", "3"), RefusedEntriesTest::parsed, Function.identity());
 

@@ -7,7 +7,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class RegistryUrlTest {
-    /** Its name is that of files on disk, which two folders must not share. */
+    /** The registry name is used for files on disk, so two directories must not have the same name. */
     @Test
     void aRegistryWithoutHostAndPortIsNamedByItsPath() {
         RegistryUrl.Form folder = new RegistryUrl.Form("a folder", "folder", 0, 0, Set.of("ttl"), false);

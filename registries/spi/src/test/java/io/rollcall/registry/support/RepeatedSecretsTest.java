@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Registries repeat requests in their errors: what this process has told them in confidence is not shown. */
+/** Tests that secrets are redacted when a registry echoes the request in an error. */
 class RepeatedSecretsTest {
     private static final Credentials ALI = Credentials.basic("ali", "sesame & lily");
 
@@ -28,10 +28,10 @@ class RepeatedSecretsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "sesame & lily", // as it is
-                "sesame+%26+lily", // in a form
-                "sesame%20%26%20lily", // in a URL
-                "YWxpOnNlc2FtZSAmIGxpbHk" // in a header
+                "sesame & lily", // plain
+                "sesame+%26+lily", // form-encoded
+                "sesame%20%26%20lily", // URL-encoded
+                "YWxpOnNlc2FtZSAmIGxpbHk" // Base64, as in a header
             })
     void passwordIsHiddenInEachForm(String repeated) {
         assertThat(message(ALI, "bad login (" + repeated + ")"))
@@ -69,14 +69,14 @@ class RepeatedSecretsTest {
     }
 
     @Test
-    void beginOfASecretAtTheEndOfACutTextIsHidden() {
+    void redactsSecretPrefixInTruncatedText() {
         String cut = Untrusted.line("x".repeat(293) + "sesame & lily");
 
         assertThat(message(ALI, cut)).contains("xx…").doesNotContain("sesam");
     }
 
     @Test
-    void passwordThatIsAWordOfOurAdviceIsOnlyHiddenInWhatOthersSay() {
+    void doesNotRedactBuiltInAdvice() {
         RegistryFailures.Advice advice = new RegistryFailures.Advice("", "", "Check the path /nacos.");
         RegistryFailures failures = new RegistryFailures("nacos://10.0.0.5", advice, Credentials.basic("ali", "nacos"));
 

@@ -15,7 +15,10 @@ class ResponseWaiterTest {
 
     private Duration time = Duration.ZERO;
 
-    /** An answer that arrives at {@code arrival}. This process runs again only at the begin of the next period. */
+    /**
+     * A response that arrives at {@code arrival} in a throttled process, which resumes only at the start of each
+     * period.
+     */
     private final class Late extends CompletableFuture<String> {
         private final Duration arrival;
         private final boolean standsStill;
@@ -43,7 +46,7 @@ class ResponseWaiterTest {
     }
 
     @Test
-    void silenceIsTimedExactly() throws Exception {
+    void timesOutAfterExactDuration() throws Exception {
         assertThat(ResponseWaiter.await(new Late(TIMEOUT, false), TIMEOUT)).isEqualTo("answer");
 
         time = Duration.ZERO;

@@ -20,7 +20,7 @@ class TimedViewsTest {
     private final TimedViews views = new TimedViews(TimeSource.system());
 
     @Test
-    void whatIsMissingHasExpired() {
+    void infersExpiryForMissingInstance() {
         ServiceView before = listed("one", "other");
 
         ServiceView after = listed("one");
@@ -31,7 +31,7 @@ class TimedViewsTest {
 
     @Test
     @DisplayName("F12 what is missing after a failed request was lost when the registry restarted")
-    void whatIsMissingAfterAFailureIsLost() {
+    void infersRestartIfInstanceIsMissingAfterFailure() {
         ServiceView before = listed("one", "other");
         fail(RegistryException.Kind.UNAVAILABLE);
 
@@ -75,7 +75,7 @@ class TimedViewsTest {
         assertThat(listed("one").incarnation()).isEqualTo(before.incarnation());
     }
 
-    /** As a new watch does, which knows nothing yet. */
+    /** Builds a view without a previous view, as a new watch does. */
     private ServiceView listed(String... ids) {
         return listed(null, ids);
     }

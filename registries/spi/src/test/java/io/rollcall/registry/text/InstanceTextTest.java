@@ -36,7 +36,7 @@ class InstanceTextTest {
                 "serviceName: a different service | {\"serviceName\": \"users\"}",
                 "status: unknown                 | {\"instanceId\": \"o-1\", \"ip\": \"10.0.0.1\", \"port\": 80}",
             })
-    void saysWhatIsWrongWithAText(String message, String text) {
+    void reportsReasonForInvalidString(String message, String text) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> InstanceText.read("orders", text))
                 .withMessageStartingWith(message);

@@ -38,7 +38,8 @@ public final class Yaml {
                 .build();
         try {
             return new Load(settings).loadFromInputStream(new ByteArrayInputStream(yaml));
-        } catch (RuntimeException e) { // For recursive aliases, SnakeYAML Engine also throws standard runtime exceptions.
+        } catch (RuntimeException e) {
+            // For recursive aliases, SnakeYAML Engine also throws standard runtime exceptions.
             throw new UnreadableException("the content is not YAML: " + e.getMessage());
         }
     }

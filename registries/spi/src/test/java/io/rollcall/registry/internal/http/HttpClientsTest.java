@@ -62,22 +62,22 @@ class HttpClientsTest {
         try (Socket socket = registry.accept()) {
             OutputStream out = socket.getOutputStream();
             out.write("HTTP/1.1 200 OK\r\nContent-Length: 1000000000\r\n\r\n".getBytes(US_ASCII));
-            socket.setSoTimeout(10); // Between two bytes.
+            socket.setSoTimeout(10); // The delay between two bytes.
             while (true) {
                 out.write(' ');
                 pause(socket);
             }
         } catch (IOException e) {
-            // The client has given up.
+            // The client has closed the connection.
         }
     }
 
-    /** Reads what does not come: the client has sent its request. */
+    /** Sleeps by reading until the socket times out. The client sends nothing after its request. */
     private static void pause(Socket socket) throws IOException {
         try {
             socket.getInputStream().read(new byte[1_000]);
         } catch (SocketTimeoutException e) {
-            // As expected.
+            // The timeout is expected.
         }
     }
 }

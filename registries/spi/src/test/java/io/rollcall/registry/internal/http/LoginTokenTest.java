@@ -55,7 +55,10 @@ class LoginTokenTest {
         return new LoginToken(context, failures, prefix, fresh, spread);
     }
 
-    /** Logs in where that is needed, and gets {@code next}. Returns what it logged in with, or null. */
+    /**
+     * Logs in if necessary, issuing the token {@code next}. Returns the credentials that were used, or null if there
+     * was no login.
+     */
     private static @Nullable Login logIn(LoginToken token, String next) {
         AtomicReference<Login> used = new AtomicReference<>();
         token.await(login -> {
@@ -80,7 +83,7 @@ class LoginTokenTest {
     }
 
     @Test
-    void aTokenIsRenewedBeforeItEndsAndNobodyWaitsForThat() {
+    void renewsTokenInBackgroundBeforeExpiry() {
         LoginToken token = token(ANN, "Bearer ", Duration.ZERO);
         logIn(token, "t1");
         nanos += TTL.multipliedBy(4).dividedBy(5).toNanos();
@@ -127,7 +130,7 @@ class LoginTokenTest {
     }
 
     @Test
-    void tokensThatARegistryHasForgottenAreNotRenewedAllAtOnce() throws InterruptedException {
+    void spreadsLoginsAfterRegistryLosesTokens() throws InterruptedException {
         spread = Duration.ofDays(100_000);
         LoginToken token = token(ANN, "", Duration.ZERO, Duration.ofSeconds(1));
         BlockingQueue<Thread> first = new ArrayBlockingQueue<>(1);

@@ -65,7 +65,7 @@ class JointHeartbeatsTest {
     }
 
     @Test
-    void instanceAloneAndOneWithANewStatusSendTheirOwn() {
+    void singleOrChangedInstanceSendsSeparateHeartbeat() {
         ServiceInstance a = registered("a");
         assertThat(heartbeats.renew(a)).isFalse();
         registered("b");
@@ -111,7 +111,7 @@ class JointHeartbeatsTest {
     }
 
     @Test
-    void refusedInstanceAsksForItself() {
+    void rejectedInstanceSendsSeparateHeartbeat() {
         ServiceInstance a = registered("a");
         ServiceInstance b = registered("b");
         pass(PERIOD);
@@ -120,11 +120,11 @@ class JointHeartbeatsTest {
         assertThat(heartbeats.renew(a)).isFalse();
         assertThat(heartbeats.renew(a)).isFalse();
         assertThat(sent).hasSize(1);
-        assertThat(heartbeats.renew(b)).isFalse(); // It is the only one now.
+        assertThat(heartbeats.renew(b)).isFalse(); // Only one instance is left.
     }
 
     @Test
-    void registryThatDoesNotKnowThemIsAskedAgainMuchLater() {
+    void retriesBatchingLaterIfUnsupported() {
         ServiceInstance a = registered("a");
         registered("b");
         pass(PERIOD);

@@ -15,14 +15,14 @@ class IncarnationsTest {
     }
 
     @Test
-    void aRisingIndexIsTheSameLife() {
+    void higherIndexKeepsIncarnation() {
         assertThat(told(1, false)).isEqualTo("0");
         assertThat(told(5, false)).isEqualTo("0");
         assertThat(told(5, false)).isEqualTo("0");
     }
 
     @Test
-    void aFallIsADoubtUntilAConsistentAnswerFellToo() {
+    void lowerIndexNeedsConfirmationByConsistentRead() {
         told(5, false);
 
         assertThat(told(4, false)).isEqualTo("null");
@@ -33,7 +33,7 @@ class IncarnationsTest {
     }
 
     @Test
-    void twoThatFindTheSameFallCountItOnce() {
+    void concurrentDetectionsStartOneIncarnation() {
         told(500, false);
         Incarnations.HighestIndex before = incarnations.of("s");
 
@@ -42,7 +42,7 @@ class IncarnationsTest {
     }
 
     @Test
-    void aConsistentAnswerThatIsOvertakenIsNoFall() {
+    void overtakenConsistentResponseKeepsIncarnation() {
         told(100, false);
         Incarnations.HighestIndex before = incarnations.of("s");
         told(105, false);
@@ -52,7 +52,7 @@ class IncarnationsTest {
     }
 
     @Test
-    void aLateAnswerOfTheLifeBeforeDoesNotRaiseTheNewOne() {
+    void lateResponseDoesNotRaiseIndexOfNewIncarnation() {
         told(500, false);
         Incarnations.HighestIndex before = incarnations.of("s");
         told(12, true);

@@ -37,20 +37,20 @@ class InferredDeparturesTest {
     }
 
     @Test
-    void whatDidNotDrainHasExpired() {
+    void infersExpiryIfInstanceDidNotDrain() {
         assertThat(after(before, "first", one))
                 .containsOnly(Map.entry("other", Departure.EXPIRED), Map.entry("drained", Departure.DRAINED));
     }
 
     @Test
-    @DisplayName("F12 several that are gone at once may be lost with the registry's data")
-    void severalThatAreGoneAtOnceMayBeLost() {
+    @DisplayName("F12 no expiry is inferred if all instances disappear together, as after a data loss")
+    void infersNoExpiryIfAllInstancesDisappear() {
         assertThat(after(before, "first")).containsOnlyKeys("drained");
         assertThat(after(before, "second")).isEmpty();
     }
 
     @Test
-    void newWatchTellsWhoLeftWhileThereWasNone() {
+    void newWatchReportsDeparturesSincePreviousWatch() {
         after(null, "first", one, other);
 
         assertThat(after(null, "first", one)).containsOnly(Map.entry("other", Departure.EXPIRED));

@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  *
  * @since 0.1
  */
-public abstract class ForeignAnswersContract {
+public abstract class ForeignResponsesContract {
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
     private static final int MAX_BODY = 32 << 20;
     private static final String JSON = "application/json";
@@ -65,7 +65,7 @@ public abstract class ForeignAnswersContract {
     private volatile HttpHandler answer = exchange -> {};
 
     /** Creates the test suite. */
-    protected ForeignAnswersContract() {}
+    protected ForeignResponsesContract() {}
 
     /** Returns the backend's registry URL, without TLS, for the {@code host:port} in {@code authority}. */
     protected abstract URI uri(String authority);
