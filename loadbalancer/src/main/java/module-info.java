@@ -1,4 +1,4 @@
-/** The load balancer and the model of services. Its only dependencies are annotations and a SemVer library. */
+/** Provides the load balancer and the service model. It depends only on JSpecify and a SemVer library. */
 module io.rollcall.loadbalancer {
     requires transitive org.jspecify;
     requires org.semver4j;

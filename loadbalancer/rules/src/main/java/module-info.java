@@ -1,6 +1,6 @@
-/** Policies of the load balancer, read from YAML or JSON. */
+/** Reads load balancer policies from YAML or JSON. */
 module io.rollcall.rules {
-    requires re2j; // Named after its file: it states no name.
+    requires re2j; // an automatic module, named after its JAR file
     requires transitive io.rollcall.loadbalancer;
     requires org.snakeyaml.engine;
 

@@ -1,4 +1,4 @@
-/** Strategies of the load balancer as WebAssembly modules, which it finds by names that begin with {@code wasm:}. */
+/** Provides WebAssembly load balancing strategies, whose names start with {@code wasm:}. */
 module io.rollcall.wasm {
     requires transitive io.rollcall.loadbalancer;
     requires com.dylibso.chicory.compiler;

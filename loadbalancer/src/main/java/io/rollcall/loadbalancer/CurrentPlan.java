@@ -1,5 +1,13 @@
 package io.rollcall.loadbalancer;
 
+import io.rollcall.loadbalancer.internal.plan.CarriedState;
+import io.rollcall.loadbalancer.internal.health.EjectionEvents;
+import io.rollcall.loadbalancer.internal.health.NewInstances;
+import io.rollcall.loadbalancer.internal.plan.Plan;
+import io.rollcall.loadbalancer.internal.plan.PlanCompiler;
+import io.rollcall.loadbalancer.internal.plan.PlanInputs;
+import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
+
 import io.rollcall.loadbalancer.event.LoadBalancerListener;
 import io.rollcall.loadbalancer.event.StrategyFailureEvent;
 import io.rollcall.loadbalancer.policy.SlowStart;
@@ -14,17 +22,16 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The plan for new calls, and its changes.
+ * Holds the active plan and recompiles it when its inputs change.
  *
- * <p><em>Concurrency:</em> the plan is immutable and published through one volatile field. Changes are computed under
- * this object's lock, which is the balancer's; picks meanwhile use the previous plan. Only a pick that meets instances
- * which {@linkplain CandidateStats#isLeaving leave} takes the lock.
+ * <p><em>Concurrency:</em> the plan is immutable and is published through a volatile field. Changes are computed under
+ * this object's monitor, which other classes call the balancer's lock. Meanwhile, picks use the previous plan. A pick
+ * takes the lock only if it selects several instances that are {@linkplain CandidateStats#isLeaving leaving}.
  */
 final class CurrentPlan {
     private static final Logger LOG = System.getLogger(CurrentPlan.class.getName());
 
-    /** A fleet of up to so many is compiled as quickly as a connection fails. */
-    static final int SMALL = 100;
+    
 
     private final NewInstances newInstances;
     private final EjectionEvents ejections;
@@ -64,19 +71,19 @@ final class CurrentPlan {
     }
 
     /**
-     * Compiles the inputs that {@code change} returns, unless they are the same object as before.
+     * Applies {@code change} to the inputs, and recompiles the plan if the result is a different object.
      *
-     * @param atOnce false if a large fleet can wait for the next tick, or for a pick that meets instances which leave
+     * @param immediately false if a large fleet may defer compilation to the next tick, or until a pick needs the plan
      */
-    synchronized void change(boolean atOnce, UnaryOperator<PlanInputs> change) {
+    synchronized void change(boolean immediately, UnaryOperator<PlanInputs> change) {
         PlanInputs now = plan.inputs();
         PlanInputs next = change.apply(now);
         outdated |= next != now;
-        apply(next, atOnce);
+        apply(next, immediately);
     }
 
-    private void apply(PlanInputs next, boolean atOnce) {
-        if (outdated && (atOnce || next.all().size() <= SMALL)) {
+    private void apply(PlanInputs next, boolean immediately) {
+        if (outdated && (immediately || next.isSmall())) {
             plan = compile(next);
         } else {
             atRest &= !outdated;
@@ -86,12 +93,12 @@ final class CurrentPlan {
         ejections.publish(listener);
     }
 
-    /** Whether a pick has nothing to see to: no instance is out or suspect, leaves, refuses calls or starts slowly. */
+    /** Returns whether no instance is ejected, degraded, leaving, overloaded or in slow start. */
     boolean isAtRest() {
         return atRest;
     }
 
-    /** Compiles every candidate as it is now. */
+    /** Compiles a plan from the current state of all candidates. */
     private Plan compile(PlanInputs inputs) {
         newInstances.bound(inputs.all());
         carried = carried.successor();
@@ -110,7 +117,7 @@ final class CurrentPlan {
         return compiled;
     }
 
-    /** Reports once, until the strategy works again or fails for another reason. */
+    /** Reports a strategy failure once, and reports again only if the strategy recovers or the reason changes. */
     private void noteFailure(Plan now) {
         String failure = now.strategyFailure();
         if (Objects.equals(failure, knownFailure)) {

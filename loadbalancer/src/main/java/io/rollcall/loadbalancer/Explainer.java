@@ -1,5 +1,13 @@
 package io.rollcall.loadbalancer;
 
+import io.rollcall.loadbalancer.internal.plan.CandidateFilter;
+import io.rollcall.loadbalancer.internal.plan.CompiledRoute;
+import io.rollcall.loadbalancer.internal.plan.Pipeline;
+import io.rollcall.loadbalancer.internal.plan.Plan;
+import io.rollcall.loadbalancer.internal.plan.Pool;
+import io.rollcall.loadbalancer.internal.candidate.PoolKey;
+import io.rollcall.loadbalancer.internal.plan.RouteScopes;
+
 import io.rollcall.loadbalancer.Explanation.Figure;
 import io.rollcall.loadbalancer.Explanation.LeftOut;
 import io.rollcall.loadbalancer.Explanation.Stage;
@@ -15,7 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Explains a plan's decision by repeating it and recording each stage. One explainer, one request. */
+/** Explains a routing decision by repeating it and recording each stage. Each explainer handles one request. */
 final class Explainer {
     private final Plan plan;
     private final RequestContext request;
@@ -57,7 +65,7 @@ final class Explainer {
                 choice);
     }
 
-    /** The message for a request without an eligible instance. */
+    /** Returns the exception message for a request that has no eligible instance. */
     static String noInstance(Plan plan, RequestContext request, long now) {
         Explanation why = explanation(plan, new Explainer(plan, request, now).stages(null), List.of(), null);
         String advice = why.instances() == 0 && plan.snapshot().refused().isEmpty()
@@ -78,7 +86,7 @@ final class Explainer {
             if (pool != null) {
                 noteDestinationsThatGaveWay(decided.number(), scopes, decided);
             }
-            // Without a pool, it was a strict route's destination that left no instance.
+            // If there is no pool, the destination of a strict route has no usable instance.
             Destination first = scopes.destinations().get(0);
             narrowing = pipeline.narrow(
                     pool == null ? PoolKey.destination(decided.number(), first.subset()) : pool.key(),
@@ -90,8 +98,16 @@ final class Explainer {
         if (failure != null) {
             narrowing.note("strategy " + plan.strategy().name() + " " + failure);
         }
-        stages.addAll(narrowing.stages());
+        stages.addAll(stagesOf(narrowing));
         return stages;
+    }
+
+    private static List<Stage> stagesOf(CandidateFilter filter) {
+        return filter.stages().stream().map(step -> new Stage(step.name(), step.in(), step.out(), leftOut(step))).toList();
+    }
+
+    private static List<LeftOut> leftOut(CandidateFilter.Step step) {
+        return step.leftOut().stream().map(e -> new LeftOut(e.getKey(), e.getValue())).toList();
     }
 
     private void noteRefusedEntries() {
@@ -111,7 +127,7 @@ final class Explainer {
         return obvious || pool == null ? route : route + ", here " + pool.key().subset();
     }
 
-    /** Routes that match, but have no instance to use. */
+    /** Records the routes that match the request but were skipped because they have no usable instance. */
     private void noteRoutesThatGaveWay(@Nullable CompiledRoute decided) {
         List<Route> routes = plan.inputs().routes();
         int end = decided == null ? routes.size() : decided.number() - 1;
@@ -123,7 +139,7 @@ final class Explainer {
         }
     }
 
-    /** The route as it is for this request, where it compares metadata with it. */
+    /** Replaces the route's {@code sameAs} conditions with the attribute values of this request. */
     private Route bound(Route route) {
         Subset.Comparison comparison = route.comparison();
         String value = comparison == null ? null : request.attribute(comparison.attribute());
@@ -146,9 +162,9 @@ final class Explainer {
         }
     }
 
-    /** Why the last stage that left instances out left none over. */
+    /** Returns the exclusion reasons of the stage that removed the last candidates. */
     private static String reasons(CandidateFilter narrowing) {
-        return narrowing.stages().stream()
+        return stagesOf(narrowing).stream()
                 .filter(stage -> stage.in() > 0 && stage.out() == 0)
                 .findFirst()
                 .map(stage -> " (" + ExplanationText.reasons(stage.leftOut()) + ")")

@@ -7,19 +7,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explains to which instance a request would go at one moment, and why: for people as {@link #toString() text}, for
- * machines as {@link #toJson() JSON}. Immutable and threadsafe.
+ * Describes which instance a request would go to, and why. An explanation is available as {@link #toString() text} and
+ * as {@link #toJson() JSON}. This record is immutable and thread-safe.
  *
- * @param service the service
+ * @param service the name of the service
  * @param revision the revision of the snapshot
- * @param source how the snapshot was received: {@code push}, {@code pull}, {@code poll}, …
- * @param age how long ago the snapshot was received or confirmed
- * @param instances how many instances the snapshot has
- * @param unconfirmed the unconfirmed instances, which the registry has not heard from
- * @param stages the stages that narrowed the choice, in order. Unmodifiable
- * @param strategy the strategy's name
- * @param candidates the remaining candidates, with the strategy's figures. Unmodifiable
- * @param choice the instance that would be picked now, or null if there is none
+ * @param source how the snapshot was received, such as {@code push}, {@code pull} or {@code poll}
+ * @param age the time since the snapshot was received or confirmed
+ * @param instances the number of instances in the snapshot
+ * @param unconfirmed the instances from which the registry has no recent heartbeat
+ * @param stages an unmodifiable list of the filter stages, in the order in which they were applied
+ * @param strategy the name of the strategy
+ * @param candidates an unmodifiable list of the remaining candidates and their statistics
+ * @param choice the instance that would be picked now, or null if no instance is eligible
  * @since 0.1
  */
 public record Explanation(
@@ -33,30 +33,30 @@ public record Explanation(
         String strategy,
         List<Figure> candidates,
         @Nullable ServiceInstance choice) {
-    /** Copies the lists. */
+    /** Creates an explanation with unmodifiable copies of the lists. */
     public Explanation {
         stages = List.copyOf(stages);
         candidates = List.copyOf(candidates);
     }
 
-    /** As one JSON object, for machines. */
+    /** Returns this explanation as a JSON object. */
     public String toJson() {
         return ExplanationJson.of(this);
     }
 
-    /** As text for people: a line for each stage. */
+    /** Returns this explanation as human-readable text, with one line per stage. */
     @Override
     public String toString() {
         return ExplanationText.of(this);
     }
 
     /**
-     * One stage of the pipeline.
+     * A filter stage that instances must pass to receive the request.
      *
-     * @param name the requirement
+     * @param name a description of the stage's condition
      * @param in the number of instances before this stage
-     * @param out the number of instances after it
-     * @param leftOut the instances that were left out, with the reasons
+     * @param out the number of instances after this stage
+     * @param leftOut the excluded instances and the reasons for their exclusion
      * @since 0.1
      */
     public record Stage(String name, int in, int out, List<LeftOut> leftOut) {
@@ -67,20 +67,20 @@ public record Explanation(
     }
 
     /**
-     * An instance that a stage left out.
+     * An instance that a stage excluded.
      *
-     * @param instance its id
-     * @param reason why
+     * @param instance the id of the instance
+     * @param reason the reason for the exclusion
      * @since 0.1
      */
     public record LeftOut(String instance, String reason) {}
 
     /**
-     * A candidate as the strategy sees it.
+     * The statistics of a candidate that the strategy can pick.
      *
-     * @param instance its id
-     * @param weight its weight now
-     * @param figures the strategy's own description: {@code 2 in flight}
+     * @param instance the id of the instance
+     * @param weight the current effective weight of the instance
+     * @param figures the strategy's description of the instance, such as {@code 2 in flight}
      * @since 0.1
      */
     public record Figure(String instance, double weight, String figures) {}

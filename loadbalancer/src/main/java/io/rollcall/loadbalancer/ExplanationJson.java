@@ -12,9 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An explanation as one JSON object (RFC 8259): few fields of known types, so that no JSON library is needed for it.
- */
+/** Formats an explanation as JSON (RFC 8259). The structure is simple enough to need no JSON library. */
 final class ExplanationJson {
     private static final Pattern CONTROL = Pattern.compile("[\\x00-\\x1f]");
 

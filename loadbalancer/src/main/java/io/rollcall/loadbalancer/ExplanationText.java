@@ -1,5 +1,7 @@
 package io.rollcall.loadbalancer;
 
+import static io.rollcall.loadbalancer.internal.plan.Pipeline.MAX_NAMED;
+
 import io.rollcall.loadbalancer.Explanation.Figure;
 import io.rollcall.loadbalancer.Explanation.LeftOut;
 import io.rollcall.loadbalancer.Explanation.Stage;
@@ -12,9 +14,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** An explanation as a page of text. */
+/** Formats an explanation as human-readable text. */
 final class ExplanationText {
-    private static final int MOST_NAMED = 3;
+    
 
     private ExplanationText() {}
 
@@ -52,7 +54,7 @@ final class ExplanationText {
 
     private static void addOnTrust(StringBuilder text, String word, Set<String> ids, String what) {
         if (!ids.isEmpty()) {
-            String named = ids.stream().sorted().limit(MOST_NAMED).collect(Collectors.joining(", "));
+            String named = ids.stream().sorted().limit(MAX_NAMED).collect(Collectors.joining(", "));
             text.append("  ").append(word).append(": ").append(ids.size());
             text.append(ids.size() == 1 ? " instance " : " instances ").append(what);
             text.append(" (")
@@ -64,7 +66,7 @@ final class ExplanationText {
     }
 
     private static String andMore(int count) {
-        return count > MOST_NAMED ? " and " + (count - MOST_NAMED) + " more" : "";
+        return count > MAX_NAMED ? " and " + (count - MAX_NAMED) + " more" : "";
     }
 
     private static String choice(Explanation why) {
@@ -74,7 +76,7 @@ final class ExplanationText {
 
     private static String figures(List<Figure> candidates) {
         String named = candidates.stream()
-                .limit(MOST_NAMED)
+                .limit(MAX_NAMED)
                 .map(f -> f.instance() + " (weight " + trimmed(f.weight()) + ", " + f.figures() + ")")
                 .collect(Collectors.joining(", "));
         return named + andMore(candidates.size());
@@ -84,13 +86,13 @@ final class ExplanationText {
         return leftOut.isEmpty() ? "" : "left out: " + reasons(leftOut);
     }
 
-    /** At most a few names for each reason, else their number. */
+    /** Groups excluded instances by reason. Small groups are listed by id, and large groups are only counted. */
     static String reasons(List<LeftOut> leftOut) {
         Map<String, List<String>> byReason = leftOut.stream()
                 .collect(Collectors.groupingBy(
                         LeftOut::reason, TreeMap::new, Collectors.mapping(LeftOut::instance, Collectors.toList())));
         return byReason.entrySet().stream()
-                .map(e -> (e.getValue().size() <= MOST_NAMED
+                .map(e -> (e.getValue().size() <= MAX_NAMED
                                 ? String.join(", ", e.getValue()) + " "
                                 : e.getValue().size() + " × ")
                         + e.getKey())

@@ -1,5 +1,17 @@
 package io.rollcall.loadbalancer;
 
+import io.rollcall.loadbalancer.internal.candidate.CandidateStats;
+import io.rollcall.loadbalancer.internal.health.EjectionEvents;
+import io.rollcall.loadbalancer.internal.health.FailingRequests;
+import io.rollcall.loadbalancer.internal.health.HealthScores;
+import io.rollcall.loadbalancer.internal.health.NewInstances;
+import io.rollcall.loadbalancer.internal.health.OverloadedInstances;
+import io.rollcall.loadbalancer.internal.plan.Plan;
+import io.rollcall.loadbalancer.internal.plan.PlanInputs;
+import io.rollcall.loadbalancer.internal.health.ReportedLoads;
+import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
+import io.rollcall.loadbalancer.internal.health.UnreachableInstances;
+
 import io.rollcall.loadbalancer.event.LoadBalancerListener;
 import io.rollcall.loadbalancer.policy.SlowStart;
 import io.rollcall.model.LoadReport;
@@ -18,13 +30,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * What a balancer learns of its instances, from calls and with time: some are ejected and return, others get a smaller
- * or larger share.
+ * Passes call outcomes and periodic ticks to the health checks, which eject instances and adjust their shares.
  *
- * <p><em>Concurrency:</em> threadsafe. Any thread reports; what changes the plan runs under its lock.
+ * <p><em>Concurrency:</em> this class is thread-safe. Changes to the plan run under the balancer's lock.
  */
 final class Feedback {
-    private static final long FORGOTTEN_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long TICK_OVERDUE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final CurrentPlan plan;
     private final TimeSource clock;
@@ -55,7 +66,7 @@ final class Feedback {
         this.tickedAt = clock.nanoTime();
     }
 
-    /** Adjusts shares and ejections to a policy that is about to apply. */
+    /** Adjusts shares and ejections to a new policy before that policy becomes active. */
     PlanInputs reconsider(PlanInputs inputs) {
         scores.apply(inputs, 0, clock.nanoTime());
         return inputs.policy().outlierDetection().isOn() ? inputs : unreachable.allReturned(inputs, clock.nanoTime());
@@ -83,9 +94,9 @@ final class Feedback {
         probed.forEach(this::probe);
     }
 
-    /** For a balancer whose owner does not call {@link #tick}. */
-    void tickIfForgotten(long now) {
-        if (now - tickedAt >= FORGOTTEN_NANOS) {
+    /** Runs a tick if the balancer's owner has not called {@link #tick} for one second. */
+    void tickIfOverdue(long now) {
+        if (now - tickedAt >= TICK_OVERDUE_NANOS) {
             tick();
         }
     }
@@ -99,7 +110,7 @@ final class Feedback {
         plan.change(false, now -> unreachable.probed(candidate, connects, now, clock.nanoTime()));
     }
 
-    /** A call has its outcome and ends. */
+    /** Records the outcome of a call and completes the call. */
     void finished(Selection selection, Outcome outcome) {
         Plan now = plan.get();
         TrackedCandidate candidate = selection.candidate();
@@ -112,14 +123,14 @@ final class Feedback {
         listener.onFinished(candidate.instance(), outcome);
     }
 
-    /** A call has its outcome; its end follows. */
+    /** Records the outcome of a call that stays in flight until {@link #ended} is called. */
     void responded(Selection selection, Outcome outcome) {
         note(plan.get(), selection, outcome);
         selection.candidate().stats().responded(outcome);
         noteRequest(selection, outcome);
     }
 
-    /** A call whose response began has ended; only a failure changes its outcome. */
+    /** Completes a call whose response was already recorded. Only a failure can override the earlier outcome. */
     void ended(Selection selection, Outcome response, Outcome end) {
         Outcome last = response.isSuccess() && end.isFailure() ? end : response;
         if (last != response) {
@@ -129,17 +140,17 @@ final class Feedback {
         listener.onFinished(selection.instance(), last);
     }
 
-    /** A large fleet waits for the next tick, because applying the scores reads every instance. */
+    /** Updates the health score. A large fleet applies scores on the next tick, because that visits every instance. */
     private void score(Plan now, Selection selection, Outcome outcome) {
         if (now.detection().isOn()
-                && scores.note(now, selection, outcome)
-                && now.inputs().all().size() <= CurrentPlan.SMALL) {
+                && scores.note(now, selection.candidate(), selection.request(), outcome)
+                && now.inputs().isSmall()) {
             compileIf(inputs -> scores.apply(inputs, 0, clock.nanoTime()));
         }
     }
 
     Selection retryStarted(Selection retry) {
-        failing.retryStarted(retry, clock.nanoTime());
+        failing.retryStarted(retry, retry.request(), clock.nanoTime());
         return retry;
     }
 
@@ -148,14 +159,14 @@ final class Feedback {
     }
 
     private void noteRequest(Selection selection, Outcome outcome) {
-        failing.completed(selection, outcome);
+        failing.completed(selection, selection.attempt() > 1, selection.request(), outcome);
         if (!outcome.isSuccess() && outcome != Outcome.CANCELLED && selection.attempt() > 1) {
             failing.failed(selection.request(), outcome, clock.nanoTime());
         }
         if (outcome.isFailure()) {
-            tickIfForgotten(clock.nanoTime()); // It compares how often the instances fail.
+            tickIfOverdue(clock.nanoTime()); // Ticks compare the failure rates of the instances.
         }
-        if (outcome == Outcome.OVERLOADED && !isFailingEverywhere(selection.request()) && overloaded.note(selection)) {
+        if (outcome == Outcome.OVERLOADED && !isFailingEverywhere(selection.request()) && overloaded.note(selection.candidate().stats().refusals())) {
             compileIf(inputs -> overloaded.adjust(inputs.all(), clock.nanoTime()));
         }
     }
@@ -176,17 +187,17 @@ final class Feedback {
         if (now.hasNewInstances()) {
             newInstances.note(stats, outcome, timed.latencyNanos());
         }
-        if (timed.attempt() == 1) { // The time of a retry includes its backoff.
+        if (timed.attempt() == 1) { // Skip retries, because their latency includes the backoff.
             scores.noteLatency(now, stats, outcome, timed.latencyNanos(), timed.endNanos());
         }
-        tickIfForgotten(timed.endNanos());
+        tickIfOverdue(timed.endNanos());
     }
 
     void transferred(TrackedCandidate candidate, long bytes) {
         listener.onTransferred(candidate.instance(), bytes);
     }
 
-    /** Nothing listens at the instance's address. */
+    /** Handles a refused connection, which means that no process listens at the instance's address. */
     private void refused(TrackedCandidate candidate) {
         unreachable(candidate, "connection refused");
         ServiceInstance instance = candidate.instance();
@@ -195,7 +206,7 @@ final class Feedback {
         }
     }
 
-    /** No connection can be made to the instance. */
+    /** Ejects an instance to which no connection can be established. */
     void unreachable(TrackedCandidate candidate, String reason) {
         if (!candidate.isUnreachable()) {
             compileIf(inputs -> unreachable.add(candidate, reason, inputs, clock.nanoTime()));
@@ -208,24 +219,24 @@ final class Feedback {
         }
         long now = clock.nanoTime();
         candidate.stats().reported(requestsInFlight, now);
-        tickIfForgotten(now);
+        tickIfOverdue(now);
     }
 
     void reported(TrackedCandidate candidate, LoadReport report) {
         long now = clock.nanoTime();
         candidate.stats().reportedLoad().report(report, now);
-        tickIfForgotten(now);
+        tickIfOverdue(now);
     }
 
     void reportedWait(Selection selection, Duration wait) {
-        overloaded.wait(selection, wait, clock.nanoTime());
+        overloaded.wait(selection.candidate().stats().refusals(), wait, clock.nanoTime());
     }
 
     void eject(TrackedCandidate failing, String reason) {
         compileIf(inputs -> scores.ejectForClient(failing, reason, inputs, clock.nanoTime()));
     }
 
-    /** Compiles on the executor, if {@code change} has changed something. */
+    /** Runs {@code change} on the executor, and recompiles the plan if {@code change} returns true. */
     private void compileIf(Predicate<PlanInputs> change) {
         executor.execute(() -> plan.change(false, inputs -> inputs.changedIf(change.test(inputs))));
     }

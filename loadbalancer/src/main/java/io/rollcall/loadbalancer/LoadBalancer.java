@@ -1,5 +1,14 @@
 package io.rollcall.loadbalancer;
 
+import io.rollcall.loadbalancer.internal.plan.CallerFleet;
+import io.rollcall.loadbalancer.internal.health.EjectionEvents;
+import io.rollcall.loadbalancer.internal.health.NewInstances;
+import io.rollcall.loadbalancer.internal.plan.Plan;
+import io.rollcall.loadbalancer.internal.plan.PlanInputs;
+import io.rollcall.loadbalancer.internal.candidate.PoolKey;
+import io.rollcall.loadbalancer.internal.plan.RetryPicker;
+import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
+
 import io.rollcall.loadbalancer.event.LoadBalancerListener;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.Metadata;
@@ -23,13 +32,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the instances of one service. A {@linkplain #update snapshot} is compiled into a plan once; each call then
- * reads the plan and picks, without a lock and without garbage. What depends on time (an ejection that ends, a slow
- * start, a latency that decays) happens in {@link #tick()}, which the owner calls a few times a second. If nobody does,
- * picks do it once a second while an instance is suspect, full or new, and so do calls that fail or report a load.
+ * A client-side load balancer for one service. Each {@linkplain #update snapshot} is compiled once into an immutable
+ * plan. A pick then reads the plan without locking or allocating.
  *
- * <p>{@code Rollcall} has one for each service and keeps it up to date. Create your own if you know the instances by
- * other means:
+ * <p>The owner should call {@link #tick()} a few times per second, to end ejections, advance slow starts and decay
+ * latencies. If the owner does not, picks run a tick once per second while an instance is degraded, overloaded or new.
+ * Failed calls and load reports also run an overdue tick.
+ *
+ * <p>{@code Rollcall} creates a load balancer for each service and keeps it up to date. Create a load balancer yourself
+ * if you discover instances in another way:
  *
  * <pre>{@code
  * LoadBalancer users = LoadBalancer.of("user-service");
@@ -40,9 +51,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p><em>Concurrency:</em> threadsafe. Updates, policy changes, ejections and ticks are computed one after the other;
- * picks meanwhile use the previous plan. In a fleet of more than a hundred instances, a pick that meets several that
- * were just ejected compiles the next plan itself.
+ * <p><em>Concurrency:</em> this class is thread-safe. Updates, policy changes, ejections and ticks run one at a time,
+ * while picks continue to use the previous plan. With more than 100 instances, a pick may compile the next plan itself
+ * if it selects several instances that were just ejected.
  *
  * @since 0.1
  */
@@ -51,14 +62,14 @@ public final class LoadBalancer {
     private final TimeSource clock;
     private final LoadBalancerListener listener;
     private final boolean silent;
-    private final Untried untried;
+    private final RetryPicker retryPicker;
     private final RetryBudget retryBudget;
-    /** Created on first use, because only hedging needs its 2 KB. */
+    /** The latency histogram is created on first use, because it takes 2 KB and only hedging needs it. */
     private final AtomicReference<@Nullable RecentLatencies> latencies = new AtomicReference<>();
 
     private final CurrentPlan plan;
     private final Feedback feedback;
-    /** Whether an instance was chosen of late; written only once a second, since each pick reads it. */
+    /** Whether {@code choose} was called recently. Every pick reads this flag, so it is written only once a second. */
     private final AtomicBoolean chosen = new AtomicBoolean();
 
     private LoadBalancer(Builder from) {
@@ -66,7 +77,7 @@ public final class LoadBalancer {
         this.clock = from.clock;
         this.listener = from.listener;
         this.silent = from.listener == LoadBalancerListener.NONE;
-        this.untried = new Untried(from.randomness);
+        this.retryPicker = new RetryPicker(from.randomness);
         this.retryBudget = new RetryBudget(clock, () -> policy().retry());
         EjectionEvents ejections = new EjectionEvents();
         NewInstances newInstances = new NewInstances(chosen, clock.nanoTime());
@@ -77,59 +88,62 @@ public final class LoadBalancer {
         this.feedback = new Feedback(from, plan, newInstances, ejections);
     }
 
-    /** A balancer for {@code service} with the default policy, on this machine's clock. */
+    /** Creates a load balancer for {@code service} with the default policy and the system clock. */
     public static LoadBalancer of(String service) {
         return builder(service).build();
     }
 
-    /** Starts a balancer for {@code service}. */
+    /** Returns a builder for a load balancer for {@code service}. */
     public static Builder builder(String service) {
         return new Builder(service);
     }
 
-    /** The service's name. */
+    /** Returns the name of the service. */
     public String service() {
         return service;
     }
 
-    /** Applies a snapshot. The positions of strategies and the statistics of remaining instances are kept. */
+    /**
+     * Replaces the instances with those in {@code snapshot}. Strategy state and the statistics of the remaining
+     * instances are preserved.
+     */
     public void update(ServiceSnapshot snapshot) {
         if (!snapshot.instances().equals(snapshot().instances())) {
-            feedback.tickIfForgotten(clock.nanoTime()); // New instances start by the rate of calls.
+            feedback.tickIfOverdue(clock.nanoTime()); // Slow start needs a current call rate.
         }
         plan.update(snapshot);
     }
 
-    /** Applies a list of instances. */
+    /** Replaces the instances of the service with {@code instances}. */
     public void update(List<ServiceInstance> instances) {
         update(ServiceSnapshot.of(service, instances));
     }
 
-    /** Applies a policy to new calls. Shares and ejections that the new policy would not have caused end. */
+    /** Sets the policy for new calls. Ejections and reduced shares that the new policy does not allow are lifted. */
     public void setPolicy(ServicePolicy policy) {
         plan.change(true, now -> feedback.reconsider(now.with(policy)));
     }
 
     /**
-     * Sets the callers of this service: the instances of the caller's own service. Zone-aware balancing then uses the
-     * real share of callers in each zone, and {@code InstancesPerCaller} gives every instance equally many callers.
+     * Sets the instances of the calling service. Zone-aware routing then uses the actual fraction of callers in each
+     * zone, and {@code InstancesPerCaller} spreads the callers evenly over the instances.
      */
     public void setCallers(List<ServiceInstance> fleet) {
         CallerFleet callers = CallerFleet.of(fleet);
         plan.change(true, now -> Objects.equals(callers, now.callers()) ? now : now.with(callers));
     }
 
-    /** The policy in force. */
+    /** Returns the active policy. */
     public ServicePolicy policy() {
         return plan.get().policy();
     }
 
-    /** The budget for retries and hedges of calls to this service. The client that makes the calls counts them here. */
+    /** Returns the budget for retries and hedged requests to this service. The client must record its calls in it. */
     public RetryBudget retryBudget() {
         return retryBudget;
     }
 
-    /** How long calls to this service took, for hedging. The client that makes the calls records them here. */
+    /** Returns the histogram of recent call latencies, which hedging uses. The client must record its calls in it. */
     public RecentLatencies latencies() {
         if (latencies.get() == null) {
             latencies.compareAndSet(null, new RecentLatencies());
@@ -137,7 +151,7 @@ public final class LoadBalancer {
         return Objects.requireNonNull(latencies.get());
     }
 
-    /** The snapshot in force. */
+    /** Returns the active snapshot. */
     public ServiceSnapshot snapshot() {
         return plan.get().snapshot();
     }
@@ -148,7 +162,7 @@ public final class LoadBalancer {
      * <p>The balancer does not learn the outcome of the call, so a dead instance keeps its share of the calls for as
      * long as it is in the snapshot. Prefer {@link #select(RequestContext)}, and report the outcome.
      *
-     * @throws NoInstanceException if none may take it
+     * @throws NoInstanceException if no instance is eligible
      */
     public ServiceInstance choose() {
         return choose(RequestContext.empty());
@@ -160,7 +174,7 @@ public final class LoadBalancer {
      * <p>The balancer does not learn the outcome of the call, so a dead instance keeps its share of the calls for as
      * long as it is in the snapshot. Prefer {@link #select(RequestContext)}, and report the outcome.
      *
-     * @throws NoInstanceException if none may take it
+     * @throws NoInstanceException if no instance is eligible
      */
     public ServiceInstance choose(RequestContext request) {
         if (!chosen.getOpaque()) {
@@ -170,20 +184,22 @@ public final class LoadBalancer {
     }
 
     /**
-     * Chooses an instance for {@code request} that is not {@code excluded}, as {@link Selection#next()} does for a
-     * retry; empty if there is none. The call is not counted.
+     * Chooses an instance that does not match {@code excluded}, in the same way as {@link Selection#next()}. The call
+     * is not counted as in flight.
+     *
+     * @return the chosen instance, or empty if all eligible instances are excluded
      */
     public Optional<ServiceInstance> choose(RequestContext request, Predicate<ServiceInstance> excluded) {
         TrackedCandidate other =
-                untried.choose(plan.get(), PoolKey.ANY, request, candidate -> excluded.test(candidate.instance()));
+                retryPicker.choose(plan.get(), PoolKey.ANY, request, candidate -> excluded.test(candidate.instance()));
         return Optional.ofNullable(other).map(TrackedCandidate::instance);
     }
 
     /**
-     * Selects an instance for {@code request}. The call counts as in flight until its outcome is reported to the
-     * selection.
+     * Selects an instance for {@code request}. The call counts as in flight until you report its outcome to the
+     * returned selection.
      *
-     * @throws NoInstanceException if none may take it
+     * @throws NoInstanceException if no instance is eligible
      */
     public Selection select(RequestContext request) {
         Plan now = plan.get();
@@ -191,9 +207,11 @@ public final class LoadBalancer {
     }
 
     /**
-     * Selects the instance that was {@linkplain #choose(RequestContext) chosen} earlier for {@code request}; empty if
-     * the instance has left since. The call counts as in flight until its outcome is reported to the selection. For
-     * frameworks that choose an instance and call it in two steps, where the second may never come.
+     * Starts a call to an instance that {@link #choose(RequestContext)} returned earlier. Use this method with
+     * frameworks that choose an instance first and may or may not call it later. The call counts as in flight until you
+     * report its outcome to the returned selection.
+     *
+     * @return the selection, or empty if the instance is no longer in the snapshot
      */
     public Optional<Selection> select(RequestContext request, ServiceInstance chosen) {
         Plan now = plan.get();
@@ -202,10 +220,11 @@ public final class LoadBalancer {
     }
 
     /**
-     * Reports the load that {@code instance} stated outside of a call, as {@link Selection#reportedLoad(int)} does.
-     * Does nothing if the instance has left.
+     * Records a load report that {@code instance} sent outside of a call. The report is ignored if the instance is no
+     * longer in the snapshot.
      *
-     * @throws IllegalArgumentException if it is negative
+     * @throws IllegalArgumentException if {@code requestsInFlight} is negative
+     * @see Selection#reportedLoad(int)
      */
     public void reportedLoad(ServiceInstance instance, int requestsInFlight) {
         TrackedCandidate candidate = plan.get().inputs().find(instance.id());
@@ -215,8 +234,8 @@ public final class LoadBalancer {
     }
 
     /**
-     * Returns the instances that {@code request} could go to now, on its first attempt or on a retry. Does not affect
-     * later picks. The list is unmodifiable.
+     * Returns an unmodifiable list of the instances that {@code request} could reach, including by retries. This method
+     * does not affect later picks.
      */
     public List<ServiceInstance> eligibleInstances(RequestContext request) {
         return plan.get().poolsForRetry(request, PoolKey.ANY).stream()
@@ -226,24 +245,25 @@ public final class LoadBalancer {
                 .toList();
     }
 
-    /** Explains to which instance {@code request} would go now, and why. Does not affect later picks. */
+    /** Explains which instance {@code request} would go to now, and why. This method does not affect later picks. */
     public Explanation explain(RequestContext request) {
-        plan.change(true, inputs -> inputs); // without those who leave
+        plan.change(true, inputs -> inputs); // Apply pending changes first.
         return Explainer.explain(plan.get(), request, clock.nanoTime());
     }
 
     /**
-     * Does periodic work: lets health scores decay, probes unreachable instances, adjusts the shares of new and of
-     * overloaded instances, and lets the strategy decay its statistics. Call it every 100 ms to 1 s; it is quick if
-     * nothing is due.
+     * Performs periodic maintenance. A tick decays health scores and strategy statistics, probes unreachable instances,
+     * and adjusts the shares of new and overloaded instances. Call this method every 100 ms to 1 s. It returns quickly
+     * if no work is due.
      */
     public void tick() {
         feedback.tick();
     }
 
     /**
-     * Returns whether no call is in flight and no instance is ejected, degraded or new. The owner of an idle balancer
-     * may suspend {@link #tick()} until the next update, if it calls {@code tick()} once before the next pick.
+     * Returns whether no call is in flight and no instance is ejected, degraded or new. While the balancer is idle, its
+     * owner may stop calling {@link #tick()} until the next update. The owner must then call {@code tick()} once before
+     * the next pick.
      */
     public boolean isIdle() {
         return plan.isAtRest()
@@ -253,7 +273,7 @@ public final class LoadBalancer {
 
     Optional<Selection> selectNext(Selection last) {
         Plan now = plan.get();
-        TrackedCandidate other = untried.after(last, now);
+        TrackedCandidate other = retryPicker.after(last.candidate(), now, last.request(), c -> last.tried(c.instance().id()));
         return other == null
                 ? Optional.empty()
                 : Optional.of(feedback.retryStarted(begin(now, other, last.request(), last)));
@@ -273,14 +293,14 @@ public final class LoadBalancer {
             listener.onNoInstance(service);
             throw new NoInstanceException(service, Explainer.noInstance(now, request, clock.nanoTime()));
         }
-        return plan.isAtRest() ? picked : seenTo(now, picked, request);
+        return plan.isAtRest() ? picked : avoidLeaving(now, picked, request);
     }
 
-    /** While an instance is out, picks see to it that it returns, and that nobody calls it before. */
-    private TrackedCandidate seenTo(Plan now, TrackedCandidate picked, RequestContext request) {
-        feedback.tickIfForgotten(clock.nanoTime());
+    /** Runs an overdue tick, so that ejections can end, and picks again if the picked instance is leaving. */
+    private TrackedCandidate avoidLeaving(Plan now, TrackedCandidate picked, RequestContext request) {
+        feedback.tickIfOverdue(clock.nanoTime());
         TrackedCandidate other = picked.stats().isLeaving() ? now.pick(request) : picked;
-        if (other != null && other.stats().isLeaving()) { // Many do, or the key belongs to one that does.
+        if (other != null && other.stats().isLeaving()) { // Many instances are leaving, or the hash key maps to a leaving instance.
             plan.change(true, inputs -> inputs);
             other = plan.get().pick(request);
         }
@@ -302,7 +322,7 @@ public final class LoadBalancer {
     }
 
     /**
-     * Builds a {@link LoadBalancer}. Not threadsafe.
+     * A builder for {@link LoadBalancer}. This class is not thread-safe.
      *
      * @since 0.1
      */
@@ -320,40 +340,41 @@ public final class LoadBalancer {
             this.service = service;
         }
 
-        /** Default: {@link ServicePolicy#defaults()}. */
+        /** Sets the initial policy. Default: {@link ServicePolicy#defaults()}. */
         public Builder policy(ServicePolicy policy) {
             this.policy = policy;
             return this;
         }
 
-        /** Default: {@link TimeSource#system()}. */
+        /** Sets the clock for latencies, ejections and slow start. Default: {@link TimeSource#system()}. */
         public Builder clock(TimeSource clock) {
             this.clock = clock;
             return this;
         }
 
-        /** Default: {@link Randomness#perThread()}. */
+        /** Sets the source of random numbers. Default: {@link Randomness#perThread()}. */
         public Builder randomness(Randomness randomness) {
             this.randomness = randomness;
             return this;
         }
 
-        /** Default: {@link LoadBalancerListener#NONE}. */
+        /** Sets the listener for the balancer's events. Default: {@link LoadBalancerListener#NONE}. */
         public Builder listener(LoadBalancerListener listener) {
             this.listener = listener;
             return this;
         }
 
-        /** Ejects instances after the end of a call. Default: the thread that reports the outcome. */
+        /** Sets the executor that ejects instances after failed calls. Default: the thread that reports the outcome. */
         public Builder executor(Executor executor) {
             this.executor = executor;
             return this;
         }
 
         /**
-         * Receives each {@linkplain io.rollcall.model.UnconfirmedInstances unconfirmed} instance that
-         * {@linkplain Outcome#CONNECTION_REFUSED refused} a connection, on the executor, possibly several times. It
-         * should be missing from the next {@linkplain LoadBalancer#update(ServiceSnapshot) snapshot}. Default: ignored.
+         * Sets a callback for {@linkplain io.rollcall.model.UnconfirmedInstances unconfirmed} instances that
+         * {@linkplain Outcome#CONNECTION_REFUSED refuse} a connection. The callback runs on the executor, possibly
+         * several times for one instance. It should remove the instance from the next {@linkplain
+         * LoadBalancer#update(ServiceSnapshot) snapshot}. The default callback does nothing.
          */
         public Builder refusals(Consumer<ServiceInstance> refusals) {
             this.refusals = refusals;
@@ -361,17 +382,18 @@ public final class LoadBalancer {
         }
 
         /**
-         * Tells whether a connection can be made to an instance that {@linkplain Outcome#CONNECTION_REFUSED refused}
-         * one or was {@linkplain Outcome#UNREACHABLE unreachable}. Called every few seconds by
-         * {@link LoadBalancer#tick()}, so it must not block. The instance gets no calls until the result is true.
-         * Default: always true, so that the next call tries the instance.
+         * Sets the probe that checks whether an instance accepts connections again. An instance is probed after it
+         * {@linkplain Outcome#CONNECTION_REFUSED refused} a connection or was {@linkplain Outcome#UNREACHABLE
+         * unreachable}. The instance receives no calls until the probe returns true. {@link LoadBalancer#tick()} calls
+         * the probe every few seconds, so the probe must not block. The default probe always returns true, so that the
+         * next call tests the instance.
          */
         public Builder probe(Function<ServiceInstance, CompletionStage<Boolean>> probe) {
             this.probe = probe;
             return this;
         }
 
-        /** The balancer; it has no instances before its first update. */
+        /** Creates the load balancer, which has no instances until its first update. */
         public LoadBalancer build() {
             return new LoadBalancer(this);
         }

@@ -3,8 +3,8 @@ package io.rollcall.loadbalancer;
 import io.rollcall.model.RollcallException;
 
 /**
- * No instance is eligible for the call. The message lists how many instances each stage of the policy left, and what to
- * do.
+ * Thrown when no instance is eligible for a call. The message shows how many instances passed each stage of the policy,
+ * and suggests a fix.
  *
  * @since 0.1
  */
@@ -18,7 +18,7 @@ public final class NoInstanceException extends RollcallException {
         this.service = service;
     }
 
-    /** The service that was called. */
+    /** Returns the name of the service that was called. */
     public String service() {
         return service;
     }

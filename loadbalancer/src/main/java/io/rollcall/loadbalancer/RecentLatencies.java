@@ -5,17 +5,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
- * How long recent calls took: counts in buckets that grow by an eighth, so a percentile is exact within 12.5 %. At
- * {@value #MOST} counts, all counts are halved, so that old latencies lose weight.
+ * A histogram of recent call latencies. Percentiles are accurate to within 12.5%. After {@value #MAX_SAMPLES} samples,
+ * all counts are halved, so that old latencies lose weight.
  *
- * <p><em>Concurrency:</em> threadsafe. Recording is one or two atomic adds; a percentile computed meanwhile may miss
- * the newest.
+ * <p><em>Concurrency:</em> this class is thread-safe. Recording uses atomic increments. A concurrently computed
+ * percentile may miss the newest samples.
  *
  * @since 0.1
  */
 public final class RecentLatencies {
-    private static final int MOST = 20_000;
-    private static final int LEAST = 100;
+    private static final int MAX_SAMPLES = 20_000;
+    private static final int MIN_SAMPLES = 100;
     private static final int FRACTION_BITS = 3;
     private static final int BUCKETS = 64 << FRACTION_BITS;
 
@@ -24,21 +24,25 @@ public final class RecentLatencies {
 
     RecentLatencies() {}
 
-    /** Counts a call that took {@code nanos}. */
+    /** Records a call that took {@code nanos} nanoseconds. */
     public void record(long nanos) {
         counts.incrementAndGet(bucket(Math.max(1, nanos)));
-        if (total.incrementAndGet() >= MOST) {
+        if (total.incrementAndGet() >= MAX_SAMPLES) {
             halve();
         }
     }
 
-    /** The latency that a share {@code percentile} of calls did not exceed, in nanoseconds; empty below 100 counts. */
+    /**
+     * Returns the latency at the given percentile in nanoseconds, or empty if there are fewer than 100 samples.
+     *
+     * @param percentile a fraction from 0 to 1, such as 0.95
+     */
     public OptionalLong percentile(double percentile) {
         long all = 0;
         for (int i = 0; i < BUCKETS; i++) {
             all += counts.get(i);
         }
-        if (all < LEAST) {
+        if (all < MIN_SAMPLES) {
             return OptionalLong.empty();
         }
         long rank = (long) Math.ceil(percentile * all);
@@ -53,7 +57,7 @@ public final class RecentLatencies {
     }
 
     private synchronized void halve() {
-        if (total.get() < MOST) {
+        if (total.get() < MAX_SAMPLES) {
             return;
         }
         int left = 0;
@@ -63,7 +67,7 @@ public final class RecentLatencies {
         total.set(left);
     }
 
-    /** The power of two in the upper bits, the next three bits of the value below it. */
+    /** Returns the bucket index, which consists of the value's binary exponent and its next three bits. */
     private static int bucket(long value) {
         int power = 63 - Long.numberOfLeadingZeros(value);
         long fraction = power >= FRACTION_BITS ? value >>> (power - FRACTION_BITS) : value << (FRACTION_BITS - power);

@@ -6,19 +6,19 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /**
- * Limits further attempts (retries and hedges) to a share of the calls of the last ten seconds, as Finagle's retry
- * budget does: when everything fails, the load grows by that share and not by the number of attempts. The share also
- * holds for each second, except for failures that come in bursts: those of an instance that is full or has died.
+ * Limits retries and hedged requests to a fraction of the calls in the last 10 seconds, like Finagle's retry budget. If
+ * all calls fail, the load grows only by that fraction, regardless of the number of attempts. The limit also applies to
+ * each single second, except for bursts of failures from an overloaded or crashed instance.
  *
- * <p><em>Concurrency:</em> threadsafe. Calls are counted without a lock, but for the first of each second; further
- * attempts are granted one at a time, so the budget is never exceeded.
+ * <p><em>Concurrency:</em> this class is thread-safe. Only the first call in each second takes a lock. Retries are
+ * granted one at a time, so the budget is never exceeded.
  *
  * @since 0.1
  */
 public final class RetryBudget {
     private static final int SECONDS = 10;
     private static final long SECOND = 1_000_000_000L;
-    /** The minimum of so many seconds may be spent in one, as a few calls also fail in bursts. */
+    /** One second may use this many seconds' worth of minimum retries, because even light traffic fails in bursts. */
     private static final int BURST = 3;
 
     private final TimeSource time;
@@ -26,7 +26,7 @@ public final class RetryBudget {
     private final Second[] ring = new Second[SECONDS];
     private final long start;
 
-    /** A budget whose limits come from the policy in force at each request. */
+    /** Creates a budget that reads its limits from the active policy on each use. */
     RetryBudget(TimeSource time, Supplier<RetryPolicy> policy) {
         this.time = time;
         this.policy = policy;
@@ -36,16 +36,17 @@ public final class RetryBudget {
         }
     }
 
-    /** Counts a call that begins; its further attempts are not counted here. */
+    /** Records the start of a call. Do not call this method for retries or hedged requests. */
     public void called() {
         current().calls.increment();
     }
 
     /**
-     * Spends one further attempt. False if the budget does not permit it.
+     * Tries to take one retry or hedged request from the budget.
      *
-     * @param burst whether many requests fail like this one at the same moment, since an instance is full or has died.
-     *     Then what ten seconds saved up may be spent at once.
+     * @param burst whether many requests are failing together because an instance is overloaded or has crashed. If
+     *     true, the budget of the whole 10-second window is available immediately.
+     * @return true if the budget allows the attempt
      */
     public synchronized boolean acquire(boolean burst) {
         Second now = current();
@@ -68,7 +69,7 @@ public final class RetryBudget {
         return granted;
     }
 
-    /** The calls of the last ten seconds, as an average per second. */
+    /** Returns the average number of calls per second over the last 10 seconds. */
     public synchronized double callsPerSecond() {
         Second now = current();
         long calls = 0;
@@ -97,7 +98,7 @@ public final class RetryBudget {
         return second;
     }
 
-    /** One second's counts; {@code retries} is guarded by the budget's lock. */
+    /** The counts for one second. {@code retries} is guarded by the budget's lock. */
     private static final class Second {
         private final LongAdder calls = new LongAdder();
         private long retries;

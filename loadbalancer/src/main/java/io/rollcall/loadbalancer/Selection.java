@@ -1,5 +1,7 @@
 package io.rollcall.loadbalancer;
 
+import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
+
 import io.rollcall.loadbalancer.strategy.FinishedCall;
 import io.rollcall.model.LoadReport;
 import io.rollcall.model.Outcome;
@@ -13,9 +15,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance chosen for one call, until the call's outcome is reported. The call counts as in flight until then. Only
- * the first outcome counts; a selection closed without one counts as failed. Use it if you make the calls yourself; the
- * balanced HTTP clients do all of this.
+ * An instance that was selected for one call. The call counts as in flight until you report its outcome. Only the first
+ * reported outcome is used. If you close a selection without an outcome, the call counts as failed. Use this class if
+ * you make calls yourself. Rollcall's HTTP clients manage selections automatically.
  *
  * <pre>{@code
  * try (Selection selection = balancer.select(RequestContext.keyed(userId))) {
@@ -24,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>A call whose response has a body is reported in two steps: {@link #responded} when the response begins, which
- * gives outcome and latency, and {@link #close()} when its body is complete. Until then the call is in flight.
+ * <p>If the response has a body, report the call in two steps. Call {@link #responded} when the headers arrive, which
+ * records the outcome and the latency. Call {@link #close()} when the body is complete, which ends the call.
  *
- * <p>Threadsafe: the outcome may be reported on any thread.
+ * <p><em>Concurrency:</em> this class is thread-safe. Any thread may report the outcome.
  *
  * @since 0.1
  */
@@ -48,8 +50,8 @@ public sealed class Selection implements AutoCloseable {
     private final RequestContext request;
     private final @Nullable Selection before;
 
-    /** Null while there is no outcome, the outcome while the call goes on after that, and ENDED when it is over. */
-    @SuppressWarnings("unused") // written through STATE
+    /** The state is null before the response, the outcome while the body is read, and ENDED after the call. */
+    @SuppressWarnings("unused") // written through the STATE handle
     private volatile @Nullable Object state;
 
     Selection(LoadBalancer balancer, TrackedCandidate candidate, RequestContext request, @Nullable Selection before) {
@@ -59,33 +61,33 @@ public sealed class Selection implements AutoCloseable {
         this.before = before;
     }
 
-    /** The instance to call. */
+    /** Returns the instance to call. */
     public ServiceInstance instance() {
         return candidate.instance();
     }
 
-    /** The call succeeded. */
+    /** Completes the call with {@link Outcome#SUCCESS}. */
     public void succeeded() {
         complete(Outcome.SUCCESS);
     }
 
-    /** The call failed without a response. */
+    /** Completes the call with {@link Outcome#CONNECTION_ERROR}, meaning that no response arrived. */
     public void failed() {
         complete(Outcome.CONNECTION_ERROR);
     }
 
     /**
-     * Whether no connection could be made to the instance when that was last tried. It is still selected if the same is
-     * true of all others.
+     * Returns whether the last connection attempt to the instance failed. An unreachable instance is selected only if
+     * all other instances are also unreachable.
      */
     public boolean isUnreachable() {
         return candidate.isUnreachable();
     }
 
     /**
-     * Reports the call's outcome, and ends it. After a {@linkplain #responded response} that succeeded, only a failure
-     * changes the outcome: the body broke. If the call has ended, only {@link Outcome#UNREACHABLE} has an effect, on
-     * the instance: a probe may find that out later.
+     * Reports the outcome and completes the call. After a successful {@linkplain #responded response}, only a failure
+     * can change the outcome, for example if the body was truncated. If the call is already complete, only {@link
+     * Outcome#UNREACHABLE} has an effect. It ejects the instance, so a later probe can still report its result.
      */
     public void complete(Outcome outcome) {
         if (outcome == Outcome.UNREACHABLE) {
@@ -103,8 +105,8 @@ public sealed class Selection implements AutoCloseable {
     }
 
     /**
-     * Reports that the response began, and the outcome that it gives. The call stays in flight until it is
-     * {@linkplain #close() closed}. Does nothing if an outcome was reported before.
+     * Reports the outcome when the response headers arrive. The call stays in flight until it is {@linkplain #close()
+     * closed}. This method does nothing if an outcome was already reported.
      */
     public void responded(Outcome outcome) {
         if (STATE.compareAndSet(this, null, outcome)) {
@@ -113,8 +115,8 @@ public sealed class Selection implements AutoCloseable {
     }
 
     /**
-     * Reports bytes that the call has sent or received since the last report, for
-     * {@link io.rollcall.loadbalancer.event.LoadBalancerListener#onTransferred}. Changes no balance.
+     * Reports the bytes that the call has sent or received since the last report. The count is passed to {@link
+     * io.rollcall.loadbalancer.event.LoadBalancerListener#onTransferred} and does not affect load balancing.
      */
     public void transferred(long bytes) {
         if (bytes > 0) {
@@ -123,29 +125,29 @@ public sealed class Selection implements AutoCloseable {
     }
 
     /**
-     * Reports the load that the instance stated: the requests that it has in flight from all its callers. Strategies
-     * that compare loads use it for a second.
+     * Records the total number of in-flight requests that the instance reported for all its clients. Strategies that
+     * compare loads use this value for one second.
      *
-     * @throws IllegalArgumentException if it is negative
+     * @throws IllegalArgumentException if {@code requestsInFlight} is negative
      */
     public void reportedLoad(int requestsInFlight) {
         balancer.feedback().reported(candidate, requestsInFlight);
     }
 
     /**
-     * Reports what the instance stated of its load, for {@linkplain io.rollcall.loadbalancer.policy.LoadWeights weights
-     * by load}.
+     * Records a load report from the instance, for {@linkplain io.rollcall.loadbalancer.policy.LoadWeights load-based
+     * weights}.
      */
     public void reportedLoad(LoadReport report) {
         balancer.feedback().reported(candidate, report);
     }
 
     /**
-     * Reports that the instance asked for no calls for {@code wait}, by the header {@code Retry-After}; before the
-     * outcome {@link Outcome#OVERLOADED}. That is respected if the instance refuses nearly all calls and others do not,
-     * for at most five minutes.
+     * Records the {@code Retry-After} delay that the instance sent. Call this method before you report {@link
+     * Outcome#OVERLOADED}. If the instance rejects nearly all calls while other instances do not, it receives no calls
+     * during the delay. The delay is capped at five minutes.
      *
-     * @throws IllegalArgumentException if it is negative
+     * @throws IllegalArgumentException if {@code wait} is negative
      */
     public void reportedWait(Duration wait) {
         if (wait.isNegative()) {
@@ -155,47 +157,48 @@ public sealed class Selection implements AutoCloseable {
     }
 
     /**
-     * Whether requests like this one fail at all instances, so that another attempt is in vain: a path is broken, or a
-     * quota of the caller or of a user is spent. Every few seconds this is false for a moment, so that a recovery is
-     * seen.
+     * Returns whether similar requests fail on all instances, so that a retry would be futile. Typical causes are a
+     * broken path or an exceeded quota. Every few seconds this method briefly returns false, so that a retry can detect
+     * recovery.
      */
     public boolean isFailingEverywhere() {
         return balancer.feedback().isFailingEverywhere(request);
     }
 
     /**
-     * Selects another instance for the same request, one that was not tried before; empty if all eligible instances
-     * were tried. Instances of the same destination come first, then those of the route's fallbacks, and ejected
-     * instances last. The outcome of this selection must still be reported.
+     * Selects an untried instance for a retry of the same request. Instances of the same destination are tried first,
+     * then the route's fallbacks, and finally ejected instances. You must still report the outcome of this selection.
+     *
+     * @return the new selection, or empty if all eligible instances were tried
      */
     public Optional<Selection> next() {
         return balancer.selectNext(this);
     }
 
-    /** Selects the same instance again for the same request, for example after its {@code Retry-After}. */
+    /** Selects the same instance for a retry, for example after its {@code Retry-After} delay. */
     public Selection again() {
         return balancer.selectAgain(this);
     }
 
-    /** Ejects the instance for 30 seconds, whatever its health score, unless it is the only one. */
+    /** Ejects the instance for up to 30 seconds regardless of its health score, unless no other instance is usable. */
     public void eject(String reason) {
         balancer.feedback().eject(candidate, reason);
     }
 
     /**
-     * The client's own state for the instance, such as a circuit breaker. It is created by {@code initial} if there is
-     * none of this type yet, and dropped with the instance.
+     * Returns client-defined state for the instance, such as a circuit breaker. If no state of this type exists, {@code
+     * initial} creates it. The state is discarded when the instance leaves.
      */
     public <T> T memory(Class<T> type, Supplier<T> initial) {
         return candidate.stats().ofClient(type, initial);
     }
 
-    /** How many instances were selected for this request, including this one. */
+    /** Returns the attempt number of this selection, starting at 1. */
     public int attempt() {
         return before == null ? 1 : before.attempt() + 1;
     }
 
-    /** Ends the call. It counts as failed if no outcome was reported. */
+    /** Completes the call. If no outcome was reported, the call counts as failed. */
     @Override
     public void close() {
         complete(state instanceof Outcome response ? response : Outcome.CONNECTION_ERROR);
@@ -228,10 +231,9 @@ public sealed class Selection implements AutoCloseable {
     }
 
     /**
-     * A selection whose latency is measured, and the finished call that the strategy receives: one object, to reduce
-     * garbage.
+     * A selection that measures its latency. It also serves as the {@link FinishedCall}, to save an allocation.
      *
-     * <p><em>Concurrency:</em> the outcome is written and read by the one thread whose outcome counts.
+     * <p><em>Concurrency:</em> only the thread that reports the first outcome writes and reads the outcome.
      */
     static final class Timed extends Selection implements FinishedCall {
         private final long startNanos;

@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Experimental API: any minor release may change or remove it without prior deprecation. On a package it applies to all
- * of its types, and on a type to all of its members.
+ * Marks an API that any minor release may change or remove without prior deprecation. On a package, the annotation
+ * applies to all types. On a type, it applies to all members.
  *
  * @since 0.1
  */

@@ -3,7 +3,7 @@ package io.rollcall.model;
 import java.util.regex.Pattern;
 
 /**
- * The limits of an instance's values, checked wherever they enter. The registry has its own limits; tests compare both
+ * Validates the fields of an instance. The mock registry has its own copy of these limits. Tests compare both copies
  * with {@code mock-registry/contract/instance-limits.csv}.
  */
 final class InstanceLimits {
@@ -18,7 +18,7 @@ final class InstanceLimits {
 
     private InstanceLimits() {}
 
-    /** The name of a service. Dubbo's have colons, and Nacos writes a group before {@code @@}. */
+    /** Validates a service name. Dubbo names contain colons, and Nacos names contain {@code @@} after the group. */
     static String service(String value) {
         return name("service", value, "._-:@", "1 to 128 of A-Z a-z 0-9 . _ - : @, not . or ..");
     }
@@ -27,7 +27,7 @@ final class InstanceLimits {
         return name("id", value, "._-", "1 to 128 of A-Z a-z 0-9 . _ -, not . or ..");
     }
 
-    /** Names are parts of URL paths, where {@code .} and {@code ..} have a meaning. */
+    /** Validates a name. {@code .} and {@code ..} are rejected because names appear in URL paths. */
     private static String name(String field, String value, String signs, String rule) {
         boolean legal = !value.isEmpty() && value.length() <= MAX_NAME && !value.equals(".") && !value.equals("..");
         for (int i = 0; legal && i < value.length(); i++) {
@@ -96,7 +96,7 @@ final class InstanceLimits {
         return new IllegalArgumentException(field + ": " + shown(value) + " (expected: " + rule + ")");
     }
 
-    /** A lone surrogate cannot be encoded as UTF-8. */
+    /** Returns whether the string has a control character or a lone surrogate, which UTF-8 cannot encode. */
     private static boolean isNotText(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
@@ -111,7 +111,7 @@ final class InstanceLimits {
         return false;
     }
 
-    /** Bounded and printable: the value may come from anywhere. */
+    /** Truncates and sanitizes an untrusted value for use in a message. */
     private static String shown(String value) {
         String cut = value.length() <= 64 ? value : value.substring(0, 64) + "…";
         return '"' + cut.replaceAll("[\\p{Cntrl}\\p{Cs}]", "?") + '"';

@@ -6,12 +6,12 @@ package io.rollcall.model;
  * @since 0.1
  */
 public enum InstanceStatus {
-    /** Registered, not ready for traffic yet. */
+    /** The instance is registered but not yet ready for traffic. */
     STARTING,
-    /** Ready. */
+    /** The instance is ready for traffic. */
     UP,
-    /** Finishes its current requests; accepts no new ones. */
+    /** The instance is finishing its in-flight requests and should receive no new requests. */
     DRAINING,
-    /** Not able to serve. */
+    /** The instance cannot serve requests. */
     DOWN
 }

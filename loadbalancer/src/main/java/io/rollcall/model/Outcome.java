@@ -6,34 +6,34 @@ package io.rollcall.model;
  * @since 0.1
  */
 public enum Outcome {
-    /** The instance responded without a failure. */
+    /** The instance responded successfully. */
     SUCCESS(false),
-    /** The instance responded with a failure: a 5xx status, or the equivalent in another protocol. */
+    /** The instance responded with a 5xx status, or the equivalent in another protocol. */
     SERVER_ERROR(true),
-    /** The instance, or a proxy in front of it, could not reach another server: 502, 503, 504. */
+    /** The instance, or a proxy in front of it, responded with 502, 503 or 504. */
     GATEWAY_ERROR(true),
     /**
-     * The instance refused the call because it is full or a quota is spent: 429, or 503 with {@code Retry-After}. It
-     * gets a smaller share of calls if it refuses more than the others, and is not ejected for it.
+     * The instance rejected the call because of overload or a quota, with 429 or with 503 and {@code Retry-After}. An
+     * instance that rejects more calls than its peers receives less traffic, but is not ejected.
      */
     OVERLOADED(false),
-    /** No response: the connection broke, or was not made in time. */
+    /** No response arrived, because the connection broke or could not be established in time. */
     CONNECTION_ERROR(true),
     /**
-     * Nothing listens at the instance's address. The instance gets no calls until a
-     * {@linkplain io.rollcall.loadbalancer.LoadBalancer.Builder#probe probe} connects, as long as others can be
-     * reached. An {@linkplain UnconfirmedInstances unconfirmed} instance is dropped at once. If connecting timed out,
-     * the instance may only be slow: that is a {@link #CONNECTION_ERROR}.
+     * The connection was refused, so no process listens at the instance's address. If other instances are reachable,
+     * the instance receives no calls until a {@linkplain io.rollcall.loadbalancer.LoadBalancer.Builder#probe probe}
+     * connects. An {@linkplain UnconfirmedInstances unconfirmed} instance is dropped immediately. Report a connect
+     * timeout as {@link #CONNECTION_ERROR} instead, because the instance may only be slow.
      */
     CONNECTION_REFUSED(true),
     /**
-     * No connection could be made, neither by the call nor by a probe after it. The instance gets no calls until a
-     * probe connects, as long as others can be reached.
+     * Neither the call nor a subsequent probe could connect. If other instances are reachable, the instance receives no
+     * calls until a probe connects.
      */
     UNREACHABLE(true),
-    /** The connection was made, but no response came in time. */
+    /** The connection was established, but no response arrived in time. */
     TIMEOUT(true),
-    /** The caller gave up for its own reasons, which does not count against the instance. */
+    /** The caller cancelled the call. This outcome does not count against the instance. */
     CANCELLED(false),
     /**
      * The instance rejected the request: 401, 403, 404, or the equivalent in another protocol. This is usually the
@@ -51,7 +51,7 @@ public enum Outcome {
         this.failure = failure;
     }
 
-    /** Whether it counts as a failure of the instance. */
+    /** Returns whether this outcome counts as a failure of the instance. */
     public boolean isFailure() {
         return failure;
     }
@@ -61,7 +61,7 @@ public enum Outcome {
         return this == SUCCESS || this == REJECTED;
     }
 
-    /** The outcome of a response with the HTTP status {@code status}, without a header {@code Retry-After}. */
+    /** Returns the outcome for an HTTP response with the given status and no {@code Retry-After} header. */
     public static Outcome ofStatus(int status) {
         if (status == 401 || status == 403 || status == 404) {
             return REJECTED;
@@ -73,9 +73,9 @@ public enum Outcome {
     }
 
     /**
-     * The outcome of a response with the HTTP status {@code status}.
+     * Returns the outcome for an HTTP response with the given status.
      *
-     * @param refused whether the response has a header {@code Retry-After}, or another sign that the server is full
+     * @param refused whether the response has a {@code Retry-After} header or another indication of overload
      */
     public static Outcome ofStatus(int status, boolean refused) {
         return refused && status == UNAVAILABLE ? OVERLOADED : ofStatus(status);

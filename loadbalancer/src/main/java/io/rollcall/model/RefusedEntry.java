@@ -1,11 +1,11 @@
 package io.rollcall.model;
 
 /**
- * An entry in a registry's list that Rollcall ignores, because it is not a valid instance, its address is not allowed,
- * or another entry with this address counts.
+ * A registry entry that Rollcall ignores. An entry is ignored if it is invalid, if its address is not allowed, or if
+ * another entry with the same address takes precedence.
  *
- * @param id the registry's id for it, shortened and without control characters; may be empty
- * @param reason {@code name: value (expected: rule)}, safe to print
+ * @param id the entry's id in the registry, truncated and without control characters. The id may be empty.
+ * @param reason a printable reason in the form {@code name: value (expected: rule)}
  * @since 0.1
  */
 public record RefusedEntry(String id, String reason) {}

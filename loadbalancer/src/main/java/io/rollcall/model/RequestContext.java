@@ -7,69 +7,72 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attributes of a request that routes and hash strategies read. The balanced HTTP clients create a context for each
- * request. Build one yourself if you select instances yourself:
+ * The attributes of a request that routes and hashing strategies read. Rollcall's HTTP clients create a context for
+ * each request. If you select instances yourself, build a context like this:
  *
  * <pre>{@code
  * RequestContext.of("x-canary", "true").and(RequestContext.PATH, "/users/42").key(userId)
  * }</pre>
  *
- * <p>An adapter for another protocol implements this interface on top of its own request, without copying.
+ * <p>An adapter for another protocol can implement this interface as a view of its own request type.
  *
- * <p>Attribute names are lower case, as HTTP header names are compared. Four kinds have fixed names: the
- * {@linkplain #METHOD method}, the {@linkplain #PATH path}, the {@linkplain #NAME name}, and query parameters, whose
- * names follow {@link #QUERY_PREFIX} and keep their case.
+ * <p>Attribute names are lowercase, because HTTP header names are case-insensitive. The {@linkplain #METHOD method},
+ * {@linkplain #PATH path} and {@linkplain #NAME name} of the request have reserved attribute names. Query parameters
+ * are case-sensitive and start with {@link #QUERY_PREFIX}.
  *
  * @since 0.1
  */
 public interface RequestContext {
-    /** The attribute that holds the method: {@code GET}. */
+    /** The attribute that holds the request method, such as {@code GET}. */
     String METHOD = ":method";
-    /** The attribute that holds the path, without query: {@code /users/42}. */
+    /** The attribute that holds the path without the query, such as {@code /users/42}. */
     String PATH = ":path";
     /** The attribute that identifies a request without a path, such as the command {@code GET cart:42}. */
     String NAME = ":name";
-    /** The prefix of query parameters: {@code debug} is the attribute {@code ?debug}. */
+    /** The prefix for query parameters. For example, the parameter {@code debug} is the attribute {@code ?debug}. */
     String QUERY_PREFIX = "?";
 
-    /** The attribute {@code name}, given in its {@linkplain #canonical(String) canonical} form, or null. */
+    /**
+     * Returns the value of an attribute, or null if it is missing. The name must be {@linkplain #canonical(String)
+     * canonical}.
+     */
     @Nullable
     String attribute(String name);
 
-    /** The key for hash strategies and sticky splits, such as the id of a user or a session; null for none. */
+    /** Returns the key for hashing strategies and sticky splits, such as a user id, or null if there is no key. */
     default @Nullable String key() {
         return null;
     }
 
     /**
-     * Passes the name and the value of each property that the request may share with others, such as its headers and
-     * query parameters; method, path and key may be missing. If requests fail everywhere that have one of them in
-     * common, such requests are not sent again. Default: none.
+     * Passes the name and value of each request property, such as a header or query parameter, to {@code properties}.
+     * The method, path and key may be omitted. If all requests that share a property fail on every instance, Rollcall
+     * stops retrying them. The default implementation passes nothing.
      */
     default void forEach(BiConsumer<String, String> properties) {}
 
-    /** A request without attributes. */
+    /** Returns a context without attributes. */
     static Attributes empty() {
         return Attributes.EMPTY;
     }
 
-    /** A request with one attribute; more with {@link Attributes#and(String, String)}. */
+    /** Returns a context with one attribute. Add more with {@link Attributes#and(String, String)}. */
     static Attributes of(String name, String value) {
         return Attributes.EMPTY.and(name, value);
     }
 
-    /** A request with only a key. */
+    /** Returns a context that has a key and no attributes. */
     static Attributes keyed(String key) {
         return Attributes.EMPTY.key(key);
     }
 
-    /** The form in which attribute names are compared: lower case, except for query parameters. */
+    /** Returns the canonical form of an attribute name, which is lowercase unless the name is a query parameter. */
     static String canonical(String name) {
         return name.startsWith(QUERY_PREFIX) ? name : name.toLowerCase(Locale.ROOT);
     }
 
     /**
-     * A request built from its attributes. Immutable: each method returns a new object.
+     * An immutable, map-based request context.
      *
      * @since 0.1
      */
@@ -84,14 +87,14 @@ public interface RequestContext {
             this.key = key;
         }
 
-        /** These attributes and one more. */
+        /** Returns a copy with an additional attribute. */
         public Attributes and(String name, String value) {
             Map<String, String> more = new HashMap<>(values);
             more.put(canonical(name), value);
             return new Attributes(more, key);
         }
 
-        /** The same request with {@code key} as its key. */
+        /** Returns a copy with the given key. */
         public Attributes key(String key) {
             return new Attributes(values, key);
         }

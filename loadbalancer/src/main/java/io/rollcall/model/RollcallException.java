@@ -3,23 +3,23 @@ package io.rollcall.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Base class of Rollcall's unchecked exceptions for problems at run time: no instance to call, a registry that does not
- * respond, an invalid document. Catch it to handle them all alike.
+ * The base class of Rollcall's unchecked exceptions. Subclasses report runtime problems such as a missing instance, an
+ * unresponsive registry or an invalid rule file.
  *
- * <p>Wrong arguments and misuse cause an {@link IllegalArgumentException} or {@link IllegalStateException}. A balanced
- * HTTP call that fails throws an {@link java.io.IOException}, like a plain client.
+ * <p>Invalid arguments and API misuse cause an {@link IllegalArgumentException} or {@link IllegalStateException}
+ * instead. A failed HTTP call throws an {@link java.io.IOException}, as it would without Rollcall.
  *
  * @since 0.1
  */
 public abstract class RollcallException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** The message says what happened, and what to do. */
+    /** Creates an exception whose message says what happened and what to do. */
     protected RollcallException(String message) {
         super(message);
     }
 
-    /** The message says what happened, and what to do. The cause may be null. */
+    /** Creates an exception with a message and a cause, which may be null. */
     protected RollcallException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

@@ -6,21 +6,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One running process of a service, as registered: its address, its status and its metadata. A service builds its own
- * instance to register it; callers receive the instances of the services that they call.
+ * One running process of a service, with its address, status and metadata. A service builds an instance to register
+ * itself. Clients receive the instances of the services that they call.
  *
  * <pre>{@code
  * ServiceInstance.named("order-service").port(8080).version("1.4.0").env("prod").zone("eu-1a").weight(100).build()
  * }</pre>
  *
- * <p>Two instances are the same instance if their {@linkplain #service() service} and {@linkplain #id() id} are the
- * same; they are {@link #equals(Object) equal} only if everything is the same, so instances with different metadata are
- * not equal. Immutable and threadsafe.
+ * <p>An instance is identified by its {@linkplain #service() service} and {@linkplain #id() id}. However, {@link
+ * #equals(Object)} compares all fields, including the metadata. This class is immutable and thread-safe.
  *
  * @since 0.1
  */
 public final class ServiceInstance {
-    /** The default weight. */
+    /** The weight of an instance that does not specify a weight. */
     public static final int DEFAULT_WEIGHT = 100;
 
     private final String service;
@@ -51,7 +50,7 @@ public final class ServiceInstance {
     }
 
     /**
-     * Starts an instance of the service {@code service}.
+     * Returns a builder for an instance of {@code service}.
      *
      * @throws IllegalArgumentException if the name is not 1 to 128 characters of {@code A-Za-z0-9._:@-}
      */
@@ -59,92 +58,92 @@ public final class ServiceInstance {
         return new Builder(InstanceLimits.service(service));
     }
 
-    /** The service's name. */
+    /** Returns the name of the service. */
     public String service() {
         return service;
     }
 
-    /** The identity within the service. Empty only while the {@link #host()} is empty too. */
+    /** Returns the id, which is unique within the service. The id can be empty only if the {@link #host()} is empty. */
     public String id() {
         return id;
     }
 
     /**
-     * A host name or IP address, IPv6 without brackets. Empty for an instance that is not registered yet and leaves its
-     * address to the SDK.
+     * Returns the host name or IP address, without brackets for IPv6. The host is empty if the instance is not yet
+     * registered and Rollcall is to detect its address.
      */
     public String host() {
         return host;
     }
 
-    /** The port that calls go to, 1 to 65535. */
+    /** Returns the port that receives calls, from 1 to 65535. */
     public int port() {
         return port;
     }
 
-    /** The port named {@code name}, from metadata {@code port.<name>}, or null if there is none. */
+    /** Returns the named port from the metadata entry {@code port.<name>}, or null if there is no such entry. */
     public @Nullable Integer port(String name) {
         String field = Metadata.PORT_PREFIX + name;
         String value = metadata.get(field);
         return value == null ? null : InstanceLimits.port(field, value);
     }
 
-    /** Whether the port speaks TLS. */
+    /** Returns whether the port uses TLS. */
     public boolean secure() {
         return secure;
     }
 
-    /** The status that the instance reports. */
+    /** Returns the status that the instance reports. */
     public InstanceStatus status() {
         return status;
     }
 
-    /** A number that rises with each start of the process; an older generation never replaces a newer one. */
+    /** Returns a number that increases each time the process starts. An older generation never replaces a newer one. */
     public long generation() {
         return generation;
     }
 
-    /** When it was registered, in epoch milliseconds, or 0 if it is not registered yet. */
+    /** Returns the registration time in epoch milliseconds, or 0 if the instance is not yet registered. */
     public long registeredAt() {
         return registeredAt;
     }
 
-    /** All metadata. Unmodifiable. */
+    /** Returns all metadata as an unmodifiable map. */
     public Map<String, String> metadata() {
         return metadata;
     }
 
-    /** The metadata value of {@code key}, or null. */
+    /** Returns the metadata value for {@code key}, or null if there is none. */
     public @Nullable String metadata(String key) {
         return metadata.get(key);
     }
 
-    /** The version, or null. */
+    /** Returns the version, or null if it is not set. */
     public @Nullable String version() {
         return metadata.get(Metadata.VERSION);
     }
 
-    /** The environment, or null. */
+    /** Returns the environment, or null if it is not set. */
     public @Nullable String env() {
         return metadata.get(Metadata.ENV);
     }
 
-    /** The zone, or null. */
+    /** Returns the zone, or null if it is not set. */
     public @Nullable String zone() {
         return metadata.get(Metadata.ZONE);
     }
 
-    /** The weight, 0 to 10,000. 0 means no new traffic. Default: {@value #DEFAULT_WEIGHT}. */
+    /** Returns the weight, from 0 to 10,000. Weight 0 stops new traffic. Default: {@value #DEFAULT_WEIGHT}. */
     public int weight() {
         return weight;
     }
 
-    /** {@code host:port}, IPv6 in brackets: ready for a URL. */
+    /** Returns {@code host:port} for use in a URL, with an IPv6 address in brackets. */
     public String authority() {
         return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
     }
 
-    /** A builder with the values of this instance. */
+    /** Returns a builder initialized with the values of this instance. */
     public Builder toBuilder() {
         return new Builder(this);
     }
@@ -181,7 +180,7 @@ public final class ServiceInstance {
     }
 
     /**
-     * Builds a {@link ServiceInstance}. Not threadsafe.
+     * A builder for {@link ServiceInstance}. This class is not thread-safe.
      *
      * @since 0.1
      */
@@ -213,9 +212,9 @@ public final class ServiceInstance {
         }
 
         /**
-         * The identity. Default: built from service, host and port.
+         * Sets the instance id. By default, the id is derived from the service name, host and port.
          *
-         * @throws IllegalArgumentException if it is not 1 to 128 characters of {@code A-Za-z0-9._-}
+         * @throws IllegalArgumentException if {@code id} is not 1 to 128 characters of {@code A-Za-z0-9._-}
          */
         public Builder id(String id) {
             this.id = InstanceLimits.id(id);
@@ -223,9 +222,9 @@ public final class ServiceInstance {
         }
 
         /**
-         * The address. Default: the SDK detects the address of this machine.
+         * Sets the host. By default, Rollcall detects the address of this machine.
          *
-         * @throws IllegalArgumentException if it is not a host name or IP address
+         * @throws IllegalArgumentException if {@code host} is not a valid host name or IP address
          */
         public Builder host(String host) {
             this.host = InstanceLimits.host(host);
@@ -233,37 +232,37 @@ public final class ServiceInstance {
         }
 
         /**
-         * The port that calls go to. Required.
+         * Sets the port that receives calls. The port is required.
          *
-         * @throws IllegalArgumentException if it is not 1 to 65535
+         * @throws IllegalArgumentException if {@code port} is not between 1 and 65535
          */
         public Builder port(int port) {
             this.port = InstanceLimits.port("port", port);
             return this;
         }
 
-        /** A further port, read with {@link ServiceInstance#port(String)}. */
+        /** Adds a named port, which clients read with {@link ServiceInstance#port(String)}. */
         public Builder port(String name, int port) {
             String key = Metadata.PORT_PREFIX + name;
             return metadata(key, Integer.toString(InstanceLimits.port(key, port)));
         }
 
-        /** Whether the port speaks TLS. Default: no. */
+        /** Sets whether the port uses TLS. Default: false. */
         public Builder secure(boolean secure) {
             this.secure = secure;
             return this;
         }
 
-        /** Default: {@link InstanceStatus#UP}. */
+        /** Sets the status. Default: {@link InstanceStatus#UP}. */
         public Builder status(InstanceStatus status) {
             this.status = status;
             return this;
         }
 
         /**
-         * Default: 0; the SDK sets its own.
+         * Sets the generation. The default is 0, and Rollcall assigns a generation when it registers the instance.
          *
-         * @throws IllegalArgumentException if it is negative
+         * @throws IllegalArgumentException if {@code generation} is negative
          */
         public Builder generation(long generation) {
             this.generation = InstanceLimits.notNegative("generation", generation);
@@ -271,44 +270,44 @@ public final class ServiceInstance {
         }
 
         /**
-         * Epoch milliseconds.
+         * Sets the registration time in epoch milliseconds.
          *
-         * @throws IllegalArgumentException if it is negative
+         * @throws IllegalArgumentException if {@code epochMillis} is negative
          */
         public Builder registeredAt(long epochMillis) {
             this.registeredAt = InstanceLimits.notNegative("registeredAt", epochMillis);
             return this;
         }
 
-        /** The version, preferably SemVer. */
+        /** Sets the version, preferably in SemVer format. */
         public Builder version(String version) {
             return metadata(Metadata.VERSION, version);
         }
 
-        /** The environment. */
+        /** Sets the environment, such as {@code prod}. */
         public Builder env(String env) {
             return metadata(Metadata.ENV, env);
         }
 
-        /** The zone. */
+        /** Sets the zone, such as {@code eu-1a}. */
         public Builder zone(String zone) {
             return metadata(Metadata.ZONE, zone);
         }
 
         /**
-         * The weight, 0 to 10,000. Default: {@value ServiceInstance#DEFAULT_WEIGHT}.
+         * Sets the relative traffic weight. Default: {@value ServiceInstance#DEFAULT_WEIGHT}.
          *
-         * @throws IllegalArgumentException if it is out of range
+         * @throws IllegalArgumentException if {@code weight} is not between 0 and 10,000
          */
         public Builder weight(int weight) {
             return metadata(Metadata.WEIGHT, Integer.toString(weight));
         }
 
         /**
-         * Sets one metadata entry. An empty version, env, zone or lane is none.
+         * Sets one metadata entry. An empty value for version, env, zone or lane removes that entry.
          *
-         * @throws IllegalArgumentException if key or value is too long or contains control characters, if the weight is
-         *     not an integer from 0 to 10,000, or if there would be more than 64 entries
+         * @throws IllegalArgumentException if the key or value is too long or contains control characters, if the
+         *     weight is not an integer from 0 to 10,000, or if there would be more than 64 entries
          */
         public Builder metadata(String key, String value) {
             InstanceLimits.entry(key, value);
@@ -325,22 +324,22 @@ public final class ServiceInstance {
             return this;
         }
 
-        /** Sets each of {@code entries}, as with {@link #metadata(String, String)}. */
+        /** Sets several metadata entries, as if by calling {@link #metadata(String, String)} for each. */
         public Builder metadata(Map<String, String> entries) {
             entries.forEach(this::metadata);
             return this;
         }
 
-        /** Removes one metadata entry, if there is one. */
+        /** Removes the metadata entry {@code key}, if it exists. */
         public Builder removeMetadata(String key) {
             metadata.remove(key);
             return this;
         }
 
         /**
-         * The instance.
+         * Creates the instance.
          *
-         * @throws IllegalArgumentException if no port was given
+         * @throws IllegalArgumentException if no port was set
          */
         public ServiceInstance build() {
             return new ServiceInstance(this);

@@ -5,30 +5,30 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * All instances of a service as known at one moment. Every change creates a new snapshot with a higher
- * {@link #revision()}. Immutable and threadsafe.
+ * The known instances of a service at one point in time. Every change creates a new snapshot with a higher {@link
+ * #revision()}. This class is immutable and thread-safe.
  *
  * @since 0.1
  */
 public final class ServiceSnapshot {
 
     /**
-     * How a snapshot was received.
+     * The origin of a snapshot.
      *
      * @since 0.1
      */
     public enum Source {
         /** Nothing has been received for the service yet. */
         NONE,
-        /** Pushed by the registry after a change. */
+        /** The registry pushed the snapshot after a change. */
         PUSH,
-        /** Requested. */
+        /** The client requested the snapshot from the registry. */
         PULL,
-        /** Requested periodically, because the registry does not push. */
+        /** The client polled for the snapshot, because the registry does not push changes. */
         POLL,
-        /** Read from a file that an earlier run stored. */
+        /** The snapshot was read from a cache file that an earlier run wrote. */
         DISK,
-        /** Passed by the application. */
+        /** The application supplied the instances. */
         STATIC
     }
 
@@ -60,13 +60,13 @@ public final class ServiceSnapshot {
         this.receivedNanos = receivedNanos;
     }
 
-    /** A snapshot received now. */
+    /** Creates a snapshot that was received just now. */
     public static ServiceSnapshot of(
             String service, long revision, List<ServiceInstance> instances, Source source, TimeSource time) {
         return of(service, revision, instances, source, Duration.ZERO, time);
     }
 
-    /** A snapshot that was received {@code age} ago, such as one from disk. */
+    /** Creates a snapshot that was received {@code age} ago, for example a snapshot from the disk cache. */
     public static ServiceSnapshot of(
             String service,
             long revision,
@@ -85,52 +85,52 @@ public final class ServiceSnapshot {
                 time.nanoTime() - age.toNanos());
     }
 
-    /** This snapshot with the entries that were refused when it was received. */
+    /** Returns a copy that lists the registry entries that Rollcall rejected. */
     public ServiceSnapshot withRefused(List<RefusedEntry> entries) {
         return new ServiceSnapshot(service, revision, instances, unconfirmed, entries, source, time, receivedNanos);
     }
 
-    /** A snapshot passed by the application, at revision 0. */
+    /** Creates a snapshot with revision 0 from instances that the application supplies. */
     public static ServiceSnapshot of(String service, List<ServiceInstance> instances) {
         return of(service, 0, instances, Source.STATIC, TimeSource.system());
     }
 
-    /** The same snapshot, some of whose instances are unconfirmed. */
+    /** Returns a copy in which the given instances are marked as unconfirmed. */
     public ServiceSnapshot with(UnconfirmedInstances unconfirmed) {
         return new ServiceSnapshot(service, revision, instances, unconfirmed, refused, source, time, receivedNanos);
     }
 
-    /** The service's name. */
+    /** Returns the name of the service. */
     public String service() {
         return service;
     }
 
-    /** Rises with every change of this service. */
+    /** Returns the revision, which increases with every change to the service. */
     public long revision() {
         return revision;
     }
 
-    /** All instances, of whatever status. Unmodifiable. */
+    /** Returns an unmodifiable list of all instances, regardless of their status. */
     public List<ServiceInstance> instances() {
         return instances;
     }
 
-    /** The unconfirmed instances, which the registry has not heard from. */
+    /** Returns the instances from which the registry has no recent heartbeat. */
     public UnconfirmedInstances unconfirmed() {
         return unconfirmed;
     }
 
-    /** Entries in the registry's list that Rollcall ignores; only the first ones if there are many. Unmodifiable. */
+    /** Returns an unmodifiable list of the registry entries that Rollcall ignores. A long list is truncated. */
     public List<RefusedEntry> refused() {
         return refused;
     }
 
-    /** How it was received. */
+    /** Returns how this snapshot was received. */
     public Source source() {
         return source;
     }
 
-    /** How long ago it was received or confirmed. Never negative. */
+    /** Returns the time since this snapshot was received or confirmed. The result is never negative. */
     public Duration age() {
         return Duration.ofNanos(Math.max(0, time.nanoTime() - receivedNanos));
     }

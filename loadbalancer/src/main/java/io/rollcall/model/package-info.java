@@ -1,4 +1,4 @@
-/** Services and their instances, as every part of Rollcall sees them: immutable values. */
+/** Defines the immutable model of services, instances and requests. Start with {@code ServiceInstance}. */
 @NullMarked
 package io.rollcall.model;
 

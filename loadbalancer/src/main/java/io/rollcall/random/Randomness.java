@@ -4,32 +4,32 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A source of random numbers. Threadsafe.
+ * A source of random numbers. Implementations must be thread-safe.
  *
  * @since 0.1
  */
 @FunctionalInterface
 public interface Randomness {
 
-    /** 64 uniform bits. */
+    /** Returns 64 uniformly distributed random bits. */
     long bits();
 
-    /** A uniform number from 0 to {@code bound - 1}; the bias is below {@code bound / 2^32}. */
+    /** Returns a random number from 0 to {@code bound - 1}. The bias is less than {@code bound / 2^32}. */
     default int below(int bound) {
         return (int) (((bits() >>> 32) * bound) >>> 32);
     }
 
-    /** A uniform number from 0 (inclusive) to 1 (exclusive). */
+    /** Returns a random number from 0 (inclusive) to 1 (exclusive). */
     default double unit() {
         return (bits() >>> 11) * 0x1.0p-53;
     }
 
-    /** A separate generator for each thread, so that threads do not contend. */
+    /** Returns a source that uses a separate generator for each thread, to avoid contention. */
     static Randomness perThread() {
         return () -> ThreadLocalRandom.current().nextLong();
     }
 
-    /** The same numbers for the same seed (SplitMix64 by Steele, Lea and Flood, over one shared counter). */
+    /** Returns a reproducible source for the given seed. The algorithm is SplitMix64 (Steele, Lea and Flood). */
     static Randomness seeded(long seed) {
         AtomicLong state = new AtomicLong(seed);
         return () -> {

@@ -1,4 +1,4 @@
-/** Randomness that is passed in, so that tests and simulations can repeat it. */
+/** Provides an injectable source of random numbers, so that tests and simulations are reproducible. */
 @NullMarked
 package io.rollcall.random;
 

@@ -4,19 +4,24 @@ import io.rollcall.random.Randomness;
 import java.time.Duration;
 
 /**
- * Exponential backoff: the ceiling of the wait doubles with each failure in a row, up to a maximum. Jitter spreads
- * clients that failed together (Marc Brooker, "Exponential Backoff And Jitter", AWS, 2015).
+ * Computes exponential backoff delays. The upper bound of the delay doubles with each consecutive failure, up to a
+ * maximum. Jitter spreads out clients that failed at the same time (Marc Brooker, "Exponential Backoff And Jitter",
+ * AWS, 2015).
  *
- * <p>Immutable and threadsafe.
+ * <p>This record is immutable and thread-safe.
  *
- * @param first the ceiling after the first failure
- * @param max the highest ceiling
+ * @param first the upper bound of the delay after the first failure
+ * @param max the maximum delay
  * @since 0.1
  */
 public record Backoff(Duration first, Duration max) {
     private static final int MAX_DOUBLINGS = 62;
 
-    /** @throws IllegalArgumentException if a duration is negative */
+    /**
+     * Validates the durations.
+     *
+     * @throws IllegalArgumentException if a duration is negative
+     */
     public Backoff {
         if (first.isNegative() || max.isNegative()) {
             throw new IllegalArgumentException("backoff: " + first + ", " + max + " (expected: both >= 0)");
@@ -24,9 +29,9 @@ public record Backoff(Duration first, Duration max) {
     }
 
     /**
-     * The ceiling in nanoseconds.
+     * Returns the upper bound of the delay in nanoseconds.
      *
-     * @param failures in a row, at least 1
+     * @param failures the number of consecutive failures, at least 1
      */
     public long ceilingNanos(int failures) {
         long base = first.toNanos();
@@ -35,12 +40,12 @@ public record Backoff(Duration first, Duration max) {
         return Math.min(max.toNanos(), grown);
     }
 
-    /** A wait between 0 and the ceiling, in nanoseconds: spreads the most. */
+    /** Returns a random delay in nanoseconds between 0 and the upper bound. */
     public long fullJitterNanos(int failures, Randomness randomness) {
         return (long) (ceilingNanos(failures) * randomness.unit());
     }
 
-    /** A wait between half the ceiling and the ceiling, in nanoseconds: for waits that must not be too short. */
+    /** Returns a random delay in nanoseconds between 50% and 100% of the upper bound. */
     public long equalJitterNanos(int failures, Randomness randomness) {
         return (long) (ceilingNanos(failures) * (0.5 + randomness.unit() / 2));
     }

@@ -1,6 +1,6 @@
 package io.rollcall.time;
 
-/** The one class that reads the clock of the machine. */
+/** Reads the system clock. All other classes get the time from a {@link TimeSource}. */
 enum SystemTime implements TimeSource {
     INSTANCE;
 

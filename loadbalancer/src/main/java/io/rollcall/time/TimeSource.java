@@ -1,22 +1,22 @@
 package io.rollcall.time;
 
 /**
- * The clock that Rollcall reads. Leases, delays and latencies use {@link #nanoTime()}, which never steps;
- * {@link #currentTimeMillis()} is only for timestamps that people or other machines read.
+ * The clock that Rollcall uses. Leases, delays and latencies use the monotonic {@link #nanoTime()}. {@link
+ * #currentTimeMillis()} is used only for timestamps that people or other machines read.
  *
- * <p>Implementations are threadsafe.
+ * <p>Implementations must be thread-safe.
  *
  * @since 0.1
  */
 public interface TimeSource {
 
-    /** A monotonic reading in nanoseconds. Only differences have a meaning. */
+    /** Returns a monotonic time in nanoseconds. Only the difference between two values is meaningful. */
     long nanoTime();
 
-    /** The wall clock, in milliseconds since the epoch. */
+    /** Returns the wall-clock time in milliseconds since the epoch. */
     long currentTimeMillis();
 
-    /** The clock of this machine. */
+    /** Returns the system clock. */
     static TimeSource system() {
         return SystemTime.INSTANCE;
     }

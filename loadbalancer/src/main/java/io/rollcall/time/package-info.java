@@ -1,4 +1,4 @@
-/** Time that is passed in, so that tests can move it. */
+/** Provides an injectable clock and exponential backoff. Start with {@code TimeSource}. */
 @NullMarked
 package io.rollcall.time;
 

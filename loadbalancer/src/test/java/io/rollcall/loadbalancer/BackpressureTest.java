@@ -1,5 +1,7 @@
 package io.rollcall.loadbalancer;
 
+import io.rollcall.loadbalancer.internal.health.Backpressure;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 

@@ -1,5 +1,7 @@
 package io.rollcall.loadbalancer;
 
+import io.rollcall.loadbalancer.internal.health.FailingRequests;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.Fleet;

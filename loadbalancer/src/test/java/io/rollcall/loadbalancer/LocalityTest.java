@@ -1,5 +1,7 @@
 package io.rollcall.loadbalancer;
 
+import io.rollcall.loadbalancer.internal.plan.ZoneSpill;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 import static org.assertj.core.api.Assertions.within;

@@ -3,8 +3,9 @@ package io.rollcall.rules;
 import io.rollcall.model.RequestContext;
 
 /**
- * The names of request attributes in documents: {@code method}, {@code path}, {@code query.NAME}, and any other name
- * for a header or an attribute; {@code header.NAME} for headers with one of the special names.
+ * Converts attribute names in rule files to request attributes. {@code method}, {@code path} and {@code query.NAME} are
+ * reserved, and any other name refers to a header or attribute. {@code header.NAME} refers to a header whose name is
+ * reserved.
  */
 final class AttributeName {
     static final String QUERY = "query.";
@@ -12,7 +13,11 @@ final class AttributeName {
 
     private AttributeName() {}
 
-    /** @throws IllegalArgumentException if a name is missing after the prefix */
+    /**
+     * Returns the request attribute for a name in a rule file.
+     *
+     * @throws IllegalArgumentException if the name consists only of a prefix
+     */
     static String of(String name) {
         return switch (name) {
             case "method" -> RequestContext.METHOD;

@@ -4,28 +4,28 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The caller for which a document is read: documents that many callers share refer to each caller's own zone and name.
- * Immutable and threadsafe.
+ * Identifies the application that loads a rule document. A shared document uses this identity to refer to each caller's
+ * zone and id. This record is immutable and thread-safe.
  *
- * @param zone the caller's zone, or null if it is not known
- * @param id distinguishes this caller from all others, preferably its own instance id; null if it is not known
+ * @param zone the caller's zone, or null if unknown
+ * @param id a unique name for the caller, preferably its instance id, or null if unknown
  * @since 0.1
  */
 public record CallerIdentity(
         @Nullable String zone, @Nullable String id) {
     private static final CallerIdentity UNKNOWN = new CallerIdentity(null, null);
 
-    /** Neither is known: documents must name zones themselves. */
+    /** Returns an identity without a zone or id. Documents must then specify these values explicitly. */
     public static CallerIdentity unknown() {
         return UNKNOWN;
     }
 
-    /** A caller in {@code zone}. */
+    /** Returns the identity of a caller in {@code zone}. */
     public static CallerIdentity in(String zone) {
         return new CallerIdentity(Objects.requireNonNull(zone), null);
     }
 
-    /** The same caller with its own name. */
+    /** Returns a copy of this identity with the given id. */
     public CallerIdentity named(String id) {
         return new CallerIdentity(zone, Objects.requireNonNull(id));
     }

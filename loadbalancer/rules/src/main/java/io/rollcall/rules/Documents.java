@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The documents of one file, each of its own kind, read into one policy per service. Not threadsafe. */
+/** Reads all documents of one file into one policy per service. This class is not thread-safe. */
 final class Documents {
     private static final int MAX_SERVICES = 1_000;
 
@@ -26,7 +26,7 @@ final class Documents {
         this.problems = problems;
     }
 
-    /** The policies of all documents together; unusable if there is a problem. */
+    /** Returns the policies from all documents. The result is invalid if any problem was reported. */
     static Map<String, ServicePolicy> read(
             List<Tree> trees, CallerIdentity caller, Function<String, ServicePolicy> base, Problems problems) {
         Documents documents = new Documents(caller, base, problems);

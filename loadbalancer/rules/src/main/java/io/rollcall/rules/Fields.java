@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The entries of a mapping by key. Duplicate keys and unknown keys are problems. Not threadsafe. */
+/** Reads the entries of a mapping by key, and reports duplicate and unknown keys. This class is not thread-safe. */
 final class Fields {
     private static final Pattern SIMPLE = Pattern.compile("[A-Za-z0-9_/-]+");
 
@@ -61,7 +61,7 @@ final class Fields {
         return this;
     }
 
-    /** Reads {@code key}, which must exist. */
+    /** Reads {@code key}, and reports a problem if it is missing. */
     Fields need(String key, Consumer<Value> reader) {
         if (!has(key)) {
             owner.problem("has no " + key + " (expected: " + key + ")");
@@ -69,7 +69,7 @@ final class Fields {
         return read(key, reader);
     }
 
-    /** Exactly one of the two must exist. */
+    /** Reports a problem unless exactly one of the two keys exists. */
     Fields needEither(String one, String other) {
         if (has(one) == has(other)) {
             owner.problem("has " + (has(one) ? "both " + one + " and " : "neither " + one + " nor ") + other
@@ -78,7 +78,7 @@ final class Fields {
         return this;
     }
 
-    /** Marks {@code key} as known but not supported, for the reason {@code why}. */
+    /** Reports {@code key} as unsupported if it exists, with {@code why} as the reason. */
     Fields refuse(String key, String why) {
         Place place = places.get(key);
         refused.add(key);
@@ -93,7 +93,7 @@ final class Fields {
         values.forEach(reader::read);
     }
 
-    /** A problem where {@code key} is written. */
+    /** Reports a problem at the position of {@code key}. */
     void problemAt(String key, String message) {
         problem(places.getOrDefault(key, owner.place()), key, message);
     }

@@ -5,7 +5,7 @@ import io.rollcall.loadbalancer.policy.OutlierDetection;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.policy.SlowStart;
 
-/** Reads how the health and the load of instances change their shares. */
+/** Reads the settings for outlier detection, slow start and load-based weights. */
 final class HealthReader {
     private HealthReader() {}
 

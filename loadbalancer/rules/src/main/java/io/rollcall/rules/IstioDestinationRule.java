@@ -3,7 +3,7 @@ package io.rollcall.rules;
 import io.rollcall.loadbalancer.route.Subset;
 import java.util.function.BiFunction;
 
-/** Reads a DestinationRule: the subsets of a host by their labels, and how its traffic is balanced. */
+/** Reads an Istio DestinationRule, which defines the subsets and the traffic policy of a host. */
 record IstioDestinationRule(IstioHosts hosts, BiFunction<String, Value, IstioService> services, IstioTraffic traffic) {
     private static final int MAX_SUBSETS = 200;
     private static final int MAX_LABELS = 50;
@@ -50,7 +50,7 @@ record IstioDestinationRule(IstioHosts hosts, BiFunction<String, Value, IstioSer
         fields.get("labels");
     }
 
-    /** {@code "*"} is everywhere, and that is where rules hold. */
+    /** Accepts only {@code "*"} for {@code exportTo}, because rules apply to every caller that loads them. */
     static void everywhere(Value exportTo) {
         exportTo.items(100, namespace -> {
             if (!namespace.isText("*")) {
@@ -59,7 +59,7 @@ record IstioDestinationRule(IstioHosts hosts, BiFunction<String, Value, IstioSer
         });
     }
 
-    /** Labels are metadata; all must be equal. */
+    /** Converts labels to a subset of the instances whose metadata matches all labels. */
     private static Subset labelled(Value labels) {
         Subset[] all = {Subset.all()};
         if (!labels.isEmptyMapping()) {

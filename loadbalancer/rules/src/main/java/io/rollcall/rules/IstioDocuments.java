@@ -8,8 +8,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Istio's traffic rules (networking.istio.io) of one file, as policies. The defaults are Istio's: no outlier detection,
- * and strict routes. Unsupported settings are problems. Not threadsafe.
+ * Converts the Istio traffic rules (networking.istio.io) in one file to policies. As in Istio, outlier detection is
+ * disabled by default and routes are strict. Unsupported settings are reported as problems. This class is not
+ * thread-safe.
  */
 final class IstioDocuments {
     private static final Set<String> VERSIONS =
@@ -25,7 +26,7 @@ final class IstioDocuments {
         this.caller = caller;
     }
 
-    /** The services of all documents together; incomplete if there is a problem. */
+    /** Returns the services from all documents. The result is incomplete if any problem was reported. */
     Collection<IstioService> read(List<Value> documents) {
         List<Value> virtualServices = new ArrayList<>();
         List<Value> destinationRules = new ArrayList<>();
@@ -69,7 +70,7 @@ final class IstioDocuments {
         });
     }
 
-    /** Labels, annotations and the like are ignored. */
+    /** Returns the resource name from the metadata, and ignores labels and annotations. */
     private static String nameOf(Fields fields) {
         String[] name = {"?"};
         Value metadata = fields.get("metadata");

@@ -6,15 +6,16 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
- * The service of a host: its first label, so that {@code user-service} and {@code user-service.prod.svc.cluster.local}
- * are {@code user-service}. Two long names that would become one service are a problem. Not threadsafe.
+ * Maps an Istio host to a service name by taking its first label. For example, {@code
+ * user-service.prod.svc.cluster.local} maps to {@code user-service}. If two qualified hosts map to the same service, a
+ * problem is reported. This class is not thread-safe.
  */
 final class IstioHosts {
     private static final Pattern LABEL = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,127}");
 
     private final Map<String, String> longNames = new HashMap<>();
 
-    void service(Value host, Consumer<String> taker) {
+    void service(Value host, Consumer<String> consumer) {
         host.text("a host name", text -> {
             int dot = text.indexOf('.');
             String service = dot < 0 ? text : text.substring(0, dot);
@@ -31,7 +32,7 @@ final class IstioHosts {
             if (dot >= 0) {
                 longNames.put(service, text);
             }
-            taker.accept(service);
+            consumer.accept(service);
         });
     }
 }

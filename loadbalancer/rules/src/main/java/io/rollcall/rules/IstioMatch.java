@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the {@code match} of an HTTP route: a list in which one entry must match with all its tests. */
+/** Reads the {@code match} list of an Istio HTTP route. A request must satisfy all conditions of at least one entry. */
 final class IstioMatch {
     private static final int MAX_CONDITIONS = 50;
     private static final List<String> UNSUPPORTED =
@@ -16,7 +16,7 @@ final class IstioMatch {
 
     private IstioMatch() {}
 
-    /** Null if all requests match. */
+    /** Returns the route's condition, or null if all requests match. */
     static @Nullable RequestMatch read(Value match) {
         List<RequestMatch> any = new ArrayList<>();
         boolean[] everything = {false};
@@ -29,7 +29,7 @@ final class IstioMatch {
         return everything[0] ? null : any.stream().reduce(RequestMatch::or).orElse(null);
     }
 
-    private static void all(Fields match, Consumer<RequestMatch> taker) {
+    private static void all(Fields match, Consumer<RequestMatch> consumer) {
         UNSUPPORTED.forEach(
                 key -> match.refuse(key, "only the request's method, uri, headers and query can be matched"));
         match.read("name", v -> v.text(name -> {}))
@@ -40,47 +40,47 @@ final class IstioMatch {
                                 v.expected("false; paths are compared with their case. (?i) in a regex does it");
                             }
                         }))
-                .read("uri", v -> text(RequestMatch.path(), v, taker))
-                .read("method", v -> text(RequestMatch.method(), v, taker))
-                .read("headers", v -> each(v, RequestMatch::attribute, taker))
-                .read("queryParams", v -> each(v, RequestMatch::query, taker))
+                .read("uri", v -> text(RequestMatch.path(), v, consumer))
+                .read("method", v -> text(RequestMatch.method(), v, consumer))
+                .read("headers", v -> each(v, RequestMatch::attribute, consumer))
+                .read("queryParams", v -> each(v, RequestMatch::query, consumer))
                 .read(
                         "withoutHeaders",
                         v -> v.entries(
-                                MAX_CONDITIONS, (name, test) -> without(RequestMatch.attribute(name), test, taker)));
+                                MAX_CONDITIONS, (name, test) -> without(RequestMatch.attribute(name), test, consumer)));
     }
 
-    private static void each(Value tests, Function<String, Attribute> attribute, Consumer<RequestMatch> taker) {
+    private static void each(Value tests, Function<String, Attribute> attribute, Consumer<RequestMatch> consumer) {
         tests.entries(MAX_CONDITIONS, (name, test) -> {
             if (test.isEmptyMapping()) {
-                taker.accept(attribute.apply(name).present());
+                consumer.accept(attribute.apply(name).present());
             } else {
-                text(attribute.apply(name), test, taker);
+                text(attribute.apply(name), test, consumer);
             }
         });
     }
 
-    private static void text(Attribute attribute, Value test, Consumer<RequestMatch> taker) {
+    private static void text(Attribute attribute, Value test, Consumer<RequestMatch> consumer) {
         oneOf(
                 test,
-                fields -> fields.read("exact", v -> v.textOrEmpty(text -> taker.accept(attribute.is(text))))
-                        .read("prefix", v -> v.text(text -> taker.accept(attribute.prefix(text))))
-                        .read("regex", v -> MatchReader.regex(v, regex -> taker.accept(regex.matches(attribute)))));
+                fields -> fields.read("exact", v -> v.textOrEmpty(text -> consumer.accept(attribute.is(text))))
+                        .read("prefix", v -> v.text(text -> consumer.accept(attribute.prefix(text))))
+                        .read("regex", v -> MatchReader.regex(v, regex -> consumer.accept(regex.matches(attribute)))));
     }
 
-    /** A missing header does not match, so it satisfies the test. */
-    private static void without(Attribute attribute, Value test, Consumer<RequestMatch> taker) {
+    /** Reads a {@code withoutHeaders} condition. A request without the header always satisfies this condition. */
+    private static void without(Attribute attribute, Value test, Consumer<RequestMatch> consumer) {
         if (test.isEmptyMapping()) {
-            taker.accept(attribute.absent());
+            consumer.accept(attribute.absent());
             return;
         }
         oneOf(
                 test,
-                fields -> fields.read("exact", v -> v.textOrEmpty(text -> taker.accept(attribute.notIn(text))))
-                        .read("prefix", v -> v.text(text -> taker.accept(doesNotBegin(attribute, text))))
+                fields -> fields.read("exact", v -> v.textOrEmpty(text -> consumer.accept(attribute.notIn(text))))
+                        .read("prefix", v -> v.text(text -> consumer.accept(doesNotBegin(attribute, text))))
                         .read(
                                 "regex",
-                                v -> MatchReader.regex(v, regex -> taker.accept(regex.doesNotMatch(attribute)))));
+                                v -> MatchReader.regex(v, regex -> consumer.accept(regex.doesNotMatch(attribute)))));
     }
 
     private static RequestMatch doesNotBegin(Attribute attribute, String prefix) {

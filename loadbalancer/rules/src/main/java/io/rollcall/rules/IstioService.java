@@ -9,17 +9,17 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * One service of Istio's documents, while they are read. Not threadsafe.
+ * Collects the settings of one service while Istio documents are read. This record is not thread-safe.
  *
- * @param origin the place where the service is first named
- * @param policy what was read so far
- * @param subsets by name, as in the DestinationRule
- * @param kinds the kinds of documents that the service has: one of each
+ * @param origin the value in which the service was first named
+ * @param policy the settings that have been read so far
+ * @param subsets the subsets of the DestinationRule, by name
+ * @param kinds the document kinds seen for this service, used to detect duplicates
  */
 record IstioService(
         String name, Value origin, ServicePolicy.Builder policy, Map<String, Subset> subsets, Set<String> kinds) {
 
-    /** A service with Istio's defaults. */
+    /** Creates a service with Istio's defaults. */
     static IstioService of(String name, Value origin) {
         ServicePolicy.Builder policy =
                 ServicePolicy.builder().outlierDetection(OutlierDetection.off()).drainingAsLastResort(false);

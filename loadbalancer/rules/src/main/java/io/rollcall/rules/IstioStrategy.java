@@ -24,7 +24,7 @@ final class IstioStrategy {
                 .read("consistentHash", value -> value.fields(hash -> consistentHash(hash, to)));
     }
 
-    /** Envoy's round robin observes weights. */
+    /** Reads a simple strategy. Envoy's round-robin is weighted, so it maps to smooth weighted round-robin. */
     private static void simple(Value value, String name, ServicePolicy.Builder to) {
         switch (name) {
             case "LEAST_REQUEST", "LEAST_CONN", "UNSPECIFIED" -> to.strategy(Strategies.leastRequest());
@@ -57,7 +57,7 @@ final class IstioStrategy {
                         "tableSize", size -> size.integer(1, MaglevOptions.MAX_TABLE_SIZE, options::tableSize))))));
     }
 
-    /** The minimum number of points; the maximum is at least Rollcall's default. */
+    /** Reads the minimum ring size, and raises the maximum ring size if necessary. */
     private static void ringHash(Fields hash, ServicePolicy.Builder to) {
         to.strategy(Strategies.ringHash(options -> {
             Consumer<Value> points = size -> size.integer(

@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads a trafficPolicy: warm-up, locality and outlier detection; the strategy is {@link IstioStrategy}'s. */
+/** Reads the warm-up, locality and outlier detection settings of an Istio {@code trafficPolicy}. */
 record IstioTraffic(CallerIdentity caller) {
     private static final int MAX = 1_000_000;
     private static final List<String> THRESHOLDS =
@@ -72,14 +72,17 @@ record IstioTraffic(CallerIdentity caller) {
                         }));
     }
 
-    /** A locality prefers the caller's zone; an order by other labels is not supported. */
+    /** Accepts only the zone label, because failover by other labels is not supported. */
     private static void onlyZones(Value label) {
         if (!label.isText("topology.kubernetes.io/zone")) {
             label.expected("topology.kubernetes.io/zone; an order by other labels is not supported");
         }
     }
 
-    /** The health score takes the place of Istio's thresholds and times. Thresholds of 0 disable it, as in Istio. */
+    /**
+     * Reads outlier detection. Rollcall's health score replaces Istio's thresholds and intervals. If all thresholds are
+     * 0, outlier detection is disabled, as in Istio.
+     */
     private static void outlierDetection(Value value, ServicePolicy.Builder to) {
         OutlierDetection.Builder detection = OutlierDetection.builder();
         Map<String, Integer> thresholds = new HashMap<>(Map.of("consecutive5xxErrors", 5));

@@ -18,13 +18,13 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a VirtualService: the HTTP routes of one service, to subsets of that service. Routes are strict. */
+/** Converts the HTTP routes of an Istio VirtualService to strict routes within one service. */
 record IstioVirtualService(IstioHosts hosts, BiFunction<String, Value, IstioService> services) {
     private static final int MAX_ROUTES = 200;
     private static final int MAX_DESTINATIONS = 100;
     private static final int MAX_RETRIES = 100;
     private static final String UNSUPPORTED_RETRIES = "only attempts, perTryTimeout and backoff are; remove it";
-    /** Istio responds 404 where no route matches. */
+    /** This route fails unmatched requests, for which Istio would respond with 404. */
     private static final Route NO_INSTANCE =
             Route.to(Subset.metadata("route").in()).strict();
 
@@ -114,7 +114,7 @@ record IstioVirtualService(IstioHosts hosts, BiFunction<String, Value, IstioServ
         return condition == null ? Route.split() : Route.when(condition).split();
     }
 
-    private void destination(Fields fields, IstioService service, boolean only, Consumer<Destination> taker) {
+    private void destination(Fields fields, IstioService service, boolean only, Consumer<Destination> consumer) {
         fields.refuse("headers", "a route only chooses instances; remove it");
         if (!only && !fields.has("weight")) {
             fields.owner().problem("has no weight (expected: a weight for each of several destinations)");
@@ -134,7 +134,7 @@ record IstioVirtualService(IstioHosts hosts, BiFunction<String, Value, IstioServ
                             }));
                     Subset[] subset = {Subset.all()};
                     destination.read("subset", v -> v.text(name -> subset[0] = subset(v, name, service)));
-                    taker.accept(new Destination(weight[0], subset[0]));
+                    consumer.accept(new Destination(weight[0], subset[0]));
                 }));
     }
 
@@ -163,7 +163,9 @@ record IstioVirtualService(IstioHosts hosts, BiFunction<String, Value, IstioServ
 
     private record Retries(RetryPolicy policy, @Nullable Duration perTryTimeout) {}
 
-    /** Istio sets them for each route, Rollcall for each service. Istio counts the retries, Rollcall the attempts. */
+    /**
+     * Reads the retry settings. Istio's {@code attempts} excludes the first attempt, whereas Rollcall's includes it.
+     */
     private static Retries retries(Fields http) {
         ServicePolicy.Builder checked = ServicePolicy.builder();
         RetryPolicy.Builder retry = RetryPolicy.builder();

@@ -1,10 +1,10 @@
 package io.rollcall.rules;
 
-/** JSON may be indented with tabs, YAML may not. */
+/** Replaces tabs in JSON, because the YAML parser rejects tab indentation. */
 final class JsonTabs {
     private JsonTabs() {}
 
-    /** If {@code text} begins as JSON does: tabs outside of quotes as blanks, one for one, so that places stay. */
+    /** If {@code text} looks like JSON, replaces each unquoted tab with one space, which preserves error positions. */
     static String toBlanks(String text) {
         if (!text.stripLeading().startsWith("{") || text.indexOf('\t') < 0) {
             return text;

@@ -7,19 +7,19 @@ import io.rollcall.loadbalancer.route.RequestMatch.Attribute;
 import java.util.regex.MatchResult;
 
 /**
- * A regular expression of RE2, which Istio uses as well. It is matched against untrusted text, so its time is limited:
- * it grows with the product of the sizes of expression and text. Immutable.
+ * An immutable RE2 regular expression, as used by Istio. It is safe for untrusted input, because matching time is
+ * proportional to the size of the expression times the length of the input.
  */
 final class LinearRegex {
     private static final int MAX_LENGTH = 512;
     private static final int MAX_SIZE = 2_000;
-    /** Compiling so many copies takes some megabytes, and so many milliseconds. */
+    /** The maximum expanded size of an expression, which limits the memory and time needed to compile it. */
     private static final int MAX_COPIES = 50_000;
 
-    /** The highest count of a repetition, and the end of the group that it repeats, if it is a group. */
+    /** Matches a counted repetition, and captures any preceding closing parenthesis and the maximum count. */
     private static final java.util.regex.Pattern REPETITION =
             java.util.regex.Pattern.compile("(\\)?)\\{(?:\\d+,)?(\\d{1,4})");
-    /** Longer texts do not match. */
+    /** Inputs longer than this never match. */
     private static final int MAX_TEXT = 4_096;
 
     private final Pattern pattern;
@@ -28,7 +28,11 @@ final class LinearRegex {
         this.pattern = pattern;
     }
 
-    /** @throws IllegalArgumentException with what is expected instead */
+    /**
+     * Compiles a regular expression.
+     *
+     * @throws IllegalArgumentException if the expression is invalid or too large. The message states the violated rule.
+     */
     static LinearRegex of(String text) {
         if (text.length() > MAX_LENGTH) {
             throw new IllegalArgumentException("a regular expression of at most " + MAX_LENGTH + " characters");
@@ -45,8 +49,8 @@ final class LinearRegex {
     }
 
     /**
-     * How many characters there may be once RE2 has written out {@code a{3}} as {@code aaa}. Only groups repeat other
-     * repetitions; all are taken as nested.
+     * Estimates the size of the expression after RE2 has expanded repetitions such as {@code a{3}}. The estimate
+     * assumes that all repeated groups are nested.
      */
     private static double mostCopies(String text) {
         double characters = text.length();
@@ -62,12 +66,12 @@ final class LinearRegex {
         return characters * groups;
     }
 
-    /** The whole of {@code attribute} matches. */
+    /** Returns a condition that matches if the whole attribute matches this expression. */
     RequestMatch matches(Attribute attribute) {
         return attribute.satisfies("matches " + pattern, this::matches);
     }
 
-    /** {@code attribute} is absent, or does not match. */
+    /** Returns a condition that matches if the attribute is missing or does not match this expression. */
     RequestMatch doesNotMatch(Attribute attribute) {
         return attribute.absent().or(attribute.satisfies("does not match " + pattern, text -> !matches(text)));
     }

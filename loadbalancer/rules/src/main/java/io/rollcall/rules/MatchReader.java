@@ -7,21 +7,21 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Reads which requests a route matches: a mapping of attributes, which must all match, or a list of such mappings, of
- * which one must.
+ * Reads the condition of a route. In a mapping, all attributes must match. In a list of mappings, at least one mapping
+ * must match.
  */
 final class MatchReader {
     private static final int MAX_CONDITIONS = 50;
 
     private MatchReader() {}
 
-    static void read(Value value, Consumer<RequestMatch> taker) {
+    static void read(Value value, Consumer<RequestMatch> consumer) {
         List<RequestMatch> any = new ArrayList<>();
         value.oneOrMore(MAX_CONDITIONS, each -> all(each, any::add));
-        any.stream().reduce(RequestMatch::or).ifPresent(taker);
+        any.stream().reduce(RequestMatch::or).ifPresent(consumer);
     }
 
-    private static void all(Value value, Consumer<RequestMatch> taker) {
+    private static void all(Value value, Consumer<RequestMatch> consumer) {
         List<RequestMatch> all = new ArrayList<>();
         value.entries(
                 MAX_CONDITIONS,
@@ -29,38 +29,38 @@ final class MatchReader {
                     Attribute attribute = RequestMatch.attribute(AttributeName.of(name));
                     one(attribute, test, all::add);
                 }));
-        all.stream().reduce(RequestMatch::and).ifPresent(taker);
+        all.stream().reduce(RequestMatch::and).ifPresent(consumer);
     }
 
-    private static void one(Attribute attribute, Value test, Consumer<RequestMatch> taker) {
+    private static void one(Attribute attribute, Value test, Consumer<RequestMatch> consumer) {
         if (test.isList()) {
-            taker.accept(attribute.in(texts(test)));
+            consumer.accept(attribute.in(texts(test)));
         } else if (test.isMapping()) {
-            tests(attribute, test, taker);
+            tests(attribute, test, consumer);
         } else {
             test.textOrEmpty(
                     "a text, a list of texts, or a mapping of is, prefix, regex, in, notIn, present or absent",
-                    text -> taker.accept(attribute.is(text)));
+                    text -> consumer.accept(attribute.is(text)));
         }
     }
 
-    private static void tests(Attribute attribute, Value test, Consumer<RequestMatch> taker) {
+    private static void tests(Attribute attribute, Value test, Consumer<RequestMatch> consumer) {
         if (test.isEmptyMapping()) {
             test.expected("one of is, prefix, regex, in, notIn, present, absent");
         }
-        test.fields(fields -> fields.read("is", v -> v.textOrEmpty(text -> taker.accept(attribute.is(text))))
-                .read("prefix", v -> v.text(text -> taker.accept(attribute.prefix(text))))
-                .read("regex", v -> regex(v, regex -> taker.accept(regex.matches(attribute))))
-                .read("in", v -> taker.accept(attribute.in(texts(v))))
-                .read("notIn", v -> taker.accept(attribute.notIn(texts(v))))
-                .read("present", v -> onlyTrue(v, () -> taker.accept(attribute.present())))
-                .read("absent", v -> onlyTrue(v, () -> taker.accept(attribute.absent()))));
+        test.fields(fields -> fields.read("is", v -> v.textOrEmpty(text -> consumer.accept(attribute.is(text))))
+                .read("prefix", v -> v.text(text -> consumer.accept(attribute.prefix(text))))
+                .read("regex", v -> regex(v, regex -> consumer.accept(regex.matches(attribute))))
+                .read("in", v -> consumer.accept(attribute.in(texts(v))))
+                .read("notIn", v -> consumer.accept(attribute.notIn(texts(v))))
+                .read("present", v -> onlyTrue(v, () -> consumer.accept(attribute.present())))
+                .read("absent", v -> onlyTrue(v, () -> consumer.accept(attribute.absent()))));
     }
 
-    static void regex(Value value, Consumer<LinearRegex> taker) {
+    static void regex(Value value, Consumer<LinearRegex> consumer) {
         value.text("a regular expression", pattern -> {
             try {
-                taker.accept(LinearRegex.of(pattern));
+                consumer.accept(LinearRegex.of(pattern));
             } catch (IllegalArgumentException e) {
                 value.expected(String.valueOf(e.getMessage()));
             }

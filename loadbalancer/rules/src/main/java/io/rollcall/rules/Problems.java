@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** The problems of a document, collected while it is read. Not threadsafe. */
+/** Collects the problems found in a document. This class is not thread-safe. */
 final class Problems {
-    /** Further problems are counted, but not stored. */
+    /** The maximum number of stored problems. Additional problems are only counted. */
     private static final int MAX_KEPT = 100;
 
     private static final int MAX_SHOWN = 64;
@@ -41,12 +41,16 @@ final class Problems {
                 .toList();
     }
 
-    /** The number of problems, to check later whether any was added. */
+    /** Returns the number of problems reported so far. */
     int count() {
         return list.size() + left;
     }
 
-    /** @throws RuleException if there is any */
+    /**
+     * Rejects the document if it has any problems.
+     *
+     * @throws RuleException if at least one problem was reported
+     */
     void refuseAny() {
         if (!list.isEmpty()) {
             list.sort(Comparator.comparingInt(RuleProblem::line).thenComparingInt(RuleProblem::column));
@@ -54,7 +58,7 @@ final class Problems {
         }
     }
 
-    /** Bounded and printable: the text may come from anywhere. */
+    /** Quotes, truncates and sanitizes an untrusted string for use in a message. */
     static String quoted(String text) {
         return '"' + printable(text) + '"';
     }

@@ -33,7 +33,7 @@ final class RetryReader {
                         .read("maxRetryAfter", v -> v.duration(retry::maxRetryAfter))));
     }
 
-    /** The default for the longest backoff is Envoy's: ten times the first. */
+    /** Reads the backoff. As in Envoy, the maximum defaults to ten times the base. */
     private static void backoff(Value value, RetryPolicy.Builder retry) {
         Duration[] base = {RetryPolicy.defaults().backoffBase()};
         @Nullable Duration[] max = {null};
@@ -43,7 +43,7 @@ final class RetryReader {
                 () -> value.take(() -> retry.backoff(base[0], max[0] == null ? longestAfter(base[0]) : max[0])));
     }
 
-    /** Envoy's longest backoff if only the base is set. */
+    /** Returns Envoy's default maximum backoff for the given base. */
     static Duration longestAfter(Duration base) {
         return base.multipliedBy(10);
     }

@@ -15,10 +15,10 @@ final class RouteReader {
 
     private RouteReader() {}
 
-    /** Only uses the route if it had no problems. */
-    static void read(Value value, Consumer<Route> taker) {
+    /** Reads a route, and passes it to the consumer only if it is valid. */
+    static void read(Value value, Consumer<Route> consumer) {
         RouteReader reader = new RouteReader();
-        value.unlessProblem(() -> value.fields(reader::read), () -> taker.accept(reader.route));
+        value.unlessProblem(() -> value.fields(reader::read), () -> consumer.accept(reader.route));
     }
 
     private void read(Fields fields) {

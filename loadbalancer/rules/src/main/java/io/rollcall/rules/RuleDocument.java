@@ -21,18 +21,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Policies of services as a document: Rollcall's own format or Istio's {@code VirtualService} and
- * {@code DestinationRule}, in YAML or JSON, one or several documents to a file. Use it if policies change without a new
- * build, or are shared by services.
+ * Service policies that were read from YAML or JSON. A file can contain one or more documents, in Rollcall's format or
+ * as Istio {@code VirtualService} and {@code DestinationRule} resources. Use a rule document to change policies without
+ * a new build, or to share policies between services.
  *
  * <pre>{@code
  * RuleDocument rules = RuleDocument.load(Path.of("rules.yaml"), CallerIdentity.in("eu-1a").named(instanceId));
  * Map<String, ServicePolicy> policies = rules.policies();
  * }</pre>
  *
- * <p>A document is accepted as a whole or refused as a whole, with all of its problems. It may come from an untrusted
- * source: size (1 MiB), depth and number of values are limited, and tags never create objects. Immutable and
- * threadsafe.
+ * <p>If a document has any problem, the whole document is rejected and all problems are reported. Documents may come
+ * from untrusted sources. The parser limits the size to 1 MiB, limits the depth and the number of values, and never
+ * creates objects from YAML tags. This class is immutable and thread-safe.
  *
  * @since 0.1
  */
@@ -53,61 +53,62 @@ public final class RuleDocument {
     }
 
     /**
-     * Reads {@code file}, for a caller whose zone and id are not known.
+     * Loads {@code file} for a caller whose zone and id are unknown.
      *
-     * @throws RuleException if it cannot be read, or has anything that is wrong or not supported
+     * @throws RuleException if the file is unreadable, invalid, or uses an unsupported setting
      */
     public static RuleDocument load(Path file) {
         return load(file, CallerIdentity.unknown());
     }
 
     /**
-     * Reads {@code file} for {@code caller}.
+     * Loads {@code file} for the given caller.
      *
-     * @throws RuleException if it cannot be read, or has anything that is wrong or not supported
+     * @throws RuleException if the file is unreadable, invalid, or uses an unsupported setting
      */
     public static RuleDocument load(Path file, CallerIdentity caller) {
         return load(file, caller, DEFAULTS);
     }
 
     /**
-     * Reads {@code file} for {@code caller}, as changes of the policies that services have without it. {@code retry}
-     * and {@code outlierDetection} are changed key by key; all other keys replace the previous value. Istio's documents
-     * always replace the whole policy.
+     * Loads {@code file} and applies its settings on top of existing policies. {@code retry}, {@code bulkhead} and
+     * {@code outlierDetection} are merged key by key, and all other keys replace the existing value. An Istio document
+     * always replaces the whole policy.
      *
-     * @param base the policy of a service without the document
-     * @throws RuleException if it cannot be read, or has anything that is wrong or not supported
+     * @param base returns the existing policy for a service name
+     * @throws RuleException if the file is unreadable, invalid, or uses an unsupported setting
      */
     public static RuleDocument load(Path file, CallerIdentity caller, Function<String, ServicePolicy> base) {
         return parse(bytes(file), file.toString(), caller, base);
     }
 
     /**
-     * Reads {@code text}, for a caller whose zone and id are not known.
+     * Parses {@code text} for a caller whose zone and id are unknown.
      *
-     * @param sourceName the name of the document in problems
-     * @throws RuleException if it has anything that is wrong or not supported
+     * @param sourceName the name of the document in error messages
+     * @throws RuleException if the document is invalid or uses an unsupported setting
      */
     public static RuleDocument parse(String text, String sourceName) {
         return parse(text, sourceName, CallerIdentity.unknown());
     }
 
     /**
-     * Reads {@code text} for {@code caller}.
+     * Parses {@code text} for the given caller.
      *
-     * @param sourceName the name of the document in problems
-     * @throws RuleException if it has anything that is wrong or not supported
+     * @param sourceName the name of the document in error messages
+     * @throws RuleException if the document is invalid or uses an unsupported setting
      */
     public static RuleDocument parse(String text, String sourceName, CallerIdentity caller) {
         return parse(text, sourceName, caller, DEFAULTS);
     }
 
     /**
-     * Reads {@code text} as changes of policies, as {@link #load(Path, CallerIdentity, Function)} does.
+     * Parses {@code text} and applies its settings on top of existing policies, like {@link #load(Path, CallerIdentity,
+     * Function)}.
      *
-     * @param sourceName the name of the document in problems
-     * @param base the policy of a service without the document
-     * @throws RuleException if it has anything that is wrong or not supported
+     * @param sourceName the name of the document in error messages
+     * @param base returns the existing policy for a service name
+     * @throws RuleException if the document is invalid or uses an unsupported setting
      */
     public static RuleDocument parse(
             String text, String sourceName, CallerIdentity caller, Function<String, ServicePolicy> base) {
@@ -122,13 +123,13 @@ public final class RuleDocument {
     }
 
     /**
-     * Reads the policy of one service that was parsed elsewhere, such as in a framework's configuration: maps with text
-     * keys, lists, texts, numbers and booleans. Problems have no line numbers.
+     * Creates the policy for one service from already parsed settings, such as a framework's configuration. Values can
+     * be maps with string keys, lists, strings, numbers and booleans. Reported problems have no line numbers.
      *
-     * @param keys those of a service in a text
-     * @param sourceName their name in problems
-     * @param base the policy that the keys change
-     * @throws RuleException if it has anything that is wrong or not supported
+     * @param keys the settings, with the same structure as one service in a rule file
+     * @param sourceName the name of the settings in error messages
+     * @param base the policy to which the settings are applied
+     * @throws RuleException if a setting is invalid or unsupported
      */
     public static ServicePolicy policy(
             Map<String, ?> keys, String sourceName, CallerIdentity caller, ServicePolicy base) {
@@ -138,7 +139,7 @@ public final class RuleDocument {
         return policy;
     }
 
-    /** The JSON Schema (draft 2020-12) of Rollcall's own format, for editors and other tools. */
+    /** Returns the JSON Schema (draft 2020-12) of Rollcall's rule format, for editors and other tools. */
     public static String schema() {
         try (InputStream in = RuleDocument.class.getResourceAsStream("rules.schema.json")) {
             if (in == null) {
@@ -150,29 +151,29 @@ public final class RuleDocument {
         }
     }
 
-    /** The name of the document in problems. */
+    /** Returns the name of this document in error messages. */
     public String source() {
         return source;
     }
 
-    /** The policy of each service in the document, by the service's name. Unmodifiable. */
+    /** Returns an unmodifiable map from service name to policy. */
     public Map<String, ServicePolicy> policies() {
         return policies;
     }
 
-    /** Returns the values that have no effect, at most 100. They are also logged when a file is read. */
+    /** Returns up to 100 warnings about settings that have no effect. Loading a file also logs these warnings. */
     public List<RuleProblem> warnings() {
         return warnings;
     }
 
-    /** The policies as text for people: each service with its strategy and its routes, in lines. */
+    /** Returns a human-readable summary of each service's strategy and routes. */
     public String describe() {
         StringBuilder text = new StringBuilder();
         policies.forEach((service, policy) -> append(text, service, policy));
         return text.toString();
     }
 
-    /** In the terms of {@code explain}. */
+    /** Appends one policy, using the same route notation as {@code explain()}. */
     private static void append(StringBuilder text, String service, ServicePolicy policy) {
         text.append(service).append(": ").append(policy.strategy().name());
         if (policy.hashKey() != null) {
@@ -213,7 +214,7 @@ public final class RuleDocument {
         }
     }
 
-    /** The content, up to one byte more than the limit. */
+    /** Reads the file, but stops one byte after the size limit. */
     static byte[] bytes(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             return in.readNBytes(MAX_BYTES + 1);
@@ -222,7 +223,7 @@ public final class RuleDocument {
         }
     }
 
-    /** The same for a regular file; a pipe could block the reader for ever. */
+    /** Reads the file only if it is a regular file, because a pipe could block the reader indefinitely. */
     static byte[] regularFile(Path file) {
         if (Files.exists(file) && !Files.isRegularFile(file)) {
             throw refusal(file.toString(), "is not a regular file (expected: a file that can be read again)", null);

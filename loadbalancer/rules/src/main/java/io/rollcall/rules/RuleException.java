@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A document was refused. The message lists all of its problems, in the order of the text.
+ * Thrown when a rule document is rejected. The message lists the problems in document order.
  *
  * @since 0.1
  */
@@ -25,7 +25,7 @@ public final class RuleException extends RollcallException {
         this.problems = List.of(problem);
     }
 
-    /** The problems: at least one, at most a hundred. Unmodifiable. Empty after deserialization. */
+    /** Returns an unmodifiable list of 1 to 100 problems. After deserialization, the list is empty. */
     public List<RuleProblem> problems() {
         return problems == null ? List.of() : problems;
     }

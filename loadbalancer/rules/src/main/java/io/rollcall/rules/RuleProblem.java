@@ -1,18 +1,19 @@
 package io.rollcall.rules;
 
 /**
- * One thing that is wrong with a document.
+ * An error or warning in a rule document.
  *
- * @param source the document's name, most often its file
- * @param line the line, counted from 1; 0 for the document as a whole
- * @param column the column, counted from 1; 0 for the document as a whole
- * @param path the value, such as {@code services.user-service.routes[1].split[0].weight}; may be empty
- * @param message the value, the rule that it breaks, and what to do
+ * @param source the name of the document, usually its file name
+ * @param line the line number starting at 1, or 0 if the problem concerns the whole document
+ * @param column the column number starting at 1, or 0 if the problem concerns the whole document
+ * @param path the path of the value, such as {@code services.user-service.routes[1].split[0].weight}, or an empty
+ *     string
+ * @param message a description of the invalid value and the expected value
  */
 public record RuleProblem(String source, int line, int column, String path, String message) {
 
     /**
-     * The problem in one line, like a compiler's message: {@code rules.yaml:12:21:
+     * Formats the problem like a compiler message, for example {@code rules.yaml:12:21:
      * services.user-service.retry.attempts: 0 (expected: …)}.
      */
     @Override

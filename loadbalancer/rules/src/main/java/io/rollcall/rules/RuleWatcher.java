@@ -16,22 +16,24 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a file periodically and passes on its document when that changes. An invalid document is reported once and
- * changes nothing: the previous content stays in force. New content is accepted when two readings in a row are the
- * same; if its last line has no end, ten readings, because the file is then probably still being written. To avoid
- * partial readings, replace the file by renaming another one.
+ * Polls a rule file and passes each changed document to a consumer. If a document is invalid, the watcher reports it
+ * once and keeps the previous rules.
  *
- * <p><em>Concurrency:</em> readings run one after the other on the scheduler, and call the consumers there. All fields
- * except the current document belong to the readings; {@link #start()} publishes them by scheduling the first one.
+ * <p>New content is accepted after two consecutive reads return the same bytes. If the content does not end with a
+ * newline or a closing bracket, the watcher waits for ten reads, because the file may be incomplete. To avoid partial
+ * reads, write a temporary file and rename it.
+ *
+ * <p><em>Concurrency:</em> reads run one at a time on the scheduler, which also calls the consumers. The polling state
+ * is confined to those reads. {@link #start()} publishes that state safely by scheduling the first read.
  *
  * @since 0.1
  */
 public final class RuleWatcher implements AutoCloseable {
     private static final Logger LOG = System.getLogger(RuleWatcher.class.getName());
-    /** Represents an unreadable file: a document never consists of one NUL. */
+    /** The placeholder content of an unreadable file. A valid document never consists of a single NUL byte. */
     private static final byte[] UNREADABLE = {0};
-    /** The number of readings that wait for the end of the last line. */
-    private static final int PATIENCE = 10;
+    /** The number of identical reads that are required if the file looks incomplete. */
+    private static final int MAX_INCOMPLETE_READS = 10;
 
     private final Path file;
     private final CallerIdentity caller;
@@ -43,7 +45,7 @@ public final class RuleWatcher implements AutoCloseable {
     private final Consumer<RuleException> refused;
     private byte[] seen = UNREADABLE;
     private byte[] settled = UNREADABLE;
-    /** How many readings in a row were {@link #seen}. */
+    /** The number of consecutive reads that returned {@link #seen}. */
     private int times;
 
     private volatile @Nullable RuleDocument current;
@@ -68,17 +70,17 @@ public final class RuleWatcher implements AutoCloseable {
         return thread;
     }
 
-    /** Starts a watcher of {@code file}. */
+    /** Returns a builder for a watcher of {@code file}. */
     public static Builder builder(Path file) {
         return new Builder(file);
     }
 
     /**
-     * Reads the file now, passes its document to the consumer, and reads it periodically from then on. Call it once.
+     * Loads the file, passes the document to the consumer, and starts polling for changes.
      *
-     * @return this
-     * @throws RuleException if the file cannot be read or its document is refused; the file is not watched then
-     * @throws IllegalStateException if it was already started
+     * @return this watcher
+     * @throws RuleException if the file is unreadable or invalid, in which case polling does not start
+     * @throws IllegalStateException if the watcher was already started
      */
     public synchronized RuleWatcher start() {
         if (readings != null) {
@@ -92,12 +94,12 @@ public final class RuleWatcher implements AutoCloseable {
         return this;
     }
 
-    /** The document in force: the last valid one. Null before {@link #start()}. */
+    /** Returns the last valid document, or null if {@link #start()} has not been called. */
     public @Nullable RuleDocument current() {
         return current;
     }
 
-    /** Stops reading. On a scheduler of yours, a reading in progress completes. */
+    /** Stops polling. If you supplied the scheduler, a read that is in progress is allowed to complete. */
     @Override
     public synchronized void close() {
         if (readings != null) {
@@ -108,7 +110,7 @@ public final class RuleWatcher implements AutoCloseable {
         }
     }
 
-    /** Must not throw, or the scheduler would stop the readings. */
+    /** Polls the file once. This method must not throw, because the scheduler would then stop polling. */
     private void read() {
         try {
             readOnce();
@@ -128,7 +130,7 @@ public final class RuleWatcher implements AutoCloseable {
         }
         times = Arrays.equals(now, seen) ? times + 1 : 1;
         seen = now;
-        if (times < (isWhole(now) ? 2 : PATIENCE) || Arrays.equals(now, settled)) {
+        if (times < (isWhole(now) ? 2 : MAX_INCOMPLETE_READS) || Arrays.equals(now, settled)) {
             return;
         }
         settled = now;
@@ -143,7 +145,7 @@ public final class RuleWatcher implements AutoCloseable {
         }
     }
 
-    /** Whether the text ends with a line end, or is complete JSON. */
+    /** Returns whether the content looks complete, because it ends with a newline or a closing JSON bracket. */
     private static boolean isWhole(byte[] content) {
         return content == UNREADABLE || content.length > 0 && "\n}]".indexOf(content[content.length - 1]) >= 0;
     }
@@ -153,7 +155,7 @@ public final class RuleWatcher implements AutoCloseable {
         passTo(rules, document);
     }
 
-    /** A consumer that throws does not end the watch. */
+    /** Calls the consumer and logs any exception, so that polling continues. */
     private <T> void passTo(Consumer<T> consumer, T value) {
         try {
             consumer.accept(value);
@@ -163,7 +165,7 @@ public final class RuleWatcher implements AutoCloseable {
     }
 
     /**
-     * Builds a {@link RuleWatcher}. Not threadsafe.
+     * A builder for {@link RuleWatcher}. This class is not thread-safe.
      *
      * @since 0.1
      */
@@ -181,14 +183,14 @@ public final class RuleWatcher implements AutoCloseable {
             this.file = Objects.requireNonNull(file);
         }
 
-        /** The caller for which documents are read. Default: {@link CallerIdentity#unknown()}. */
+        /** Sets the caller for which documents are loaded. Default: {@link CallerIdentity#unknown()}. */
         public Builder caller(CallerIdentity caller) {
             this.caller = caller;
             return this;
         }
 
         /**
-         * The policy of a service before the document changes it, see {@link RuleDocument#load(Path, CallerIdentity,
+         * Sets the policies to which documents are applied, as in {@link RuleDocument#load(Path, CallerIdentity,
          * Function)}. Default: {@link ServicePolicy#defaults()}.
          */
         public Builder base(Function<String, ServicePolicy> base) {
@@ -197,9 +199,9 @@ public final class RuleWatcher implements AutoCloseable {
         }
 
         /**
-         * The time between two readings. Default: 1 s; a change is accepted after one to two of them.
+         * Sets the polling interval. A change takes effect after one to two intervals. Default: 1 second.
          *
-         * @throws IllegalArgumentException if it is not positive
+         * @throws IllegalArgumentException if {@code interval} is not positive
          */
         public Builder interval(Duration interval) {
             if (interval.isNegative() || interval.isZero()) {
@@ -209,25 +211,30 @@ public final class RuleWatcher implements AutoCloseable {
             return this;
         }
 
-        /** Runs readings and consumers; the watcher does not shut it down. Default: a daemon thread of the watcher. */
+        /**
+         * Sets the scheduler that polls the file and calls the consumers. The watcher does not shut this scheduler
+         * down. By default, the watcher uses a dedicated daemon thread.
+         */
         public Builder scheduler(ScheduledExecutorService scheduler) {
             this.scheduler = scheduler;
             return this;
         }
 
-        /** Receives the first document, and each later valid one. Default: none. */
+        /**
+         * Sets the consumer that receives the first document and each valid update. The default consumer does nothing.
+         */
         public Builder onRules(Consumer<RuleDocument> consumer) {
             this.rules = consumer;
             return this;
         }
 
-        /** Receives the problems of invalid documents, once for each content. Default: they are logged as a warning. */
+        /** Sets the consumer that is notified once for each invalid document. The default consumer logs a warning. */
         public Builder onRefused(Consumer<RuleException> consumer) {
             this.refused = consumer;
             return this;
         }
 
-        /** The watcher, not started yet. */
+        /** Creates the watcher without starting it. */
         public RuleWatcher build() {
             return new RuleWatcher(this);
         }

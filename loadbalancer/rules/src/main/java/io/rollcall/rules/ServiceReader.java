@@ -18,7 +18,7 @@ record ServiceReader(CallerIdentity caller) {
     private static final int MAX_INSTANCES = 1_000_000;
     private static final int MAX_CALLS = 1_000_000;
 
-    /** {@code base} with the changes in {@code service}; incomplete if there is a problem. */
+    /** Applies the settings in {@code service} to {@code base}. The result is incomplete if a problem was reported. */
     ServicePolicy read(Value service, ServicePolicy base) {
         ServicePolicy.Builder policy = base.toBuilder();
         service.fields(fields -> fields.read("strategy", v -> StrategyReader.read(v, policy::strategy))
@@ -92,7 +92,7 @@ record ServiceReader(CallerIdentity caller) {
         });
     }
 
-    /** The value in the document, or else the caller's. */
+    /** Returns the value of {@code key} in the document, falling back to the value from the caller's identity. */
     private static @Nullable String named(Fields fields, String key, @Nullable String known, String how) {
         if (!fields.has(key)) {
             if (known == null) {

@@ -9,44 +9,44 @@ import io.rollcall.rules.internal.Suggestion;
 import java.util.SortedSet;
 import java.util.function.Consumer;
 
-/** Reads a strategy: its name, or a mapping with its name and its options. */
+/** Reads a strategy, which is either a name or a mapping with a name and options. */
 final class StrategyReader {
     private static final int MAX_CHOICES = 1_000;
 
     private StrategyReader() {}
 
-    static void read(Value value, Consumer<Strategy> taker) {
+    static void read(Value value, Consumer<Strategy> consumer) {
         if (value.isMapping()) {
             value.fields(fields -> fields.need(
                     "name",
                     name -> name.text(text -> {
-                        named(name, text, taker);
-                        withOptions(fields, text, taker);
+                        named(name, text, consumer);
+                        withOptions(fields, text, consumer);
                     })));
         } else {
-            value.text("the name of a strategy, or a mapping with name and options", name -> named(value, name, taker));
+            value.text("the name of a strategy, or a mapping with name and options", name -> named(value, name, consumer));
         }
     }
 
-    static void named(Value value, String name, Consumer<Strategy> taker) {
+    static void named(Value value, String name, Consumer<Strategy> consumer) {
         SortedSet<String> known = Strategies.names();
         if (known.contains(name) || name.contains(":")) {
-            taker.accept(Strategies.named(name));
+            consumer.accept(Strategies.named(name));
         } else {
             value.expected("one of " + known + Suggestion.of(name, known));
         }
     }
 
-    /** Only reads the strategy's own options, so that others are problems. */
-    private static void withOptions(Fields fields, String name, Consumer<Strategy> taker) {
+    /** Reads only the options of the named strategy, so that other options are reported as unknown. */
+    private static void withOptions(Fields fields, String name, Consumer<Strategy> consumer) {
         switch (name) {
             case "least-request" ->
-                fields.read("choices", v -> v.integer(2, MAX_CHOICES, n -> taker.accept(Strategies.leastRequest(n))));
-            case "peak-ewma" -> taker.accept(Strategies.peakEwma(options -> peakEwma(fields, options)));
-            case "ring-hash" -> taker.accept(Strategies.ringHash(options -> ringHash(fields, options)));
-            case "maglev" -> taker.accept(Strategies.maglev(options -> maglev(fields, options)));
+                fields.read("choices", v -> v.integer(2, MAX_CHOICES, n -> consumer.accept(Strategies.leastRequest(n))));
+            case "peak-ewma" -> consumer.accept(Strategies.peakEwma(options -> peakEwma(fields, options)));
+            case "ring-hash" -> consumer.accept(Strategies.ringHash(options -> ringHash(fields, options)));
+            case "maglev" -> consumer.accept(Strategies.maglev(options -> maglev(fields, options)));
             case "rendezvous" ->
-                fields.read("boundedLoad", v -> v.number(factor -> taker.accept(Strategies.rendezvous(factor))));
+                fields.read("boundedLoad", v -> v.number(factor -> consumer.accept(Strategies.rendezvous(factor))));
             default -> {}
         }
     }

@@ -5,8 +5,8 @@ import io.rollcall.model.Metadata;
 import java.util.function.Consumer;
 
 /**
- * Reads a subset of a service's instances: {@code any}, or a mapping of metadata, which must all match. A version is a
- * SemVer range unless stated otherwise.
+ * Reads a subset, which is either {@code any} or a mapping of metadata conditions that must all match. A plain {@code
+ * version} value is parsed as a SemVer range.
  */
 final class SubsetReader {
     private static final int MAX_ENTRIES = 50;
@@ -15,9 +15,9 @@ final class SubsetReader {
 
     private SubsetReader() {}
 
-    static void read(Value value, Consumer<Subset> taker) {
+    static void read(Value value, Consumer<Subset> consumer) {
         if (value.isText("any")) {
-            taker.accept(Subset.all());
+            consumer.accept(Subset.all());
             return;
         }
         if (!value.isMapping() || value.isEmptyMapping()) {
@@ -26,7 +26,7 @@ final class SubsetReader {
         }
         SubsetReader reader = new SubsetReader();
         value.entries(MAX_ENTRIES, reader::entry);
-        taker.accept(reader.so);
+        consumer.accept(reader.so);
     }
 
     private void entry(String key, Value test) {

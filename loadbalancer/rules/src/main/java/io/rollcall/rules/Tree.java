@@ -5,21 +5,21 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A document as written: texts, lists and mappings with their places, and no types. Immutable. */
+/** An immutable, untyped syntax tree of scalars, lists and mappings, with their source positions. */
 sealed interface Tree {
 
-    /** Where it begins. */
+    /** Returns the position at which this node starts. */
     Place place();
 
-    /** A line and a column, counted from 1; 0 for the file as a whole. */
+    /** A source position. Lines and columns start at 1, and 0 refers to the whole file. */
     record Place(int line, int column) {
         static final Place NONE = new Place(0, 0);
     }
 
     /**
-     * A text, a number, a flag or nothing.
+     * A string, number, boolean or null.
      *
-     * @param plain written without quotes, so that it may be a number, a flag or nothing
+     * @param plain whether the scalar is unquoted, which is required for numbers, booleans and null
      */
     record Scalar(String text, boolean plain, Place place) implements Tree {
         boolean isNothing() {
@@ -27,15 +27,15 @@ sealed interface Tree {
         }
     }
 
-    /** A list. */
+    /** A list of nodes. */
     record Sequence(List<Tree> items, Place place) implements Tree {}
 
-    /** A mapping, with its entries as written: keys may be duplicates. */
+    /** A mapping with its entries in source order, including duplicate keys. */
     record Mapping(List<Entry> entries, Place place) implements Tree {}
 
     record Entry(Scalar key, Tree value) {}
 
-    /** Maps, lists and plain values, without places. */
+    /** Converts Java maps, collections and simple values to a tree without source positions. */
     static Tree of(@Nullable Object value) {
         if (value instanceof Map<?, ?> map) {
             List<Entry> entries = map.entrySet().stream()
@@ -49,9 +49,7 @@ sealed interface Tree {
         return value == null ? new Scalar("", true, Place.NONE) : scalar(String.valueOf(value));
     }
 
-    /**
-     * A plain value. A text may be a number or a boolean, because configuration only has texts, but it is never null.
-     */
+    /** Converts a configuration string, which may later be read as a number or a boolean but never as null. */
     private static Scalar scalar(String text) {
         boolean looksLikeNothing = new Scalar(text, true, Place.NONE).isNothing();
         return new Scalar(text, !looksLikeNothing, Place.NONE);

@@ -26,8 +26,9 @@ import org.snakeyaml.engine.v2.parser.ParserImpl;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
 
 /**
- * Turns text into trees, one per document. Works on events, so that tags never create objects. Limits depth and the
- * number of values against hostile text; an alias counts as all values that it represents.
+ * Parses YAML or JSON into one tree per document. The reader uses the parser's event API, so tags never create objects.
+ * To resist hostile input, it limits the depth and the number of values. An alias counts as all the values that it
+ * expands to.
  */
 final class TreeReader {
     private static final int MAX_DEPTH = 32;
@@ -43,19 +44,19 @@ final class TreeReader {
         this.problems = problems;
     }
 
-    /** The documents of {@code text}; empty if it cannot be read, which is a problem. */
+    /** Returns the documents in {@code text}. On a syntax error, reports a problem and returns an empty list. */
     static List<Tree> read(String text, Problems problems) {
         TreeReader reader = new TreeReader(problems);
         try {
             return reader.documents(text);
-        } catch (TooMuch e) {
+        } catch (ReadAbortedException e) {
             problems.add(e.place, "", e.reason);
         } catch (MarkedYamlEngineException e) {
             problems.add(place(e.getProblemMark()), "", "not YAML or JSON: " + sentence(e));
         } catch (ReaderException e) {
             problems.add(placeOf(e.getPosition(), text), "", "not YAML or JSON: a forbidden character");
         } catch (YamlEngineException | IllegalArgumentException e) {
-            // The engine lets a number format exception through where a text ends within an escape.
+            // SnakeYAML Engine can also throw IllegalArgumentException for malformed input.
             problems.add(reader.last, "", "not YAML or JSON after this place: " + e.getMessage());
         }
         return List.of();
@@ -83,7 +84,7 @@ final class TreeReader {
         last = place;
         count(1, place);
         if (depth > MAX_DEPTH) {
-            throw new TooMuch(place, "nested too deep (expected: at most " + MAX_DEPTH + " levels)");
+            throw new ReadAbortedException(place, "nested too deep (expected: at most " + MAX_DEPTH + " levels)");
         }
         if (event instanceof AliasEvent alias) {
             return aliased(alias, place);
@@ -128,11 +129,11 @@ final class TreeReader {
         return new Mapping(List.copyOf(entries), place);
     }
 
-    /** An anchor is known once its value is complete, so a value can never hold itself. */
+    /** Resolves an alias. An anchor is registered only after its value is complete, so cycles are impossible. */
     private Tree aliased(AliasEvent alias, Place place) {
         Anchored anchored = anchors.get(alias.getAlias());
         if (anchored == null) {
-            throw new TooMuch(
+            throw new ReadAbortedException(
                     place, "*" + alias.getAlias().getValue() + " (expected: an anchor that is complete before)");
         }
         count(anchored.values, place);
@@ -146,7 +147,7 @@ final class TreeReader {
     private void count(int more, Place place) {
         values += more;
         if (values > MAX_VALUES) {
-            throw new TooMuch(
+            throw new ReadAbortedException(
                     place, "too many values (expected: at most " + MAX_VALUES + ", counting what aliases represent)");
         }
     }
@@ -169,12 +170,12 @@ final class TreeReader {
 
     private record Anchored(Tree tree, int values) {}
 
-    /** Ends the reading of a text at once. */
-    private static final class TooMuch extends RuntimeException {
+    /** Aborts parsing when a limit is exceeded or an alias is undefined. */
+    private static final class ReadAbortedException extends RuntimeException {
         private final Place place;
         private final String reason;
 
-        TooMuch(Place place, String reason) {
+        ReadAbortedException(Place place, String reason) {
             super(reason, null, false, false);
             this.place = place;
             this.reason = reason;

@@ -12,8 +12,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One value of a document with its path, read as a type. A value of another type is a problem, and the consumer is not
- * called. A value that the consumer refuses with an {@link IllegalArgumentException} is a problem, too. Not threadsafe.
+ * A value in a document, with its path and typed accessors. If the value has the wrong type, an accessor reports a
+ * problem and does not call the consumer. An {@link IllegalArgumentException} from the consumer is also reported as a
+ * problem. This record is not thread-safe.
  */
 record Value(Tree tree, String path, Problems problems) {
     private static final Pattern INTEGER = Pattern.compile("[-+]?(0|[1-9]\\d{0,8})");
@@ -56,55 +57,55 @@ record Value(Tree tree, String path, Problems problems) {
         return tree instanceof Mapping mapping && mapping.entries().isEmpty();
     }
 
-    /** Any text that is not empty, as it was written: {@code 1.10} stays {@code 1.10}. */
-    void text(Consumer<String> taker) {
-        text("a text", taker);
+    /** Reads a non-empty string exactly as written, so that {@code 1.10} does not become {@code 1.1}. */
+    void text(Consumer<String> consumer) {
+        text("a text", consumer);
     }
 
-    void text(String rule, Consumer<String> taker) {
+    void text(String rule, Consumer<String> consumer) {
         if (tree instanceof Scalar scalar
                 && !scalar.isNothing()
                 && !scalar.text().isEmpty()) {
-            take(() -> taker.accept(scalar.text()));
+            take(() -> consumer.accept(scalar.text()));
         } else {
             expected(rule);
         }
     }
 
-    /** Any text, as it was written; it may be empty, such as a query parameter without a value. */
-    void textOrEmpty(Consumer<String> taker) {
-        textOrEmpty("a text", taker);
+    /** Reads a string that may be empty, such as the value of a query parameter. */
+    void textOrEmpty(Consumer<String> consumer) {
+        textOrEmpty("a text", consumer);
     }
 
-    void textOrEmpty(String rule, Consumer<String> taker) {
+    void textOrEmpty(String rule, Consumer<String> consumer) {
         if (tree instanceof Scalar scalar && scalar.text().isEmpty() && !scalar.isNothing()) {
-            take(() -> taker.accept(""));
+            take(() -> consumer.accept(""));
         } else {
-            text(rule, taker);
+            text(rule, consumer);
         }
     }
 
-    void integer(int least, int most, IntConsumer taker) {
+    void integer(int least, int most, IntConsumer consumer) {
         String text = plain(INTEGER);
         int value = text == null ? 0 : Integer.parseInt(text);
         if (text == null || value < least || value > most) {
             expected("an integer from " + least + " to " + most);
         } else {
-            take(() -> taker.accept(value));
+            take(() -> consumer.accept(value));
         }
     }
 
-    void number(DoubleConsumer taker) {
+    void number(DoubleConsumer consumer) {
         String text = plain(NUMBER);
         if (text == null) {
             expected("a number");
         } else {
-            take(() -> taker.accept(Double.parseDouble(text)));
+            take(() -> consumer.accept(Double.parseDouble(text)));
         }
     }
 
-    /** A share of 1: {@code 0.1}, or {@code 10%}. */
-    void share(DoubleConsumer taker) {
+    /** Reads a fraction, written as {@code 0.1} or {@code 10%}. */
+    void share(DoubleConsumer consumer) {
         String number = plain(NUMBER);
         String percent = percent();
         double value = number != null
@@ -113,29 +114,29 @@ record Value(Tree tree, String path, Problems problems) {
         if (value < 0 || value > 1) {
             expected("a share such as 0.1 or 10%, from 0 to 1");
         } else {
-            take(() -> taker.accept(value));
+            take(() -> consumer.accept(value));
         }
     }
 
-    void flag(Consumer<Boolean> taker) {
+    void flag(Consumer<Boolean> consumer) {
         if (tree instanceof Scalar scalar && scalar.plain() && (isText("true") || isText("false"))) {
-            take(() -> taker.accept(Boolean.valueOf(scalar.text())));
+            take(() -> consumer.accept(Boolean.valueOf(scalar.text())));
         } else {
             expected("true or false");
         }
     }
 
-    void duration(Consumer<Duration> taker) {
+    void duration(Consumer<Duration> consumer) {
         Duration value =
                 tree instanceof Scalar scalar ? Durations.parse(scalar.text()).orElse(null) : null;
         if (value == null) {
             expected(Durations.RULE);
         } else {
-            take(() -> taker.accept(value));
+            take(() -> consumer.accept(value));
         }
     }
 
-    /** From 1 to {@code most} items, each read by {@code reader}. */
+    /** Reads a list of 1 to {@code most} items. */
     void items(int most, Consumer<Value> reader) {
         if (!(tree instanceof Sequence sequence)
                 || sequence.items().isEmpty()
@@ -149,7 +150,7 @@ record Value(Tree tree, String path, Problems problems) {
         }
     }
 
-    /** A list, or its only item alone. */
+    /** Reads a list, or treats a single value as a list of one item. */
     void oneOrMore(int most, Consumer<Value> reader) {
         if (isList()) {
             items(most, reader);
@@ -158,7 +159,7 @@ record Value(Tree tree, String path, Problems problems) {
         }
     }
 
-    /** A mapping with known keys. A key that {@code reader} does not read is a problem. */
+    /** Reads a mapping with fixed keys, and reports each key that {@code reader} does not read. */
     void fields(Consumer<Fields> reader) {
         if (tree instanceof Mapping mapping) {
             Fields fields = new Fields(this, mapping);
@@ -169,7 +170,7 @@ record Value(Tree tree, String path, Problems problems) {
         }
     }
 
-    /** A mapping with free keys, from 1 to {@code most} of them. */
+    /** Reads a mapping with 1 to {@code most} arbitrary keys. */
     void entries(int most, FieldReader reader) {
         if (tree instanceof Mapping mapping
                 && !mapping.entries().isEmpty()
@@ -180,7 +181,7 @@ record Value(Tree tree, String path, Problems problems) {
         }
     }
 
-    /** Adds the problem that this value does not match {@code rule}. */
+    /** Reports that this value violates {@code rule}. */
     void expected(String rule) {
         problem(shown() + " (expected: " + rule + ")");
     }
@@ -189,12 +190,12 @@ record Value(Tree tree, String path, Problems problems) {
         problems.add(tree.place(), path, message);
     }
 
-    /** Warns that this value has no effect, for the reason {@code why}. The document still loads. */
+    /** Warns that this value has no effect, with {@code why} as the reason. The document still loads. */
     void ignored(String why) {
         problems.warn(tree.place(), path, "not supported and ignored: " + why);
     }
 
-    /** Runs {@code reading}, and {@code then} only if it has added no problem. */
+    /** Runs {@code reading}, and then runs {@code then} if no new problem was reported. */
     void unlessProblem(Runnable reading, Runnable then) {
         int before = problems.count();
         reading.run();
@@ -203,7 +204,7 @@ record Value(Tree tree, String path, Problems problems) {
         }
     }
 
-    /** Runs {@code step}; its refusal is a problem of this value. */
+    /** Runs {@code step}, and reports an {@link IllegalArgumentException} as a problem with this value. */
     void take(Runnable step) {
         try {
             step.run();
@@ -212,7 +213,7 @@ record Value(Tree tree, String path, Problems problems) {
         }
     }
 
-    /** Adds the quotes that JSON needs. */
+    /** Returns the percentage string, or null. The value may be quoted, because JSON requires quotes here. */
     private @Nullable String percent() {
         return tree instanceof Scalar scalar && PERCENT.matcher(scalar.text()).matches() ? scalar.text() : null;
     }
@@ -225,7 +226,7 @@ record Value(Tree tree, String path, Problems problems) {
                 : null;
     }
 
-    /** For a mapping the message names the value; for a text it is this value. */
+    /** Reports a validation message. For a scalar, the message shows the value as it was written in the document. */
     private void refused(String message) {
         if (tree instanceof Scalar) {
             expected(ruleOf(message));
@@ -234,7 +235,7 @@ record Value(Tree tree, String path, Problems problems) {
         }
     }
 
-    /** The rule within a policy's message, which has the form {@code name: value (expected: rule)}. */
+    /** Extracts the rule from a message of the form {@code name: value (expected: rule)}. */
     private static String ruleOf(String message) {
         int begin = message.indexOf("(expected: ");
         return begin < 0 ? message : message.substring(begin + 11, message.lastIndexOf(')'));

@@ -1,6 +1,9 @@
 /**
- * Policies as a document: Rollcall's own {@code rules.yaml}, or Istio's {@code VirtualService} and
- * {@code DestinationRule}. Begin with {@link io.rollcall.rules.RuleDocument}.
+ * Reads service policies from Rollcall's {@code rules.yaml}, or from Istio {@code VirtualService} and {@code
+ * DestinationRule} resources. Start with {@link io.rollcall.rules.RuleDocument}.
+ *
+ * <p>The readers are package-private classes here. {@code RuleDocument} calls them, and they use the public {@code
+ * CallerIdentity} and {@code RuleProblem}, so a separate package would create a dependency cycle.
  */
 @NullMarked
 package io.rollcall.rules;

@@ -3,13 +3,13 @@ package io.rollcall.loadbalancer.event;
 import io.rollcall.model.ServiceInstance;
 
 /**
- * An instance became degraded, or has recovered. It is degraded from when its health score leaves it 1/16 of its share
- * or less until it has its full share again.
+ * Signals that an instance became degraded or has recovered. An instance becomes degraded when its health score reduces
+ * its share to 1/16 or less. It has recovered when it has its full share again.
  *
- * @param instance the instance
- * @param degraded false if the instance has recovered
- * @param reason why it is degraded, such as {@code 18 of its last 20 calls were slow, against 0% at the other
- *     instances}; {@code recovered} otherwise
+ * @param instance the affected instance
+ * @param degraded true if the instance became degraded, and false if it has recovered
+ * @param reason {@code recovered}, or the reason for the degradation, such as {@code 18 of its last 20 calls were slow,
+ *     against 0% at the other instances}
  * @since 0.1
  */
 public record InstanceHealthEvent(ServiceInstance instance, boolean degraded, String reason) {}

@@ -3,9 +3,9 @@ package io.rollcall.loadbalancer.event;
 import io.rollcall.model.ServiceInstance;
 
 /**
- * An ejected instance gets calls again.
+ * Signals that an ejected instance receives calls again.
  *
- * @param instance the instance
+ * @param instance the instance whose ejection has ended
  * @since 0.1
  */
 public record InstanceReturnedEvent(ServiceInstance instance) {}

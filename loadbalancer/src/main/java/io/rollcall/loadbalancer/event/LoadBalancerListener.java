@@ -6,55 +6,54 @@ import io.rollcall.model.ServiceInstance;
 /**
  * Receives the events of one load balancer. Every method does nothing by default.
  *
- * <p>Methods are called on the thread on which the event occurs, some under the balancer's lock: they must be quick,
- * threadsafe, must not call the balancer and must not throw, because an exception would reach the caller.
+ * <p>Each method runs on the thread that caused the event, sometimes under the balancer's lock. Implementations must be
+ * fast and thread-safe, and must not call the balancer. They must not throw, because the exception would propagate to
+ * the application.
  *
  * <p>{@link #onSelected}, {@link #onFinished}, {@link #onNoInstance}, {@link #onLaneMissed} and {@link #onTransferred}
- * are called with every call. They take objects that exist anyway instead of an event, so that a listener adds no
- * garbage to a call.
+ * can run for every call. To avoid allocation, these methods take plain arguments instead of an event object.
  *
  * @since 0.1
  */
 public interface LoadBalancerListener {
-    /** Ignores all events, at no cost. */
+    /** A listener that ignores all events and adds no overhead. */
     LoadBalancerListener NONE = new LoadBalancerListener() {};
 
-    /** {@code instance} was selected for a call. */
+    /** Called when {@code instance} is selected for a call. */
     default void onSelected(ServiceInstance instance) {}
 
-    /** No instance of {@code service} could be selected for a call, which fails. */
+    /** Called when a call fails because {@code service} has no eligible instance. */
     default void onNoInstance(String service) {}
 
     /**
-     * A call names a {@linkplain io.rollcall.loadbalancer.policy.ServicePolicy.Builder#laneHeader lane} and goes to a
-     * common instance of {@code service}. Follows {@link #onSelected}.
+     * Called after {@link #onSelected} when a call asks for a {@linkplain
+     * io.rollcall.loadbalancer.policy.ServicePolicy.Builder#laneHeader lane} but goes to an instance outside that lane.
      *
-     * @param hasInstances whether the service has instances in the lane, of which none can be used: they are ejected,
-     *     draining or down
+     * @param hasInstances true if the lane has instances, but all of them are ejected, draining or down
      */
     default void onLaneMissed(String service, boolean hasInstances) {}
 
-    /** Calls sent so many bytes to {@code instance} or received them from it. May come several times for a call. */
+    /** Called when a call has exchanged {@code bytes} bytes with {@code instance}, possibly several times per call. */
     default void onTransferred(ServiceInstance instance, long bytes) {}
 
-    /** A call to {@code instance} ended: its response, and the response's body if it has one, are complete. */
+    /** Called when a call to {@code instance} has completed, including its response body. */
     default void onFinished(ServiceInstance instance, Outcome outcome) {}
 
-    /** An instance gets few calls because it fails, is slow or rejects every request; or it has recovered. */
+    /** Called when an instance becomes degraded or recovers. */
     default void onHealthChanged(InstanceHealthEvent event) {}
 
-    /** An instance was ejected: new calls go elsewhere, unless there is a panic. */
+    /** Called when an instance is ejected. New calls avoid the instance, except in panic mode. */
     default void onEjected(InstanceEjectedEvent event) {}
 
-    /** An ejected instance returned. */
+    /** Called when an ejected instance receives calls again. */
     default void onReturned(InstanceReturnedEvent event) {}
 
-    /** A destination is in panic: its ejected instances get calls. Repeated with each plan. */
+    /** Called each time a plan is compiled in which a destination sends calls to ejected instances (panic mode). */
     default void onPanic(PanicEvent event) {}
 
-    /** A plan was compiled. Follows the {@link #onPanic} events of the same plan. */
+    /** Called when a plan has been compiled, after any {@link #onPanic} events for that plan. */
     default void onPlanCompiled(PlanCompiledEvent event) {}
 
-    /** The strategy began to fail, and another one picks in its place; or it works again. */
+    /** Called when the strategy fails and a fallback takes over, and again when the strategy recovers. */
     default void onStrategyFailure(StrategyFailureEvent event) {}
 }

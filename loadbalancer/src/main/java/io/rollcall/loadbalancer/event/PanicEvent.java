@@ -1,12 +1,13 @@
 package io.rollcall.loadbalancer.event;
 
 /**
- * Ejected instances of a destination get calls, because the other instances are overloaded or there are none.
+ * Signals that a destination sends calls to ejected instances, because its healthy instances are overloaded or it has
+ * none.
  *
- * @param service the service
- * @param destination the destination, as {@code explain} names it
- * @param healthy how many are not ejected
- * @param instances how many there are
+ * @param service the name of the service
+ * @param destination the name of the destination, as shown by {@code explain()}
+ * @param healthy the number of instances that are not ejected
+ * @param instances the total number of instances in the destination
  * @since 0.1
  */
 public record PanicEvent(String service, String destination, int healthy, int instances) {}

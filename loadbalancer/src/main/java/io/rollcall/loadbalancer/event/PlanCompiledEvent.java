@@ -3,14 +3,14 @@ package io.rollcall.loadbalancer.event;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A plan was compiled, and serves calls from now on.
+ * Signals that the load balancer has compiled a new plan for subsequent calls.
  *
- * @param service the service
- * @param strategy the strategy's name
+ * @param service the name of the service
+ * @param strategy the name of the strategy
  * @param revision the revision of the snapshot
- * @param instances how many instances the snapshot has
- * @param callerZone the caller's zone; null if the policy has no {@linkplain io.rollcall.loadbalancer.policy.Locality
- *     locality}
+ * @param instances the number of instances in the snapshot
+ * @param callerZone the caller's zone, or null if {@linkplain io.rollcall.loadbalancer.policy.Locality zone-aware
+ *     routing} is disabled
  * @since 0.1
  */
 public record PlanCompiledEvent(

@@ -3,11 +3,11 @@ package io.rollcall.loadbalancer.event;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The strategy of a policy began to fail, so that another one picks in its place, or works again.
+ * Signals that a strategy has failed and a fallback has taken over, or that the strategy has recovered.
  *
- * @param service the service
- * @param strategy the strategy's name
- * @param failure why it fails, and what picks instead; null if it works again
+ * @param service the name of the service
+ * @param strategy the name of the strategy
+ * @param failure a description of the failure and the fallback, or null if the strategy has recovered
  * @since 0.1
  */
 public record StrategyFailureEvent(

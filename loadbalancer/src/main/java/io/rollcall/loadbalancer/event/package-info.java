@@ -1,4 +1,4 @@
-/** What a load balancer reports: one listener, and an immutable event for each thing that happens. */
+/** Defines the events of a load balancer. Start with {@code LoadBalancerListener}. */
 @NullMarked
 package io.rollcall.loadbalancer.event;
 

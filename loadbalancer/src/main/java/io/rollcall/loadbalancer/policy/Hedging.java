@@ -4,42 +4,44 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a slow request to a second instance as well; the first response counts. Hedges spend the retry budget.
+ * Configures hedged requests. If a response is slow, the client sends the request to a second instance and uses the
+ * first response. Hedged requests count against the retry budget.
  *
- * <p>Use it for short reads that are occasionally slow. The client only hedges repeatable requests. Immutable and
- * threadsafe. Create it with the methods below; the constructor may change.
+ * <p>Use hedging for short reads that are occasionally slow. The client hedges only retryable requests. This record is
+ * immutable and thread-safe. Use the factory methods, because the constructor may change between versions.
  *
- * @param delay the fixed delay, or null
- * @param percentile the percentile of recent latencies, or 0
+ * @param delay the fixed delay before the second request, or null if a percentile is used
+ * @param percentile the percentile of recent latencies that triggers the second request, or 0 if unused
  * @since 0.1
  */
 public record Hedging(@Nullable Duration delay, double percentile) {
     private static final Hedging OFF = new Hedging(null, 0);
 
-    /** Never. The default. */
+    /** Returns settings that disable hedging. This is the default. */
     public static Hedging off() {
         return OFF;
     }
 
     /**
-     * After a fixed delay.
+     * Returns settings that send the second request after a fixed delay.
      *
-     * @throws IllegalArgumentException if it is not positive
+     * @throws IllegalArgumentException if {@code delay} is not positive
      */
     public static Hedging after(Duration delay) {
         return new Hedging(PolicyChecks.positive("delay", delay), 0);
     }
 
     /**
-     * When a call takes longer than this share of the service's recent calls: 0.95 hedges about one in twenty.
+     * Returns settings that send the second request when a call is slower than the given percentile of recent calls.
+     * For example, 0.95 hedges about 5% of the calls.
      *
-     * @throws IllegalArgumentException if it is not between 0 and 1
+     * @throws IllegalArgumentException if {@code percentile} is not strictly between 0 and 1
      */
     public static Hedging atPercentile(double percentile) {
         return new Hedging(null, PolicyChecks.between("percentile", percentile, 0, 1));
     }
 
-    /** Whether calls are hedged at all. */
+    /** Returns whether hedging is enabled. */
     public boolean isOn() {
         return delay != null || percentile > 0;
     }

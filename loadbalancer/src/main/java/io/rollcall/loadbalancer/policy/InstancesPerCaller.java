@@ -3,36 +3,36 @@ package io.rollcall.loadbalancer.policy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits each caller to {@code size} of a service's instances, which others call subsetting or an aperture. The
- * caller's name decides which ones, so that a restart changes nothing, and callers use different instances.
+ * Limits each caller to {@code size} instances of a service. This technique is also known as subsetting or aperture.
+ * The instances are chosen by hashing the caller's name, so the choice survives a restart and differs between callers.
  *
- * <p>Use it for large fleets, where each caller holding a connection to each instance costs more than the calls do. It
- * is not a {@link io.rollcall.loadbalancer.route.Subset}, which selects instances by metadata. Immutable and
- * threadsafe. Create it with the methods below; the constructor may change.
+ * <p>Use this setting for large fleets, where connections from every caller to every instance are too expensive. To
+ * select instances by metadata, use {@link io.rollcall.loadbalancer.route.Subset} instead. This record is immutable and
+ * thread-safe. Use the factory methods, because the constructor may change between versions.
  *
- * @param size how many instances a caller uses at most
- * @param caller the name that distinguishes this caller from all others; null if this is off
+ * @param size the maximum number of instances that a caller uses
+ * @param caller the unique name of this caller, or null if subsetting is disabled
  * @since 0.1
  */
 public record InstancesPerCaller(int size, @Nullable String caller) {
     private static final InstancesPerCaller OFF = new InstancesPerCaller(Integer.MAX_VALUE, null);
 
-    /** Callers use all instances. The default. */
+    /** Returns settings with which a caller uses all instances. This is the default. */
     public static InstancesPerCaller off() {
         return OFF;
     }
 
     /**
-     * {@code size} instances for {@code caller}.
+     * Returns settings that limit {@code caller} to {@code size} instances.
      *
-     * @param caller distinguishes this caller from all others; preferably its own instance id
-     * @throws IllegalArgumentException if {@code size} is below 1 or {@code caller} is empty
+     * @param caller a unique name for this caller, preferably its instance id
+     * @throws IllegalArgumentException if {@code size} is less than 1 or {@code caller} is empty
      */
     public static InstancesPerCaller of(int size, String caller) {
         return new InstancesPerCaller(PolicyChecks.atLeast("size", size, 1), PolicyChecks.notEmpty("caller", caller));
     }
 
-    /** Whether callers are limited at all. */
+    /** Returns whether subsetting is enabled. */
     public boolean isOn() {
         return caller != null;
     }

@@ -5,28 +5,35 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether instances get calls by the load that they {@linkplain io.rollcall.loadbalancer.Selection#reportedLoad
- * report}: an instance that serves the same calls with less of its capacity gets more of them. Use it where instances
- * differ in size or speed and nobody knows by how much.
+ * Weights instances by the load that they {@linkplain io.rollcall.loadbalancer.Selection#reportedLoad report}. An
+ * instance that serves the same traffic at a lower utilization receives more calls. Use this setting if instances
+ * differ in size or speed by an unknown amount.
  *
- * <p>The weight is that of gRPC: requests a second / (utilization + errors a second / requests a second), from a report
- * of the last 3 min, once an instance has reported for 10 s. Instances without one get the average. It counts in
- * addition to the registered weight, with every strategy that respects a slow start. If reports have no rate of
- * requests, the rate of this caller's own takes its place. Immutable and threadsafe.
+ * <p>As in gRPC, the weight is {@code rps / (utilization + eps / rps)}, where rps is requests per second and eps is
+ * errors per second. Reports are used once an instance has been reporting for 10 seconds, and they expire after 3
+ * minutes. An instance without a report gets the median weight. If a report has no request rate, this client's own call
+ * rate is used.
  *
- * @param metric the metric that stands for the utilization, above 0; null if this is off
+ * <p>The result is multiplied by the registered weight, and applies to every strategy that supports slow start. This
+ * record is immutable and thread-safe.
+ *
+ * @param metric the name of the metric that holds the utilization, or null if load-based weights are disabled
  * @see <a href="https://github.com/grpc/proposal/blob/master/A58-client-side-weighted-round-robin-lb-policy.md">gRPC
  *     A58</a>
  * @since 0.1
  */
 public record LoadWeights(@Nullable String metric) {
-    /** What the application states, or else the processor's. */
+    /** The default metric. If a report lacks this metric, CPU utilization is used instead. */
     private static final String UTILIZATION = "application_utilization";
 
     private static final Pattern NAME = Pattern.compile("[\\w./:-]{1,200}");
     private static final LoadWeights OFF = new LoadWeights(null);
 
-    /** @throws IllegalArgumentException if the metric is no name */
+    /**
+     * Validates the metric name.
+     *
+     * @throws IllegalArgumentException if {@code metric} is not a valid metric name
+     */
     public LoadWeights {
         if (metric != null && !NAME.matcher(metric).matches()) {
             throw new IllegalArgumentException("metric: \"" + metric
@@ -34,31 +41,31 @@ public record LoadWeights(@Nullable String metric) {
         }
     }
 
-    /** Registered weights only. The default. */
+    /** Returns settings that ignore load reports. This is the default. */
     public static LoadWeights off() {
         return OFF;
     }
 
-    /** By the utilization that an application reports, or else by that of its processor. */
+    /** Weights instances by application utilization, falling back to CPU utilization. */
     public static LoadWeights byUtilization() {
         return by(UTILIZATION);
     }
 
     /**
-     * By another metric, such as {@code named_metrics.kv_cache_usage_perc}.
+     * Weights instances by a custom metric, such as {@code named_metrics.kv_cache_usage_perc}.
      *
-     * @throws IllegalArgumentException if it is no name
+     * @throws IllegalArgumentException if {@code metric} is not a valid metric name
      */
     public static LoadWeights by(String metric) {
         return new LoadWeights(metric);
     }
 
-    /** Whether reports count. */
+    /** Returns whether load-based weights are enabled. */
     public boolean isOn() {
         return metric != null;
     }
 
-    /** The utilization of a report; 0 if it has none. */
+    /** Returns the utilization in {@code report}, or 0 if the report has none. */
     public double utilization(LoadReport report) {
         double stated = metric == null ? 0 : report.get(metric);
         return stated > 0 || !UTILIZATION.equals(metric) ? stated : report.get("cpu_utilization");

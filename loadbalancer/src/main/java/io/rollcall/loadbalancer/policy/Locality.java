@@ -4,45 +4,44 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps calls in the caller's zone as far as the zone can carry them; the rest goes to zones with spare capacity, by
- * Envoy's zone-aware percentages, with weights as capacity.
+ * Configures zone-aware routing. Calls stay in the caller's zone as long as that zone has enough capacity. Excess calls
+ * go to zones with spare capacity. The algorithm is Envoy's, with instance weights as capacity.
  *
- * <p>Use it for zones of one service that share its load. To use one zone as long as it has any instance, regardless of
- * capacity, use {@link ServicePolicy.Builder#prefer} instead. Immutable and threadsafe. Create it with the methods
- * below; the constructor may change.
+ * <p>Use this setting if several zones share the load of a service. To use one zone for as long as it has any instance,
+ * use {@link ServicePolicy.Builder#prefer} instead. This record is immutable and thread-safe. Use the factory methods,
+ * because the constructor may change between versions.
  *
- * @param zone the caller's own zone; null if this is off
- * @param minInstances with fewer eligible instances than this, zones are ignored
- * @param fallback the zones that are the first to get the traffic that the caller's own zone cannot carry, in order,
- *     each up to its spare capacity. Unmodifiable
+ * @param zone the caller's zone, or null if zone-aware routing is disabled
+ * @param minInstances the minimum number of eligible instances for zone-aware routing to apply
+ * @param fallback an unmodifiable list of the zones that receive excess calls first, each up to its spare capacity
  * @since 0.1
  */
 public record Locality(@Nullable String zone, int minInstances, List<String> fallback) {
     private static final int ENVOYS_MINIMUM = 6;
     private static final Locality OFF = new Locality(null, ENVOYS_MINIMUM, List.of());
 
-    /** Copies the list. */
+    /** Creates the settings with an unmodifiable copy of {@code fallback}. */
     public Locality {
         fallback = List.copyOf(fallback);
     }
 
-    /** Ignores zones. The default. */
+    /** Returns settings that ignore zones. This is the default. */
     public static Locality off() {
         return OFF;
     }
 
     /**
-     * For callers in {@code zone}, from 6 instances on.
+     * Returns settings for a caller in {@code zone}. They apply if the service has at least 6 eligible instances.
      *
-     * @throws IllegalArgumentException if it is empty
+     * @throws IllegalArgumentException if {@code zone} is empty
      */
     public static Locality in(String zone) {
         return builder().zone(zone).build();
     }
 
     /**
-     * For callers in {@code zone}, however few instances there are; off without a zone, as where an older Kubernetes
-     * passes an empty text.
+     * Returns settings for a caller in {@code zone} that apply to any number of instances. If {@code zone} is null or
+     * blank, as on older Kubernetes versions, zone-aware routing is disabled.
      */
     public static Locality auto(@Nullable String zone) {
         return zone == null || zone.isBlank()
@@ -50,12 +49,12 @@ public record Locality(@Nullable String zone, int minInstances, List<String> fal
                 : builder().zone(zone).minInstances(0).build();
     }
 
-    /** Starts a locality; it needs a zone. */
+    /** Returns a new builder, on which you must set a zone. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** A builder that starts from these values. */
+    /** Returns a builder initialized with these settings. */
     public Builder toBuilder() {
         Builder builder = new Builder();
         builder.zone = zone;
@@ -64,7 +63,7 @@ public record Locality(@Nullable String zone, int minInstances, List<String> fal
         return builder;
     }
 
-    /** Whether zones are considered. */
+    /** Returns whether zone-aware routing is enabled. */
     public boolean isOn() {
         return zone != null;
     }
@@ -75,7 +74,7 @@ public record Locality(@Nullable String zone, int minInstances, List<String> fal
     }
 
     /**
-     * Builds a {@link Locality}. Not threadsafe.
+     * A builder for {@link Locality}. This class is not thread-safe.
      *
      * @since 0.1
      */
@@ -87,9 +86,9 @@ public record Locality(@Nullable String zone, int minInstances, List<String> fal
         private Builder() {}
 
         /**
-         * The caller's own zone. Required.
+         * Sets the caller's zone, which is required.
          *
-         * @throws IllegalArgumentException if it is empty
+         * @throws IllegalArgumentException if {@code zone} is empty
          */
         public Builder zone(String zone) {
             this.zone = PolicyChecks.notEmpty("zone", zone);
@@ -97,9 +96,9 @@ public record Locality(@Nullable String zone, int minInstances, List<String> fal
         }
 
         /**
-         * With fewer eligible instances than this, zones are ignored. Default: 6, as Envoy's.
+         * Sets the minimum number of eligible instances for zone-aware routing to apply. Default: 6, as in Envoy.
          *
-         * @throws IllegalArgumentException if it is negative
+         * @throws IllegalArgumentException if {@code instances} is negative
          */
         public Builder minInstances(int instances) {
             this.minInstances = PolicyChecks.atLeast("minInstances", instances, 0);
@@ -107,23 +106,23 @@ public record Locality(@Nullable String zone, int minInstances, List<String> fal
         }
 
         /**
-         * The zones that are the first to get the traffic that the caller's own zone cannot carry. Default: none; all
-         * zones share it by spare capacity.
+         * Sets the zones that receive excess calls first, in order. By default, all zones share the excess calls in
+         * proportion to their spare capacity.
          */
         public Builder fallback(String... zones) {
             return fallback(List.of(zones));
         }
 
-        /** As {@link #fallback(String...)}. */
+        /** Sets the zones that receive excess calls first, like {@link #fallback(String...)}. */
         public Builder fallback(List<String> zones) {
             this.fallback = List.copyOf(zones);
             return this;
         }
 
         /**
-         * The locality.
+         * Creates the locality settings.
          *
-         * @throws IllegalArgumentException if there is no zone
+         * @throws IllegalArgumentException if no zone was set
          */
         public Locality build() {
             return new Locality(PolicyChecks.notEmpty("zone", zone), minInstances, fallback);

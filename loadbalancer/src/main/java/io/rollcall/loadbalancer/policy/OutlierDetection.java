@@ -3,31 +3,34 @@ package io.rollcall.loadbalancer.policy;
 import java.time.Duration;
 
 /**
- * Whether instances that do worse than their peers get fewer calls. Each instance has a health score for failing, for
- * being slow, and for rejecting every request. The scores scale its share, and an instance that keeps failing is
- * ejected. The best instance always keeps its full share, and calls go back to the others if it is overloaded. An
- * instance that refuses connections gets no calls until a connection can be made; the limits here do not apply to it.
+ * Configures outlier detection, which sends fewer calls to instances that perform worse than their peers. Each instance
+ * has health scores for failures, for slow responses, and for rejecting every request. The scores reduce the instance's
+ * share of the traffic, and an instance that keeps failing is ejected. The best instance always keeps its full share.
+ * If the healthy instances become overloaded, traffic returns to the degraded instances.
  *
- * <p>It is on by default and needs no tuning. Turn it {@link #off()} if another layer, such as a mesh, already ejects
- * instances. Immutable and threadsafe. Create it with {@link #builder}, which stays compatible with later versions; the
- * constructor does not.
+ * <p>An instance that refuses connections receives no calls until a probe connects. {@code maxEjection} and {@code
+ * maxEjected} do not apply to such an instance.
  *
- * @param isOn whether instances are judged at all
- * @param slowness whether slow instances get fewer calls, under strategies that balance load
- * @param maxEjection the longest ejection
- * @param maxEjected the share of instances that may be ejected at once
+ * <p>Outlier detection is enabled by default and needs no tuning. Use {@link #off()} if another layer, such as a
+ * service mesh, already ejects instances. This record is immutable and thread-safe. Use {@link #builder}, because the
+ * constructor may change between versions.
+ *
+ * @param isOn whether outlier detection is enabled
+ * @param slowness whether slow instances receive fewer calls if the strategy balances load
+ * @param maxEjection the maximum duration of an ejection
+ * @param maxEjected the maximum fraction of instances that may be ejected at the same time
  * @since 0.1
  */
 public record OutlierDetection(boolean isOn, boolean slowness, Duration maxEjection, double maxEjected) {
     private static final OutlierDetection DEFAULTS = builder().build();
     private static final OutlierDetection OFF = builder().enabled(false).build();
 
-    /** Returns the defaults documented at {@link Builder}. */
+    /** Returns the default settings, which are documented in {@link Builder}. */
     public static OutlierDetection defaults() {
         return DEFAULTS;
     }
 
-    /** Returns settings with which all instances keep their share, however they respond. */
+    /** Returns settings that disable outlier detection. */
     public static OutlierDetection off() {
         return OFF;
     }
@@ -47,7 +50,7 @@ public record OutlierDetection(boolean isOn, boolean slowness, Duration maxEject
     }
 
     /**
-     * Builds an {@link OutlierDetection}. Not threadsafe.
+     * A builder for {@link OutlierDetection}. This class is not thread-safe.
      *
      * @since 0.1
      */
@@ -59,23 +62,24 @@ public record OutlierDetection(boolean isOn, boolean slowness, Duration maxEject
 
         private Builder() {}
 
-        /** Sets whether instances are judged at all. Default: true. */
+        /** Sets whether outlier detection is enabled. Default: true. */
         public Builder enabled(boolean enabled) {
             this.enabled = enabled;
             return this;
         }
 
-        /** Sets whether slow instances get fewer calls, under strategies that balance load. Default: true. */
+        /** Sets whether slow instances receive fewer calls if the strategy balances load. Default: true. */
         public Builder slowness(boolean slowness) {
             this.slowness = slowness;
             return this;
         }
 
         /**
-         * Sets the longest ejection. A shorter one makes all scores decay faster, so that more calls go to instances
-         * that still fail. Default: 75 s; with 5 or more calls per second and instance, ejections end within 24 s.
+         * Sets the maximum duration of an ejection. A shorter duration makes all scores decay faster, so more calls go
+         * to instances that are still failing. Default: 75 seconds. At 5 or more calls per second and instance,
+         * ejections end within 24 seconds.
          *
-         * @throws IllegalArgumentException if it is not positive
+         * @throws IllegalArgumentException if {@code time} is not positive
          */
         public Builder maxEjection(Duration time) {
             this.maxEjection = PolicyChecks.positive("maxEjection", time);
@@ -83,17 +87,18 @@ public record OutlierDetection(boolean isOn, boolean slowness, Duration maxEject
         }
 
         /**
-         * Sets the share of instances that may be ejected at once. One instance may always be ejected, and the best one
-         * never is. Failing instances beyond the limit keep about 1% of their share. Default: 1.
+         * Sets the maximum fraction of instances that may be ejected at the same time. One instance may always be
+         * ejected, and the best instance is never ejected. Failing instances beyond the limit keep about 1% of their
+         * share. Default: 1.
          *
-         * @throws IllegalArgumentException if it is not between 0 and 1
+         * @throws IllegalArgumentException if {@code share} is not between 0 and 1
          */
         public Builder maxEjected(double share) {
             this.maxEjected = PolicyChecks.share("maxEjected", share);
             return this;
         }
 
-        /** Returns the outlier detection. */
+        /** Creates the outlier detection settings. */
         public OutlierDetection build() {
             return new OutlierDetection(enabled, slowness, maxEjection, maxEjected);
         }

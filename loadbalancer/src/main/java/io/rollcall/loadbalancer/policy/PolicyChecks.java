@@ -3,9 +3,9 @@ package io.rollcall.loadbalancer.policy;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Bounds of policy values, with messages that name the value and the rule. */
+/** Validates policy values. Each exception message names the invalid value and the expected range. */
 final class PolicyChecks {
-    /** Sums of nanoseconds never overflow. */
+    /** The maximum duration, chosen so that sums of nanoseconds cannot overflow. */
     private static final Duration LONGEST = Duration.ofDays(365);
 
     private PolicyChecks() {}
@@ -18,7 +18,7 @@ final class PolicyChecks {
         return check(value > bound, name, value, "> " + bound);
     }
 
-    /** Above {@code least} and below {@code most}. */
+    /** Checks that {@code value} lies strictly between the two bounds. */
     static double between(String name, double value, int least, int most) {
         return check(value > least && value < most, name, value, "above " + least + " and below " + most);
     }
@@ -39,7 +39,7 @@ final class PolicyChecks {
         return check(value.compareTo(LONGEST) <= 0, name, value, "at most 365 days");
     }
 
-    /** Of two bounds, the greater is not below the other. */
+    /** Checks that the upper bound is not less than the lower bound. */
     static void ordered(String leastName, Duration least, String mostName, Duration most) {
         notTooLong(mostName, check(most.compareTo(least) >= 0, mostName, most, leastName + " " + least + " or more"));
     }

@@ -6,25 +6,25 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * How often a call is retried on another instance. The budget limits the retries of all calls to the service to a share
- * of these calls, or to a few per second if that is more, so that retries never multiply the load of a struggling
- * service. The client only retries a request if that is safe.
+ * Configures how failed calls are retried on another instance. A retry budget limits retries to a fraction of all calls
+ * to the service, so that retries cannot multiply the load on a struggling service. A few retries per second are always
+ * allowed. The client retries a request only if a retry is safe.
  *
  * <pre>{@code
  * ServicePolicy.builder().retry(r -> r.attempts(3).budget(0.2))
  * }</pre>
  *
- * <p>Immutable and threadsafe. Create it with {@link #builder}, which stays compatible with later versions; the
- * constructor does not.
+ * <p>This record is immutable and thread-safe. Use {@link #builder}, because the constructor may change between
+ * versions.
  *
  * @param attempts the maximum number of attempts per call, including the first
- * @param budget retries as a share of calls
- * @param minPerSecond retries per second that are always allowed
- * @param statuses the statuses after which a call is retried. Unmodifiable
- * @param onTimeout whether a repeatable request is retried after a timeout
- * @param backoffBase the backoff before the first retry after a status; it doubles with each further retry
- * @param backoffMax the longest backoff before a retry after a status
- * @param maxRetryAfter the longest {@code Retry-After} to wait for
+ * @param budget the maximum ratio of retries to calls
+ * @param minPerSecond the number of retries per second that are allowed regardless of the budget
+ * @param statuses an unmodifiable set of the HTTP status codes that trigger a retry
+ * @param onTimeout whether a retryable request is retried after a timeout
+ * @param backoffBase the initial backoff after a retryable status code, which doubles with each retry
+ * @param backoffMax the maximum backoff after a retryable status code
+ * @param maxRetryAfter the longest {@code Retry-After} delay that the client waits for
  * @since 0.1
  */
 public record RetryPolicy(
@@ -39,38 +39,38 @@ public record RetryPolicy(
     private static final RetryPolicy DEFAULTS = builder().build();
     private static final RetryPolicy OFF = builder().attempts(1).build();
 
-    /** Copies the statuses. */
+    /** Creates a policy with an unmodifiable copy of {@code statuses}. */
     public RetryPolicy {
         statuses = Collections.unmodifiableSet(new TreeSet<>(statuses));
     }
 
-    /** The defaults documented at {@link Builder}. */
+    /** Returns the default policy, which is documented in {@link Builder}. */
     public static RetryPolicy defaults() {
         return DEFAULTS;
     }
 
-    /** One attempt per call. */
+    /** Returns a policy that disables retries. */
     public static RetryPolicy off() {
         return OFF;
     }
 
-    /** Starts from the defaults. */
+    /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** A builder that starts from these values. */
+    /** Returns a builder initialized with this policy's values. */
     public Builder toBuilder() {
         return new Builder(this);
     }
 
-    /** Whether calls are retried at all. */
+    /** Returns whether retries are enabled. */
     public boolean isOn() {
         return attempts > 1;
     }
 
     /**
-     * Builds a {@link RetryPolicy}. Not threadsafe.
+     * A builder for {@link RetryPolicy}. This class is not thread-safe.
      *
      * @since 0.1
      */
@@ -98,31 +98,34 @@ public record RetryPolicy(
         }
 
         /**
-         * The maximum number of attempts per call, including the first. Default: 3; 1 means no retry. An attempt with a
-         * refused connection does not count while another instance may accept the call.
+         * Sets the maximum number of attempts per call, including the first. A value of 1 disables retries. A refused
+         * connection does not count as an attempt if another instance is available. Default: 3.
          */
         public Builder attempts(int attempts) {
             this.attempts = PolicyChecks.atLeast("attempts", attempts, 1);
             return this;
         }
 
-        /** Retries as a share of calls, 0 to 1. Default: 0.2. Retries after failed connections are free. */
+        /**
+         * Sets the maximum ratio of retries to calls, from 0 to 1. Retries after connection failures do not count
+         * against the budget. Default: 0.2.
+         */
         public Builder budget(double share) {
             this.budget = PolicyChecks.share("budget", share);
             return this;
         }
 
-        /** Retries per second that are always allowed. Default: 10. */
+        /** Sets the number of retries per second that are allowed regardless of the budget. Default: 10. */
         public Builder minPerSecond(int retries) {
             this.minPerSecond = PolicyChecks.atLeast("minPerSecond", retries, 0);
             return this;
         }
 
         /**
-         * The statuses after which a repeatable request is retried. Default: 429, 502, 503 and 504; without any, every
-         * response is final.
+         * Sets the HTTP status codes after which a retryable request is retried. With an empty list, no response is
+         * retried. Default: 429, 502, 503 and 504.
          *
-         * @throws IllegalArgumentException if one is not 400 to 599
+         * @throws IllegalArgumentException if a status code is not between 400 and 599
          */
         public Builder onStatus(int... statuses) {
             Set<Integer> wanted = new TreeSet<>();
@@ -136,17 +139,18 @@ public record RetryPolicy(
             return this;
         }
 
-        /** Whether a repeatable request is retried after a timeout. Default: yes. */
+        /** Sets whether a retryable request is retried after a timeout. Default: true. */
         public Builder onTimeout(boolean retry) {
             this.onTimeout = retry;
             return this;
         }
 
         /**
-         * The backoff before a retry after a status: {@code base}, doubled with each further retry up to {@code max},
-         * with a random factor of 0.5 to 1. Default: 25 ms, 250 ms. After failed connections there is no backoff.
+         * Sets the backoff after a retryable status code. The backoff starts at {@code base} and doubles with each
+         * retry, up to {@code max}. Each delay is multiplied by a random factor from 0.5 to 1. Connection failures are
+         * retried without backoff. Default: 25 ms to 250 ms.
          *
-         * @throws IllegalArgumentException if {@code base} is not positive or {@code max} is below it
+         * @throws IllegalArgumentException if {@code base} is not positive, or {@code max} is less than {@code base}
          */
         public Builder backoff(Duration base, Duration max) {
             PolicyChecks.positive("base", base);
@@ -157,16 +161,17 @@ public record RetryPolicy(
         }
 
         /**
-         * The longest {@code Retry-After} to wait for if there is no other instance; zero to never wait. Default: 1 s.
+         * Sets the longest {@code Retry-After} delay that the client waits for if no other instance is available. With
+         * zero, the client never waits. Default: 1 second.
          *
-         * @throws IllegalArgumentException if it is negative
+         * @throws IllegalArgumentException if {@code longest} is negative
          */
         public Builder maxRetryAfter(Duration longest) {
             this.maxRetryAfter = PolicyChecks.notNegative("maxRetryAfter", longest);
             return this;
         }
 
-        /** The policy. */
+        /** Creates the retry policy. */
         public RetryPolicy build() {
             return new RetryPolicy(
                     attempts, budget, minPerSecond, statuses, onTimeout, backoffBase, backoffMax, maxRetryAfter);

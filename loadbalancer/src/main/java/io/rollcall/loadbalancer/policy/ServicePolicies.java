@@ -4,16 +4,17 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The policies for calls to all services. Use it to replace them as a whole, for example after a rule document changed.
+ * The policies of all services. Use this record to replace all policies in one step, for example after a rule file has
+ * changed.
  *
  * <pre>{@code
  * ServicePolicies.defaults().with(document.policies())
  * }</pre>
  *
- * <p>Immutable and threadsafe.
+ * <p>This record is immutable and thread-safe.
  *
- * @param defaultPolicy the policy for services without their own policy
- * @param services the policies of single services, by the service's name; unmodifiable
+ * @param defaultPolicy the policy for services that have no entry in {@code services}
+ * @param services an unmodifiable map from service name to policy
  * @since 0.1
  */
 public record ServicePolicies(ServicePolicy defaultPolicy, Map<String, ServicePolicy> services) {
@@ -23,17 +24,17 @@ public record ServicePolicies(ServicePolicy defaultPolicy, Map<String, ServicePo
         services = Map.copyOf(services);
     }
 
-    /** {@link ServicePolicy#defaults()} for every service. */
+    /** Returns policies that use {@link ServicePolicy#defaults()} for every service. */
     public static ServicePolicies defaults() {
         return DEFAULTS;
     }
 
-    /** The policy of {@code service}: its own, or the default. */
+    /** Returns the policy for {@code service}, or the default policy if the service has none. */
     public ServicePolicy of(String service) {
         return services.getOrDefault(service, defaultPolicy);
     }
 
-    /** A copy in which the policies in {@code changed} replace those of the same services. */
+    /** Returns a copy in which the policies in {@code changed} replace the existing policies of those services. */
     public ServicePolicies with(Map<String, ServicePolicy> changed) {
         Map<String, ServicePolicy> all = new HashMap<>(services);
         all.putAll(changed);

@@ -14,9 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How calls to one service are treated: which instances may receive them, how one is picked, and what happens when it
- * fails. Write one if the {@linkplain #defaults() defaults} do not fit; the same can be read from a document with the
- * module {@code rollcall-rules}.
+ * Configures routing, load balancing, timeouts and retries for calls to one service. Create a policy if the {@linkplain
+ * #defaults() defaults} do not fit. The {@code rollcall-rules} module can also read policies from YAML or JSON.
  *
  * <pre>{@code
  * ServicePolicy policy = ServicePolicy.builder()
@@ -30,27 +29,28 @@ import org.jspecify.annotations.Nullable;
  * ServicePolicy patient = policy.toBuilder().retry(r -> r.attempts(5)).build();
  * }</pre>
  *
- * <p>For each part, such as the {@link RetryPolicy}, the builder has two methods: one sets a new value, and the other
- * changes the current one. Immutable and threadsafe. Policies are equal if all values are: your own strategies must
- * implement {@code equals}, as records do. The constructor may change with each version.
+ * <p>For nested settings such as the {@link RetryPolicy}, the builder has one method that replaces the value and one
+ * that modifies it. Two policies are equal if all their values are equal, so a custom strategy must implement {@code
+ * equals}. This record is immutable and thread-safe. Use the builder, because the constructor may change between
+ * versions.
  *
- * @param strategy how one of several instances is picked
- * @param hashKey the request attribute that strategies hash, or null for the request's own key
- * @param routes the routes, in the order in which they are tried. Unmodifiable
- * @param laneHeader the request attribute that names a lane, or null if there are no lanes
- * @param required the subsets to which every instance must belong. Unmodifiable
- * @param preferred the preferred subsets, the most important first. Unmodifiable
- * @param outlierDetection when failing instances are ejected
+ * @param strategy the load balancing strategy
+ * @param hashKey the request attribute that hashing strategies use, or null to use the request's key
+ * @param routes an unmodifiable list of the routes, in the order in which they are tried
+ * @param laneHeader the request attribute that selects a lane, or null if lanes are disabled
+ * @param required an unmodifiable list of the subsets to which every called instance must belong
+ * @param preferred an unmodifiable list of the preferred subsets, in order of priority
+ * @param outlierDetection the settings for ejecting failing instances
  * @param drainingAsLastResort whether draining instances are used if no instance is up
- * @param slowStart how new instances reach their full weight
- * @param loadWeights whether instances get calls by the load that they report
- * @param locality how calls stay in the caller's zone
- * @param instancesPerCaller how many of the instances this caller uses
- * @param timeout how long a call may take until the response headers arrive, or null for no limit
- * @param attemptTimeout how long one attempt may take until the response headers arrive, or null for no limit
- * @param bulkhead how many calls may run and wait concurrently
- * @param retry how often a call is retried
- * @param hedging when a request is also sent to a second instance
+ * @param slowStart the settings for ramping up traffic to new instances
+ * @param loadWeights the settings for weighting instances by their reported load
+ * @param locality the settings for zone-aware routing
+ * @param instancesPerCaller the limit on the number of instances that this caller uses
+ * @param timeout the maximum time for a call until the response headers arrive, or null for no limit
+ * @param attemptTimeout the maximum time for one attempt until the response headers arrive, or null for no limit
+ * @param bulkhead the limits on concurrent and queued calls
+ * @param retry the retry policy
+ * @param hedging the settings for hedged requests
  * @since 0.1
  */
 public record ServicePolicy(
@@ -73,29 +73,31 @@ public record ServicePolicy(
         Hedging hedging) {
     private static final ServicePolicy DEFAULTS = builder().build();
 
-    /** Copies the lists. */
+    /** Creates a policy with unmodifiable copies of the lists. */
     public ServicePolicy {
         routes = List.copyOf(routes);
         required = List.copyOf(required);
         preferred = List.copyOf(preferred);
     }
 
-    /** All instances that are up, with the strategy {@link Strategies#leastRequest()}. */
+    /**
+     * Returns the default policy, which balances over all instances that are up with {@link Strategies#leastRequest()}.
+     */
     public static ServicePolicy defaults() {
         return DEFAULTS;
     }
 
-    /** Starts from the defaults. */
+    /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** A builder that starts from this policy. */
+    /** Returns a builder initialized with this policy's values. */
     public Builder toBuilder() {
         return new Builder(this);
     }
 
-    /** The values that differ from the defaults. */
+    /** Returns a description of the values that differ from the defaults. */
     @Override
     public String toString() {
         Map<String, @Nullable Object> values = values();
@@ -126,7 +128,7 @@ public record ServicePolicy(
     }
 
     /**
-     * Builds a {@link ServicePolicy}. Not threadsafe.
+     * A builder for {@link ServicePolicy}. This class is not thread-safe.
      *
      * @since 0.1
      */
@@ -171,24 +173,24 @@ public record ServicePolicy(
             this.hedging = from.hedging;
         }
 
-        /** Default: {@link Strategies#leastRequest()}. */
+        /** Sets the load balancing strategy. Default: {@link Strategies#leastRequest()}. */
         public Builder strategy(Strategy strategy) {
             this.strategy = strategy;
             return this;
         }
 
         /**
-         * The strategy with this name.
+         * Sets the load balancing strategy by name, such as {@code peak-ewma}.
          *
-         * @throws IllegalArgumentException if there is no such strategy
+         * @throws IllegalArgumentException if no strategy has this name
          */
         public Builder strategy(String name) {
             return strategy(Strategies.named(name));
         }
 
         /**
-         * The request attribute that strategies hash: a header, {@code ?user}, … Default: the request's own key, which
-         * is also used for requests without the attribute, and which null restores.
+         * Sets the request attribute that hashing strategies use, such as a header name or {@code ?user}. If a request
+         * lacks the attribute, the request's key is used. Default: null, which always uses the request's key.
          */
         public Builder hashKey(@Nullable String attribute) {
             this.hashKey = attribute == null ? null : RequestContext.canonical(attribute);
@@ -196,16 +198,16 @@ public record ServicePolicy(
         }
 
         /**
-         * Adds a route, which is tried after the previous routes.
+         * Adds a route, which is tried after the previously added routes.
          *
-         * @throws IllegalArgumentException if it has no destination with a weight
+         * @throws IllegalArgumentException if the route has no destination with a positive weight
          */
         public Builder route(Route route) {
             routes.add(route.validated());
             return this;
         }
 
-        /** Replaces the routes; each is added as by {@link #route(Route)}. */
+        /** Replaces all routes. Each route is validated as in {@link #route(Route)}. */
         public Builder routes(List<Route> routes) {
             this.routes.clear();
             routes.forEach(this::route);
@@ -213,10 +215,11 @@ public record ServicePolicy(
         }
 
         /**
-         * The header, or other request attribute, that names a lane: a preview environment that shares the fleet. An
-         * instance with the metadata entry {@code lane} only gets the requests that name its lane; a lane without an
-         * instance gets the common ones, which have no such entry. The {@linkplain #route routes} hold for requests
-         * outside of lanes. Default: null, no lanes.
+         * Sets the header or request attribute that selects a lane. A lane is a preview environment that shares
+         * instances with the main environment. An instance with the metadata entry {@code lane} receives only the
+         * requests for that lane. If the lane has no usable instance, its requests go to the instances without a lane.
+         * {@linkplain #route Routes} apply only to requests that are served outside a lane. Default: null, which
+         * disables lanes.
          */
         public Builder laneHeader(@Nullable String attribute) {
             this.laneHeader = attribute == null ? null : RequestContext.canonical(attribute);
@@ -224,14 +227,15 @@ public record ServicePolicy(
         }
 
         /**
-         * Calls go only to instances of {@code subset}, or fail. With several subsets, instances must belong to all.
+         * Restricts calls to the instances in {@code subset}. If none is available, calls fail. If you require several
+         * subsets, an instance must belong to all of them.
          */
         public Builder require(Subset subset) {
             required.add(subset.forAllRequests());
             return this;
         }
 
-        /** Requires these subsets, and no longer those before. */
+        /** Replaces all required subsets with {@code subsets}. */
         public Builder requireOnly(List<Subset> subsets) {
             required.clear();
             subsets.forEach(this::require);
@@ -239,71 +243,71 @@ public record ServicePolicy(
         }
 
         /**
-         * Calls go to instances of {@code subset} if there are any. Several subsets are applied in order. For zones
-         * that share the load, use {@link #locality(Locality)} instead.
+         * Prefers the instances in {@code subset} whenever any of them is available. Several preferences are applied in
+         * order. For zones that share the load, use {@link #locality(Locality)} instead.
          */
         public Builder prefer(Subset subset) {
             preferred.add(subset.forAllRequests());
             return this;
         }
 
-        /** Prefers these subsets, and no longer those before. */
+        /** Replaces all preferred subsets with {@code subsets}. */
         public Builder preferOnly(List<Subset> subsets) {
             preferred.clear();
             subsets.forEach(this::prefer);
             return this;
         }
 
-        /** When failing instances are ejected. Default: {@link OutlierDetection#defaults()}. */
+        /** Sets how failing instances are detected and ejected. Default: {@link OutlierDetection#defaults()}. */
         public Builder outlierDetection(OutlierDetection outlierDetection) {
             this.outlierDetection = outlierDetection;
             return this;
         }
 
-        /** Changes when failing instances are ejected. */
+        /** Modifies the current outlier detection settings. */
         public Builder outlierDetection(Consumer<OutlierDetection.Builder> change) {
             return outlierDetection(
                     changed(outlierDetection.toBuilder(), change).build());
         }
 
         /**
-         * Whether draining instances are used if no instance that the route allows is up: they may still respond.
-         * Default: yes, like kube-proxy.
+         * Sets whether draining instances are used if the route has no instance that is up. Draining instances may
+         * still respond. Default: true, as in kube-proxy.
          */
         public Builder drainingAsLastResort(boolean use) {
             this.drainingAsLastResort = use;
             return this;
         }
 
-        /** How new instances reach their full weight. Default: {@link SlowStart#earned()}. */
+        /** Sets how traffic to new instances ramps up. Default: {@link SlowStart#earned()}. */
         public Builder slowStart(SlowStart slowStart) {
             this.slowStart = slowStart;
             return this;
         }
 
-        /** Changes how new instances reach their full weight. */
+        /** Modifies the current slow start settings. */
         public Builder slowStart(Consumer<SlowStart.Builder> change) {
             return slowStart(changed(slowStart.toBuilder(), change).build());
         }
 
-        /** Whether instances get calls by the load that they report. Default: {@link LoadWeights#off()}. */
+        /** Sets whether instances are weighted by their reported load. Default: {@link LoadWeights#off()}. */
         public Builder loadWeights(LoadWeights loadWeights) {
             this.loadWeights = loadWeights;
             return this;
         }
 
-        /** Keeps calls in the caller's zone as far as it can carry them. Default: {@link Locality#off()}. */
+        /** Sets the zone-aware routing settings. Default: {@link Locality#off()}. */
         public Builder locality(Locality locality) {
             this.locality = locality;
             return this;
         }
 
-        /** Changes how calls are kept in the caller's zone. */
+        /** Modifies the current zone-aware routing settings. */
         public Builder locality(Consumer<Locality.Builder> change) {
             return locality(changed(locality.toBuilder(), change).build());
         }
 
-        /** Uses only some of the instances. Default: {@link InstancesPerCaller#off()}. */
+        /** Limits the number of instances that this caller uses. Default: {@link InstancesPerCaller#off()}. */
         public Builder instancesPerCaller(InstancesPerCaller instancesPerCaller) {
             this.instancesPerCaller = instancesPerCaller;
             return this;
@@ -339,24 +343,24 @@ public record ServicePolicy(
             return this;
         }
 
-        /** How often a call is retried. Default: {@link RetryPolicy#defaults()}. */
+        /** Sets the retry policy. Default: {@link RetryPolicy#defaults()}. */
         public Builder retry(RetryPolicy retry) {
             this.retry = retry;
             return this;
         }
 
-        /** Changes how often a call is retried. */
+        /** Modifies the current retry policy. */
         public Builder retry(Consumer<RetryPolicy.Builder> change) {
             return retry(changed(retry.toBuilder(), change).build());
         }
 
-        /** When a request is also sent to a second instance. Default: {@link Hedging#off()}. */
+        /** Sets when a slow request is also sent to a second instance. Default: {@link Hedging#off()}. */
         public Builder hedging(Hedging hedging) {
             this.hedging = hedging;
             return this;
         }
 
-        /** The policy. */
+        /** Creates the policy. */
         public ServicePolicy build() {
             return new ServicePolicy(
                     strategy,

@@ -3,64 +3,66 @@ package io.rollcall.loadbalancer.policy;
 import java.time.Duration;
 
 /**
- * How an instance that is new, or was found to fail, reaches its full weight. A fresh process is slow, because it fills
- * caches, compiles code or opens connections.
+ * Configures how traffic ramps up to a new or restarted instance. A new process is slow while it fills caches, compiles
+ * code and opens connections. There are two modes:
  *
  * <ul>
- *   <li>{@link #earned()}, the default: it gets few calls, and more as soon as it responds as fast as the others.
- *   <li>{@link #over(Duration)}: by time alone, as in Envoy. After time t its weight counts by the factor
- *       max({@code minShare}, (t / window)^(1 / aggression)).
+ *   <li>{@link #earned()} is the default. The instance starts with few calls, and receives more as soon as it responds
+ *       as fast as the other instances.
+ *   <li>{@link #over(Duration)} ramps up by time alone, as in Envoy. After time t, the instance's weight is multiplied
+ *       by max({@code minShare}, (t / window)^(1 / aggression)).
  * </ul>
  *
- * <p>Instances of the very first snapshot count in full. It has no effect while all instances are equally new.
- * Immutable and threadsafe. Create it with the methods below; the constructor may change.
+ * <p>The instances of the first snapshot get their full weight immediately. Slow start has no effect if all instances
+ * are equally new. This record is immutable and thread-safe. Use the factory methods, because the constructor may
+ * change between versions.
  *
- * @param isEarned whether the weight follows from latency, and not from time
- * @param window how long the slow start takes; zero if it is off or {@linkplain #earned() earned}
- * @param aggression how the factor rises: 1 is linear; above 1 is fast at first
- * @param minShare the minimum factor, 0 to 1
+ * @param isEarned whether the ramp-up depends on latency instead of time
+ * @param window the duration of the ramp-up, or zero if slow start is disabled or {@linkplain #earned() adaptive}
+ * @param aggression the shape of the ramp-up, where 1 is linear and higher values rise faster at first
+ * @param minShare the minimum weight factor, from 0 to 1
  * @since 0.1
  */
 public record SlowStart(boolean isEarned, Duration window, double aggression, double minShare) {
     private static final SlowStart OFF = builder().build();
     private static final SlowStart EARNED = new Builder(true).build();
-    /** Weights change in this many steps, so that plans are not compiled needlessly. */
+    /** The weight rises in this many steps, to avoid needless recompilation of the plan. */
     private static final int STEPS = 20;
 
-    /** Full weight at once. */
+    /** Returns settings that give new instances their full weight immediately. */
     public static SlowStart off() {
         return OFF;
     }
 
     /**
-     * An instance gets one of 400 calls, or one in two seconds if that is more. Each second in which most of its
-     * responses take less than twice what is typical of the others, this share grows to four times as much. While most
-     * were slow, the share doubles or halves, and may fall to one call in ten seconds. It grows in any case after five
-     * minutes. The default.
+     * Returns adaptive slow start, which is the default. A new instance starts with 1 in 400 calls, but at least one
+     * call every two seconds. Its share quadruples in each second in which most of its responses take less than twice
+     * the typical latency of the other instances. If most of its responses so far were slow, the share doubles or
+     * halves instead, down to one call every ten seconds. After five minutes, the share grows regardless of latency.
      *
-     * <p>The full share is given at once by a caller that makes fewer than one call in two seconds for each instance,
-     * or has only just begun. One that {@linkplain io.rollcall.loadbalancer.LoadBalancer#choose() chooses} instances
-     * and reports no outcomes gives four times as much each second.
+     * <p>A client assigns the full share immediately if it has just started, or if it sends each instance fewer than
+     * one call every two seconds. If the client {@linkplain io.rollcall.loadbalancer.LoadBalancer#choose() chooses}
+     * instances without reporting outcomes, the share quadruples every second.
      */
     public static SlowStart earned() {
         return EARNED;
     }
 
     /**
-     * Linear over {@code window}, from a tenth.
+     * Returns settings that raise a new instance's weight linearly over {@code window}, starting at 10%.
      *
-     * @throws IllegalArgumentException if it is negative
+     * @throws IllegalArgumentException if {@code window} is negative
      */
     public static SlowStart over(Duration window) {
         return builder().window(window).build();
     }
 
-    /** Starts from {@link #off()}: a window turns it on. */
+    /** Returns a builder for a time-based slow start, which is disabled until you set a window. */
     public static Builder builder() {
         return new Builder(false);
     }
 
-    /** A builder that starts from these values. */
+    /** Returns a builder initialized with these settings. */
     public Builder toBuilder() {
         Builder builder = new Builder(isEarned);
         builder.window = window;
@@ -69,12 +71,12 @@ public record SlowStart(boolean isEarned, Duration window, double aggression, do
         return builder;
     }
 
-    /** Whether instances start slowly at all. */
+    /** Returns whether slow start is enabled. */
     public boolean isOn() {
         return isEarned || !window.isZero();
     }
 
-    /** The factor after {@code nanos}, in steps of a twentieth. */
+    /** Returns the weight factor after {@code nanos} nanoseconds, rounded down to a multiple of 5%. */
     public double factor(long nanos) {
         if (nanos >= window.toNanos()) {
             return 1;
@@ -92,7 +94,7 @@ public record SlowStart(boolean isEarned, Duration window, double aggression, do
     }
 
     /**
-     * Builds a {@link SlowStart}. Not threadsafe.
+     * A builder for {@link SlowStart}. This class is not thread-safe.
      *
      * @since 0.1
      */
@@ -107,9 +109,9 @@ public record SlowStart(boolean isEarned, Duration window, double aggression, do
         }
 
         /**
-         * How long the slow start takes. Default: zero, full weight at once.
+         * Sets the duration of the ramp-up. Default: zero, which disables the time-based ramp-up.
          *
-         * @throws IllegalArgumentException if it is negative
+         * @throws IllegalArgumentException if {@code window} is negative
          */
         public Builder window(Duration window) {
             this.window = PolicyChecks.notNegative("window", window);
@@ -117,9 +119,9 @@ public record SlowStart(boolean isEarned, Duration window, double aggression, do
         }
 
         /**
-         * How the factor rises: 1 is linear; above 1 is fast at first. Default: 1.
+         * Sets the shape of the ramp-up. A value of 1 is linear, and higher values rise faster at first. Default: 1.
          *
-         * @throws IllegalArgumentException if it is not above 0
+         * @throws IllegalArgumentException if {@code aggression} is not positive
          */
         public Builder aggression(double aggression) {
             this.aggression = PolicyChecks.above("aggression", aggression, 0);
@@ -127,16 +129,16 @@ public record SlowStart(boolean isEarned, Duration window, double aggression, do
         }
 
         /**
-         * The minimum factor, 0 to 1. Default: 0.1.
+         * Sets the minimum weight factor. Default: 0.1.
          *
-         * @throws IllegalArgumentException if it is out of range
+         * @throws IllegalArgumentException if {@code share} is not between 0 and 1
          */
         public Builder minShare(double share) {
             this.minShare = PolicyChecks.share("minShare", share);
             return this;
         }
 
-        /** The slow start. */
+        /** Creates the slow start settings. */
         public SlowStart build() {
             return new SlowStart(earned && window.isZero(), window, aggression, minShare);
         }

@@ -1,4 +1,4 @@
-/** How calls to a service are treated. Pure values: the state that they lead to lives in the balancer. */
+/** Defines the immutable settings for calls to a service. Start with {@code ServicePolicy}. */
 @NullMarked
 package io.rollcall.loadbalancer.policy;
 

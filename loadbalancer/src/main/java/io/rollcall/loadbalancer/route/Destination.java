@@ -1,16 +1,16 @@
 package io.rollcall.loadbalancer.route;
 
 /**
- * Where a route sends a share of its requests.
+ * A weighted target of a route.
  *
  * <p>The constructor throws {@link IllegalArgumentException} if the weight is out of range.
  *
- * @param weight the share relative to the route's other destinations, 0 to 10,000
- * @param subset the instances that receive these requests
+ * @param weight the weight relative to the route's other destinations, from 0 to 10,000
+ * @param subset the instances that receive the requests
  * @since 0.1
  */
 public record Destination(int weight, Subset subset) {
-    /** The greatest weight. */
+    /** The maximum weight of a destination. */
     public static final int MAX_WEIGHT = 10_000;
 
     public Destination {

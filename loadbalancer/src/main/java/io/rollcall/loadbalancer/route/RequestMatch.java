@@ -6,8 +6,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A condition on a request's attributes, for {@link Route#when}. Conditions that were built alike are equal. Immutable
- * and threadsafe.
+ * A condition on a request's attributes, for use in {@link Route#when}. Conditions that were built in the same way are
+ * equal. This class is immutable and thread-safe.
  *
  * @since 0.1
  */
@@ -38,17 +38,17 @@ public final class RequestMatch {
         return new Attribute(RequestContext.QUERY_PREFIX + name);
     }
 
-    /** Whether {@code request} matches the condition. */
+    /** Returns whether {@code request} matches this condition. */
     public boolean matches(RequestContext request) {
         return condition.matches(request);
     }
 
-    /** Both conditions. */
+    /** Returns a condition that matches if both this condition and {@code other} match. */
     public RequestMatch and(RequestMatch other) {
         return new RequestMatch(new Both(condition, other.condition));
     }
 
-    /** Either condition. */
+    /** Returns a condition that matches if this condition or {@code other} matches. */
     public RequestMatch or(RequestMatch other) {
         return new RequestMatch(new Either(condition, other.condition));
     }
@@ -116,7 +116,8 @@ public final class RequestMatch {
     }
 
     /**
-     * An attribute, to be compared. Only {@link #notIn} and {@link #absent} match a request without it.
+     * Builds a condition on one request attribute. If a request lacks the attribute, only {@link #notIn} and {@link
+     * #absent} match.
      *
      * @since 0.1
      */
@@ -127,53 +128,53 @@ public final class RequestMatch {
             this.name = name;
         }
 
-        /** The attribute equals {@code value}; a query parameter without a value equals {@code ""}. */
+        /** Matches if the attribute equals {@code value}. A query parameter without a value equals the empty string. */
         public RequestMatch is(String value) {
             return when(new ValueMatch.Is(value));
         }
 
-        /** The attribute begins with {@code value}. */
+        /** Matches if the attribute starts with {@code value}. */
         public RequestMatch prefix(String value) {
             return when(new ValueMatch.Prefix(value));
         }
 
         /**
-         * The whole attribute matches the regular expression {@code pattern}. With hostile input, Java's regular
-         * expressions can take much time and stack: for untrusted requests, use {@link #satisfies} with a safer
-         * library.
+         * Matches if the whole attribute matches the regular expression {@code pattern}. Hostile input can make Java's
+         * regular expressions use a lot of time and stack. For untrusted requests, use {@link #satisfies} with a
+         * linear-time regex library.
          *
-         * @throws java.util.regex.PatternSyntaxException if it is not one
+         * @throws java.util.regex.PatternSyntaxException if {@code pattern} is invalid
          */
         public RequestMatch regex(String pattern) {
             return when(ValueMatch.Satisfies.regex(pattern));
         }
 
         /**
-         * The attribute satisfies a condition of your own. It runs for each request, and must not throw.
+         * Matches if the attribute satisfies a custom predicate. The predicate runs for each request and must not
+         * throw.
          *
-         * @param text describes the condition, such as {@code "ends with .png"}; conditions with the same text are
-         *     equal
+         * @param text a description such as {@code "ends with .png"}. Conditions with the same description are equal.
          */
         public RequestMatch satisfies(String text, Predicate<String> condition) {
             return when(new ValueMatch.Satisfies(text, condition));
         }
 
-        /** The request has the attribute. */
+        /** Matches if the request has the attribute. */
         public RequestMatch present() {
             return when(new ValueMatch.Present(true));
         }
 
-        /** The request does not have the attribute. */
+        /** Matches if the request does not have the attribute. */
         public RequestMatch absent() {
             return when(new ValueMatch.Present(false));
         }
 
-        /** The attribute is one of {@code values}. */
+        /** Matches if the attribute equals one of {@code values}. */
         public RequestMatch in(String... values) {
             return when(new ValueMatch.In(Set.of(values), true));
         }
 
-        /** The attribute is none of {@code values}, or the request does not have it. */
+        /** Matches if the attribute is missing or equals none of {@code values}. */
         public RequestMatch notIn(String... values) {
             return when(new ValueMatch.In(Set.of(values), false));
         }

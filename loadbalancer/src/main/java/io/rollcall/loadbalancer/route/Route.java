@@ -9,11 +9,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests that match its {@linkplain #condition() condition} to its {@linkplain #destinations() destinations},
- * split by their weights. Routes are tried in order; the first one that matches a request applies. Use routes for
- * canaries, versions and tenants. Conditions for all requests are better
- * {@linkplain io.rollcall.loadbalancer.policy.ServicePolicy.Builder#require required} or
- * {@linkplain io.rollcall.loadbalancer.policy.ServicePolicy.Builder#prefer preferred}.
+ * A rule that sends matching requests to weighted {@linkplain #destinations() destinations}. Routes are tried in order,
+ * and the first route whose {@linkplain #condition() condition} matches is used. Use routes for canaries, versions and
+ * tenants. For a restriction that applies to all requests, use {@link
+ * io.rollcall.loadbalancer.policy.ServicePolicy.Builder#require require} or {@link
+ * io.rollcall.loadbalancer.policy.ServicePolicy.Builder#prefer prefer} instead.
  *
  * <pre>{@code
  * Route.when(attribute("x-canary").is("true")).to(version("2.x"))
@@ -21,17 +21,19 @@ import org.jspecify.annotations.Nullable;
  * Route.to(version("2.x")).orElse(version("1.x")).strict()
  * }</pre>
  *
- * <p>By default a route <em>prefers</em> its destinations: if one has no eligible instance, its share goes to the
- * route's other destinations, then to the {@linkplain #orElse(Subset) fallbacks} in order, then to the next route that
- * matches the request, and last to any instance that the service's policy allows. A {@linkplain #strict() strict} route
- * fails instead. Immutable and threadsafe: each method returns a new route. Create it with them; the constructor may
- * change.
+ * <p>If a destination has no eligible instance, its requests go to the route's other destinations. If no destination
+ * has an eligible instance, Rollcall tries the {@linkplain #orElse(Subset) fallbacks}, then the next matching route,
+ * and finally any instance that the policy allows. A {@linkplain #strict() strict} route tries only its fallbacks and
+ * then fails the request.
  *
- * @param condition the condition on requests, or null if the route matches all
- * @param destinations the destinations of these requests. Unmodifiable
- * @param fallbacks the fallbacks when no destination has an eligible instance, in order. Unmodifiable
- * @param stickyBy the attribute whose equal values go to the same destination, or null
- * @param isStrict whether requests fail instead of going to other instances
+ * <p>This record is immutable and thread-safe, and each method returns a new route. Use the factory methods, because
+ * the constructor may change between versions.
+ *
+ * @param condition the condition that requests must match, or null to match all requests
+ * @param destinations an unmodifiable list of the weighted destinations
+ * @param fallbacks an unmodifiable list of the subsets to try, in order, if no destination has an eligible instance
+ * @param stickyBy the request attribute that pins requests to a destination, or null
+ * @param isStrict whether requests fail instead of going to instances outside this route
  * @since 0.1
  */
 public record Route(
@@ -40,7 +42,7 @@ public record Route(
         List<Subset> fallbacks,
         @Nullable String stickyBy,
         boolean isStrict) {
-    /** Copies the lists. */
+    /** Creates a route with unmodifiable copies of the lists. */
     public Route {
         destinations = List.copyOf(destinations);
         fallbacks = List.copyOf(fallbacks);
@@ -51,20 +53,20 @@ public record Route(
         return new When(condition);
     }
 
-    /** A route for every request, to {@code subset}. */
+    /** Returns a route that sends all requests to {@code subset}. */
     public static Route to(Subset subset) {
         return split().add(1, subset);
     }
 
-    /** A route for every request, whose destinations are added with {@link #add(int, Subset)}. */
+    /** Returns a route that splits all requests. Add its destinations with {@link #add(int, Subset)}. */
     public static Route split() {
         return new Route(null, List.of(), List.of(), null, false);
     }
 
     /**
-     * A further destination.
+     * Returns a copy of this route with an additional destination.
      *
-     * @param weight its share relative to the others, 0 to 10,000
+     * @param weight the weight relative to the other destinations, from 0 to 10,000
      * @throws IllegalArgumentException if the weight is out of range
      */
     public Route add(int weight, Subset subset) {
@@ -72,29 +74,33 @@ public record Route(
     }
 
     /**
-     * Requests with equal values of {@code attribute} go to the same destination while the weights stay the same.
-     * Requests without the attribute are assigned by their key, or by turns if they have neither. If the weight of one
-     * of two destinations grows, it keeps its requests; of more than two, only the first and the last do.
+     * Returns a copy that sends requests with the same value of {@code attribute} to the same destination, as long as
+     * the weights do not change. A request without the attribute is assigned by its key, or round-robin if it has no
+     * key. If you raise the weight of the first or the last destination, that destination keeps all its existing
+     * requests.
      */
     public Route stickyBy(String attribute) {
         String name = RequestContext.canonical(attribute);
         return new Route(condition, destinations, fallbacks, name, isStrict);
     }
 
-    /** Adds a fallback, for requests when no destination has an eligible instance. Fallbacks are tried in order. */
+    /**
+     * Returns a copy with an additional fallback. If no destination has an eligible instance, the fallbacks are tried
+     * in order.
+     */
     public Route orElse(Subset subset) {
         return new Route(condition, destinations, with(fallbacks, subset), stickyBy, isStrict);
     }
 
-    /** Fails a request whose destination and fallbacks have no eligible instance. */
+    /** Returns a copy that fails a request if neither its destination nor a fallback has an eligible instance. */
     public Route strict() {
         return new Route(condition, destinations, fallbacks, stickyBy, true);
     }
 
     /**
-     * This route, if it can be used.
+     * Validates and returns this route.
      *
-     * @throws IllegalArgumentException if it has no destination with a weight above 0
+     * @throws IllegalArgumentException if the route has no destination with a positive weight
      */
     public Route validated() {
         if (destinations.stream().mapToInt(Destination::weight).sum() == 0) {
@@ -104,9 +110,7 @@ public record Route(
         return this;
     }
 
-    /**
-     * A comparison of metadata with the request, or null if this route is the same for all requests that it matches.
-     */
+    /** Returns the first {@link Subset.Entry#sameAs sameAs} condition in this route, or null if there is none. */
     public Subset.@Nullable Comparison comparison() {
         return Stream.concat(destinations.stream().map(Destination::subset), fallbacks.stream())
                 .flatMap(Subset::comparisons)
@@ -114,7 +118,7 @@ public record Route(
                 .orElse(null);
     }
 
-    /** This route with other destinations and fallbacks. */
+    /** Returns a copy in which {@code change} has been applied to each destination and fallback. */
     public Route withSubsets(UnaryOperator<Subset> change) {
         return new Route(
                 condition,
@@ -147,7 +151,7 @@ public record Route(
     }
 
     /**
-     * A condition without a destination yet.
+     * A partly built route that has a condition but no destination yet.
      *
      * @since 0.1
      */
@@ -158,12 +162,14 @@ public record Route(
             this.condition = condition;
         }
 
-        /** Sends these requests to {@code subset}. */
+        /** Returns a route that sends the matching requests to {@code subset}. */
         public Route to(Subset subset) {
             return split().add(1, subset);
         }
 
-        /** Splits these requests over destinations that are added with {@link Route#add(int, Subset)}. */
+        /**
+         * Returns a route that splits the matching requests. Add its destinations with {@link Route#add(int, Subset)}.
+         */
         public Route split() {
             return new Route(condition, List.of(), List.of(), null, false);
         }

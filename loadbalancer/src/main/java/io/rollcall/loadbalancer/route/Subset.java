@@ -11,71 +11,75 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some of a service's instances, selected by their metadata. Used by routes and policies:
+ * Selects instances of a service by their metadata, for use in routes and policies.
  *
  * <pre>{@code
  * Subset.version("2.x").and(Subset.metadata("tier").in("gold", "silver"))
  * }</pre>
  *
- * <p>To give each caller its own few instances of a large fleet, use {@code InstancesPerCaller} instead. Subsets with
- * the same conditions are equal. Immutable and threadsafe.
+ * <p>To limit each caller to a few instances of a large fleet, use {@code InstancesPerCaller} instead. Subsets with the
+ * same conditions are equal. This class is immutable and thread-safe.
  *
  * @since 0.1
  */
 public final class Subset {
     private static final Subset ALL = new Subset(List.of());
 
-    /** All must hold. */
+    /** An instance must satisfy all of these conditions. */
     private final List<Condition> conditions;
 
     private Subset(List<Condition> conditions) {
         this.conditions = List.copyOf(conditions);
     }
 
-    /** Every instance. */
+    /** Returns the subset that contains every instance. */
     public static Subset all() {
         return ALL;
     }
 
     /**
-     * Instances whose version is in a range by SemVer 2.0.
+     * Selects the instances whose version is in a SemVer 2.0 range. A pre-release matches if its version numbers are in
+     * the range.
      *
-     * @param range as npm writes it: {@code 2.x}, {@code >=1.4 <2}, {@code ~1.4.2}, {@code ^1.4}, {@code 1.2 - 1.4},
-     *     {@code 1.x || 3.x}. A pre-release belongs to the range that its numbers are in
-     * @throws IllegalArgumentException if it is not a range
+     * @param range a range in npm syntax, such as {@code 2.x}, {@code >=1.4 <2}, {@code ~1.4.2}, {@code ^1.4}, {@code
+     *     1.2 - 1.4} or {@code 1.x || 3.x}
+     * @throws IllegalArgumentException if {@code range} is invalid
      */
     public static Subset version(String range) {
         return metadata(Metadata.VERSION).where(new ValueMatch.InRange(VersionRange.parse(range)));
     }
 
-    /** Instances of the environment {@code env}. */
+    /** Selects the instances in the environment {@code env}. */
     public static Subset env(String env) {
         return metadata(Metadata.ENV).is(env);
     }
 
-    /** Instances of the zone {@code zone}. */
+    /** Selects the instances in the zone {@code zone}. */
     public static Subset zone(String zone) {
         return metadata(Metadata.ZONE).is(zone);
     }
 
-    /** Starts a subset by the metadata entry {@code key}. */
+    /** Starts a condition on the metadata entry {@code key}. */
     public static Entry metadata(String key) {
         return new Entry(key);
     }
 
-    /** Whether {@code instance} belongs to this subset. */
+    /** Returns whether {@code instance} belongs to this subset. */
     public boolean contains(ServiceInstance instance) {
         return failed(instance) == null;
     }
 
-    /** The instances that are in both. */
+    /** Returns the intersection of this subset and {@code other}. */
     public Subset and(Subset other) {
         List<Condition> both = new ArrayList<>(conditions);
         both.addAll(other.conditions);
         return new Subset(both);
     }
 
-    /** Why {@code instance} does not belong to this subset, such as {@code version 1.4.0}; empty if it does. */
+    /**
+     * Returns the metadata that excludes {@code instance} from this subset, such as {@code version 1.4.0}. Returns an
+     * empty string if the instance is a member.
+     */
     public String mismatch(ServiceInstance instance) {
         Condition failed = failed(instance);
         if (failed == null) {
@@ -95,9 +99,9 @@ public final class Subset {
     }
 
     /**
-     * This subset, if it is the same for all requests.
+     * Verifies that this subset does not depend on the request, and returns it.
      *
-     * @throws IllegalArgumentException if it {@linkplain Entry#sameAs compares metadata with the request}
+     * @throws IllegalArgumentException if the subset contains a {@link Entry#sameAs sameAs} condition
      */
     public Subset forAllRequests() {
         if (comparisons().findAny().isPresent()) {
@@ -107,14 +111,14 @@ public final class Subset {
         return this;
     }
 
-    /** Where metadata is compared with the request. */
+    /** Returns the {@code sameAs} conditions of this subset. */
     Stream<Comparison> comparisons() {
         return conditions.stream()
                 .filter(condition -> condition.test instanceof ValueMatch.SameAs)
                 .map(condition -> new Comparison(condition.key, ((ValueMatch.SameAs) condition.test).attribute()));
     }
 
-    /** This subset for requests whose attribute in {@code comparison} is {@code value}. */
+    /** Returns a copy in which the given {@code sameAs} condition is replaced by an equality test for {@code value}. */
     public Subset bound(Comparison comparison, String value) {
         Condition open = new Condition(comparison.key, new ValueMatch.SameAs(comparison.attribute));
         Condition bound = new Condition(comparison.key, new ValueMatch.Is(value));
@@ -141,16 +145,16 @@ public final class Subset {
     }
 
     /**
-     * Instances whose metadata has the value that the request has.
+     * A condition that compares a metadata entry of an instance with an attribute of the request.
      *
      * @param key the key of the metadata entry
-     * @param attribute the request's attribute or header
+     * @param attribute the name of the request attribute or header
      * @since 0.1
      */
     public record Comparison(String key, String attribute) {}
 
     private record Condition(String key, ValueMatch test) {
-        /** In short: {@code env prod}, not {@code env is prod}. */
+        /** Returns a short form, such as {@code env prod} instead of {@code env is prod}. */
         @Override
         public String toString() {
             return key + " " + test.toString().replaceFirst("^is ", "");
@@ -158,7 +162,7 @@ public final class Subset {
     }
 
     /**
-     * A metadata entry, to be compared.
+     * Builds a condition on one metadata entry.
      *
      * @since 0.1
      */
@@ -169,29 +173,30 @@ public final class Subset {
             this.key = key;
         }
 
-        /** Instances whose entry equals {@code value}. */
+        /** Selects the instances whose entry equals {@code value}. */
         public Subset is(String value) {
             return where(new ValueMatch.Is(value));
         }
 
-        /** Instances whose entry is one of {@code values}. */
+        /** Selects the instances whose entry equals one of {@code values}. */
         public Subset in(String... values) {
             return where(new ValueMatch.In(Set.of(values), true));
         }
 
-        /** Instances that have the entry. */
+        /** Selects the instances that have the entry. */
         public Subset present() {
             return where(new ValueMatch.Present(true));
         }
 
-        /** Instances that do not have the entry. */
+        /** Selects the instances that do not have the entry. */
         public Subset absent() {
             return where(new ValueMatch.Present(false));
         }
 
         /**
-         * Instances whose entry equals the request's attribute or header {@code attribute}. Only for destinations and
-         * fallbacks of routes. The value is looked up: the number of values costs nothing.
+         * Selects the instances whose entry equals the request attribute or header {@code attribute}. This condition is
+         * allowed only in the destinations and fallbacks of a route. Matching is a hash lookup, so its cost does not
+         * depend on the number of distinct values.
          */
         public Subset sameAs(String attribute) {
             return where(new ValueMatch.SameAs(RequestContext.canonical(attribute)));

@@ -7,13 +7,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A condition on one value: that of a request's attribute, or of an entry of an instance's metadata. Equal tests pass
- * the same values. Immutable and threadsafe; a test neither locks nor allocates, except for {@link InRange}, which runs
- * when instances change.
+ * A condition on a request attribute or a metadata value. Equal conditions accept the same values. Implementations are
+ * immutable and thread-safe. They neither lock nor allocate, except for {@link InRange}, which runs only when instances
+ * change.
  */
 sealed interface ValueMatch {
 
-    /** Whether {@code value}, which is null if there is none, passes. */
+    /** Returns whether {@code value} satisfies the condition. A missing value is passed as null. */
     boolean passes(@Nullable String value);
 
     record Is(String expected) implements ValueMatch {
@@ -28,7 +28,7 @@ sealed interface ValueMatch {
         }
     }
 
-    /** The value is one of {@code texts}; or it is not, if {@code in} is false. */
+    /** Matches values in {@code texts} if {@code in} is true, and all other values if it is false. */
     record In(Set<String> texts, boolean in) implements ValueMatch {
         @Override
         public boolean passes(@Nullable String value) {
@@ -41,7 +41,7 @@ sealed interface ValueMatch {
         }
     }
 
-    /** There is a value; or there is none, if {@code present} is false. */
+    /** Matches any value if {@code present} is true, and a missing value if it is false. */
     record Present(boolean present) implements ValueMatch {
         @Override
         public boolean passes(@Nullable String value) {
@@ -78,7 +78,7 @@ sealed interface ValueMatch {
         }
     }
 
-    /** The value is that of the request's {@code attribute}: no value, until a route is bound to one. */
+    /** A placeholder for the value of a request attribute. It matches nothing until it is bound to a value. */
     record SameAs(String attribute) implements ValueMatch {
         @Override
         public boolean passes(@Nullable String value) {
@@ -91,10 +91,10 @@ sealed interface ValueMatch {
         }
     }
 
-    /** A condition that cannot be compared: its key is. */
+    /** A custom predicate. Predicates cannot be compared, so equality is based on {@code key}. */
     record Satisfies(Object key, Predicate<String> condition) implements ValueMatch {
 
-        /** The whole value matches. */
+        /** Returns a condition that matches the whole value against {@code pattern}. */
         static Satisfies regex(String pattern) {
             return new Satisfies(new Regex(pattern), Pattern.compile(pattern).asMatchPredicate());
         }
@@ -120,7 +120,7 @@ sealed interface ValueMatch {
         }
     }
 
-    /** The key of a regular expression of Java's. */
+    /** The equality key for a Java regular expression. */
     record Regex(String pattern) {
         @Override
         public String toString() {

@@ -10,18 +10,18 @@ import org.semver4j.range.RangeList;
 import org.semver4j.range.RangeListFactory;
 
 /**
- * A range of versions by SemVer 2.0, written as npm does: {@code 2.x}, {@code >=1.4 <2}, {@code ~1.4.2}, {@code ^1.4},
- * {@code 1.2 - 1.4}, {@code 1.x || 3.x}, {@code *}. A pre-release belongs to the range that its numbers are in, so
- * {@code 2.0.0-rc.1} is in {@code 2.x} and not in {@code <2}. Ranges are equal if they are written alike. Immutable and
- * threadsafe.
+ * A SemVer 2.0 range in npm syntax, such as {@code 2.x}, {@code >=1.4 <2}, {@code ~1.4.2}, {@code ^1.4}, {@code 1.2 -
+ * 1.4}, {@code 1.x || 3.x} or {@code *}. A pre-release matches if its version numbers are in the range. For example,
+ * {@code 2.0.0-rc.1} matches {@code 2.x} but not {@code <2}. Two ranges are equal if their strings are equal. This
+ * class is immutable and thread-safe.
  */
 final class VersionRange {
-    /** No readable range is longer; the parser's work grows with the length. */
+    /** The maximum length of a range or version, which bounds the parsing time. */
     private static final int LONGEST = 256;
 
     private static final String NUMBER = "(?:0|[1-9]\\d{0,8})";
     private static final String WORD = "[0-9A-Za-z-]+";
-    /** A number without leading zeros that is a long, or a word that is no number. */
+    /** A pre-release identifier is either alphanumeric, or a number without leading zeros that fits in a long. */
     private static final String PRE_RELEASE = "(?:0|[1-9]\\d{0,17}+|\\d*+[A-Za-z-][0-9A-Za-z-]*+)(?![0-9A-Za-z-])";
 
     private static final String TAIL =
@@ -32,16 +32,16 @@ final class VersionRange {
 
     private static final String HYPHEN = PARTIAL + "\\s+-\\s+" + PARTIAL;
 
-    /** The library ignores words that it does not know; here each must be known. */
+    /** Validates the syntax strictly, because semver4j silently ignores tokens that it does not know. */
     private static final Pattern ALTERNATIVE =
             Pattern.compile("\\s*(?:" + HYPHEN + "|" + COMPARATOR + "(?:\\s+" + COMPARATOR + ")*)\\s*");
 
-    /** The library reads one at a time correctly: beside others, it drops a bound of {@code ~} and {@code ^}. */
+    /** Each comparator is parsed alone, because semver4j drops a bound of {@code ~} and {@code ^} in a list. */
     private static final Pattern LIMIT = Pattern.compile(HYPHEN + "|" + COMPARATOR);
 
     /**
-     * {@code ^0} and {@code ^0.0}, which are {@code ~0} and {@code ~0.0}: the library gives the one no upper bound, and
-     * leaves 0.0.1 out of the other.
+     * Matches {@code ^0} and {@code ^0.0}, which semver4j evaluates incorrectly. They are rewritten to the equivalent
+     * {@code ~0} and {@code ~0.0}.
      */
     private static final Pattern CARET_OF_ZERO = Pattern.compile("\\^(\\s*v?0(?:\\.0)?(?:\\.[xX*]){0,2})");
 
@@ -49,7 +49,7 @@ final class VersionRange {
             Pattern.compile("v?(\\d{1,9})(?:\\.(\\d{1,9}))?(?:\\.(\\d{1,9}))?(" + TAIL + ")");
 
     private final String text;
-    /** A version is in the range if all limits of one of these allow it. Read for the first version. */
+    /** The lazily parsed alternatives. A version matches if it satisfies all comparators of any alternative. */
     private volatile @Nullable List<List<RangeList>> alternatives;
 
     private VersionRange(String text) {
@@ -57,9 +57,9 @@ final class VersionRange {
     }
 
     /**
-     * Reads a range.
+     * Parses a version range.
      *
-     * @throws IllegalArgumentException if {@code text} is not a range, or is longer than 256 characters
+     * @throws IllegalArgumentException if {@code text} is not a valid range, or is longer than 256 characters
      */
     static VersionRange parse(String text) {
         if (text.length() > LONGEST) {
@@ -94,8 +94,8 @@ final class VersionRange {
     }
 
     /**
-     * Whether {@code version} is in the range. {@code v2} and {@code 1.4} are read as 2.0.0 and 1.4.0; a version that
-     * is null or not SemVer is in no range.
+     * Returns whether {@code version} is in the range. {@code v2} and {@code 1.4} are read as 2.0.0 and 1.4.0. A null
+     * or invalid version matches no range.
      */
     boolean contains(@Nullable String version) {
         Semver parsed = version == null || version.length() > LONGEST ? null : read(version);
@@ -111,7 +111,7 @@ final class VersionRange {
                 : null;
     }
 
-    /** Without leading zeros, which SemVer forbids and calendar versions use. */
+    /** Parses a number and drops leading zeros, which calendar versions use but SemVer forbids. */
     private static int number(@Nullable String digits) {
         return digits == null ? 0 : Integer.parseInt(digits);
     }

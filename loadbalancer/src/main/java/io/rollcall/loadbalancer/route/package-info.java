@@ -1,4 +1,4 @@
-/** Routes: which requests they match, and to which instances these go. Pure values, no state. */
+/** Defines immutable routes, which send matching requests to subsets of instances. Start with {@code Route}. */
 @NullMarked
 package io.rollcall.loadbalancer.route;
 

@@ -5,20 +5,21 @@ import io.rollcall.random.Randomness;
 import java.util.Arrays;
 
 /**
- * Consistent hashing with bounded loads (Mirrokni, Thorup and Zadimoghaddam, 2018): a member that has its share of all
- * calls in flight, times a factor, takes no more, and its keys move on. The walk jumps (Chen, Coleman and Shrivastava,
- * 2019): a ring's neighbour would otherwise get all the excess of one member, and then be full itself. A key's walk is
- * the same every time, so its second choice is stable too. Calls of other callers count where instances report them.
+ * Implements consistent hashing with bounded loads (Mirrokni, Thorup and Zadimoghaddam, 2018). An instance is full when
+ * its in-flight calls exceed its fair share by a given factor. Its keys then overflow to other instances by rehashing
+ * (Chen, Coleman and Shrivastava, 2019). Rehashing prevents the next instance on the ring from receiving all the
+ * overflow. The probe sequence of a key is deterministic, so its second choice is also stable. Calls from other clients
+ * count if the instances report their load.
  *
- * <p><em>Concurrency:</em> lock-free. The total is a sum that any pick refreshes now and then, a handful of reads per
- * pick on average however many members there are, and always before it gives up; it may lag behind by about as many
- * picks as there are members. With up to four members it is exact.
+ * <p><em>Concurrency:</em> this class is lock-free. Picks refresh the cached total load at random, which costs a few
+ * reads per pick on average. The total may lag by about as many picks as there are instances. With up to four
+ * instances, the total is exact.
  */
 final class BoundedLoad {
-    /** The factor for no bound. */
+    /** The factor that disables the load bound. */
     static final double OFF = Double.POSITIVE_INFINITY;
 
-    private static final double MOST = 100;
+    private static final double MAX_FACTOR = 100;
     private static final int JUMPS = 16;
     private static final long STEP = 0x9e3779b97f4a7c15L;
 
@@ -37,19 +38,21 @@ final class BoundedLoad {
     }
 
     static double checked(double factor) {
-        if (!(factor > 1 && factor <= MOST)) {
+        if (!(factor > 1 && factor <= MAX_FACTOR)) {
             throw new IllegalArgumentException("boundedLoad: " + factor + " (expected: above 1, at most 100)");
         }
         return factor;
     }
 
-    /** The greatest share of all calls in flight, the new one included, that each may have. */
+    /** Returns each instance's maximum fraction of all in-flight calls. */
     static double[] shares(double[] weights, double factor) {
         double sum = Arrays.stream(weights).sum();
         return Arrays.stream(weights).map(weight -> factor * weight / sum).toArray();
     }
 
-    /** The member for {@code hash}: its own, or the first with room on its walk. */
+    /**
+     * Returns the instance that owns {@code hash}. If it is full, returns the next probed instance that has capacity.
+     */
     int place(Placement placement, long hash) {
         int home = placement.at(hash);
         if (all[home].load() == 0) {
@@ -61,7 +64,7 @@ final class BoundedLoad {
         return hasRoom(home) ? home : walk(placement, hash);
     }
 
-    /** load + 1 ≤ ⌈share × (total + 1)⌉, without the rounding. */
+    /** Returns whether load + 1 ≤ ⌈share × (total + 1)⌉, in a form that needs no rounding. */
     boolean hasRoom(int i) {
         return all[i].load() < shares[i] * (total + 1);
     }
@@ -89,7 +92,7 @@ final class BoundedLoad {
         return best;
     }
 
-    /** The calls in flight: all that instances report, else this caller's own. */
+    /** Returns the total load. An instance that reports no load contributes this client's in-flight calls. */
     static long sum(Candidate[] all) {
         long sum = 0;
         for (Candidate candidate : all) {

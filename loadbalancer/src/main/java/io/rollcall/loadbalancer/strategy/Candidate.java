@@ -4,58 +4,58 @@ import io.rollcall.model.ServiceInstance;
 import java.util.function.Supplier;
 
 /**
- * An instance together with the statistics of its calls. The statistics outlive updates of the service; they end with
- * the instance, or when its address or generation changes. Threadsafe.
+ * An instance together with its call statistics. The statistics survive updates of the service. They are reset when the
+ * instance leaves, or when its address or generation changes. Implementations are thread-safe.
  *
  * @since 0.1
  */
 public interface Candidate {
 
-    /** The instance. */
+    /** Returns the instance. */
     ServiceInstance instance();
 
-    /** The weight now, above 0: the registered one, or less if the instance gets only a {@link #share()} of it. */
+    /** Returns the effective weight, which is the registered weight multiplied by {@link #share()}. It is positive. */
     double weight();
 
     /**
-     * The part of its registered weight that the instance gets now: 1, or less while it starts slowly, refuses calls or
-     * is less healthy than its peers. Included in {@link #weight()}.
+     * Returns the factor that scales the registered weight. The factor is normally 1. It is lower while the instance is
+     * in slow start, overloaded or degraded. {@link #weight()} already includes this factor.
      */
     default double share() {
         return 1;
     }
 
     /**
-     * Whether the {@link #share()} is smaller because the instance refuses calls. Then its load and latency say little:
-     * refusing takes no time.
+     * Returns whether the instance's {@link #share()} is reduced because it rejects calls as overloaded. Its load and
+     * latency are then misleading, because rejecting a call takes almost no time.
      */
     default boolean isOverloaded() {
         return false;
     }
 
     /**
-     * Returns the factor of {@link #share()} that is due to errors: 1, or less if the instance fails or rejects more
-     * calls than its peers. A strategy that compares loads should not prefer a less reliable candidate, because an
-     * instance that fails fast looks idle.
+     * Returns the part of {@link #share()} that results from errors. The value is below 1 if the instance fails or
+     * rejects more calls than its peers. A strategy that compares loads should not prefer a less reliable candidate,
+     * because an instance that fails fast looks idle.
      */
     default double reliability() {
         return 1;
     }
 
-    /** Calls that were selected and have not ended yet. */
+    /** Returns the number of calls that this client has started on the instance and not yet completed. */
     int inFlight();
 
     /**
-     * How busy the instance is: the load that it last reported for all its callers, plus the calls that this caller has
-     * sent since; {@link #inFlight()} if it reports no load.
+     * Returns the instance's last reported load, adjusted by this client's calls since that report. If the instance
+     * reports no load, returns {@link #inFlight()}.
      */
     default int load() {
         return inFlight();
     }
 
     /**
-     * The strategy's own state for this instance, created by {@code initial} at the first call. Each candidate holds
-     * one such object; an object of another type is replaced.
+     * Returns the strategy's state for this instance, and calls {@code initial} to create it on first use. Each
+     * candidate holds only one such object, so an existing object of another type is replaced.
      */
     <T> T memory(Class<T> type, Supplier<T> initial);
 }

@@ -10,27 +10,27 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The candidates that a strategy picks from, with the tools to do so. Immutable: each change creates a new object.
- * Threadsafe.
+ * The candidates from which a strategy picks, with access to the clock, randomness and persistent state.
+ * Implementations are immutable and thread-safe. Each change creates a new object.
  *
  * @since 0.1
  */
 public interface Candidates {
 
-    /** At least one candidate, in the order of the registry's list. Unmodifiable. */
+    /** Returns the candidates in registry order, as an unmodifiable list that is never empty. */
     List<Candidate> list();
 
-    /** The number of candidates. */
+    /** Returns the number of candidates. */
     default int size() {
         return list().size();
     }
 
-    /** All candidates as a new array. */
+    /** Returns the candidates as a new array. */
     default Candidate[] toArray() {
         return list().toArray(Candidate[]::new);
     }
 
-    /** Their weights in the same order, as a new array. */
+    /** Returns the weights of the candidates as a new array, in list order. */
     default double[] weights() {
         List<Candidate> all = list();
         double[] weights = new double[all.size()];
@@ -40,37 +40,37 @@ public interface Candidates {
         return weights;
     }
 
-    /** Their {@linkplain Candidate#share shares} in the same order; empty if all are 1. */
+    /** Returns the {@linkplain Candidate#share shares} in list order, or an empty array if all shares are 1. */
     default double[] shares() {
         double[] shares = list().stream().mapToDouble(Candidate::share).toArray();
         return Arrays.stream(shares).allMatch(share -> share == 1) ? new double[0] : shares;
     }
 
-    /** The key for strategies that hash: the policy's hash key, or the request's own key. */
+    /** Returns the key to hash for {@code request}, which is the policy's hash attribute or else the request's key. */
     default @Nullable String key(RequestContext request) {
         return request.key();
     }
 
-    /** Whether all weights are the same. */
+    /** Returns whether all candidates have the same weight. */
     default boolean equalWeights() {
         double first = list().get(0).weight();
         return list().stream().allMatch(candidate -> candidate.weight() == first);
     }
 
-    /** The greatest candidate by {@code order}; the first one if several are equal. */
+    /** Returns the greatest candidate according to {@code order}. If several are equal, returns the first. */
     default Candidate max(Comparator<? super Candidate> order) {
         return list().stream().reduce((a, b) -> order.compare(b, a) > 0 ? b : a).orElseThrow();
     }
 
     /**
-     * State that survives further compilations: created by {@code initial} at the first call, and the same object from
-     * then on. An object of another type is replaced.
+     * Returns state that survives recompilation, such as a round-robin position. The first call creates the state with
+     * {@code initial}, and later calls for the same type return the same object.
      */
     <T> T keep(Class<T> type, Supplier<T> initial);
 
-    /** The source of randomness. */
+    /** Returns the source of random numbers. */
     Randomness randomness();
 
-    /** The clock. */
+    /** Returns the clock. */
     TimeSource time();
 }

@@ -4,24 +4,24 @@ import io.rollcall.model.Outcome;
 import io.rollcall.model.RequestContext;
 
 /**
- * A call whose outcome is known, for {@link Strategy#finished}. Only valid during that method: do not keep it.
+ * A completed call, as passed to {@link Strategy#finished}. Do not retain the object after that method returns.
  *
  * @since 0.1
  */
 public interface FinishedCall {
 
-    /** The instance that was called. */
+    /** Returns the candidate that was called. */
     Candidate candidate();
 
-    /** The request for which it was selected. */
+    /** Returns the request for which the candidate was selected. */
     RequestContext request();
 
-    /** How the call ended. */
+    /** Returns the outcome of the call. */
     Outcome outcome();
 
-    /** The time from the selection to the outcome. */
+    /** Returns the nanoseconds from the selection of the candidate to the outcome. */
     long latencyNanos();
 
-    /** The time of the outcome, by the clock of {@link Strategy#tick}. */
+    /** Returns the time of the outcome in nanoseconds, on the same clock as {@link Strategy#tick}. */
     long endNanos();
 }

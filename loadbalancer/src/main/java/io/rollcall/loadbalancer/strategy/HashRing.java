@@ -6,32 +6,31 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consistent hashing (Karger and others, 1997): each member has points on a ring, and a hash belongs to the next point.
+ * A consistent hash ring (Karger et al., 1997). Each instance owns several points on the ring, and a hash maps to the
+ * owner of the next point.
  *
- * <p>A member of the default weight has {@value #POINTS} points however many members there are, as long as that makes
- * at least the least and at most the most wanted in all; so when one comes or goes, only its own keys move. Beyond
- * these bounds all are scaled alike, and each drops its last point at another size of the fleet, so that at no size
- * many keys move at once.
+ * <p>An instance with the default weight has {@value #POINTS} points, as long as the ring size stays within the
+ * configured range. When an instance joins or leaves, only its own keys move. Outside that range, all point counts are
+ * scaled. Each instance rounds its count with a different offset, so that a change of the fleet size never moves many
+ * keys together.
  */
 final class HashRing implements Placement {
-    /** Points of a member of weight 100. */
+    /** The number of points for an instance with weight 100. */
     static final int POINTS = 128;
 
     private static final long STEP = 0x9e3779b97f4a7c15L;
 
-    /** The lowest bits of a point are the number of its owner. There are never more members than points. */
+    /** Masks the low bits of a point, which hold the index of the point's owner. */
     private static final long OWNER = Long.highestOneBit(RingHashOptions.MAX_POINTS) - 1;
 
     private static final HashRing EMPTY = new HashRing(new String[0], new int[0], new long[0]);
 
     private final String[] ids;
-    /** How many points each member has. */
+    /** The number of points that each instance owns. */
     private final int[] counts;
-    /** Sorted positions of 63 bits; the lowest bits are the owner. */
+    /** The sorted 63-bit positions on the ring. The low bits of each position identify its owner. */
     private final long[] points;
-    /**
-     * The first index in {@code points} for each of 2^b equal arcs: points are spread evenly, so the search is short.
-     */
+    /** An index into {@code points} for each of 2^b equal arcs of the ring, which keeps lookups short. */
     private final int[] arcs;
 
     private final int arcShift;
@@ -43,7 +42,7 @@ final class HashRing implements Placement {
         int arcBits = bits(points.length);
         this.arcShift = 63 - arcBits;
         this.arcs = new int[1 << arcBits];
-        for (int i = 0; i < points.length; i++) { // without branches that depend on the points: there may be a million
+        for (int i = 0; i < points.length; i++) { // branch-free, because there may be a million points
             int next = (int) (points[i] >>> arcShift) + 1;
             arcs[next & arcs.length - 1] = i + 1;
         }
@@ -54,18 +53,18 @@ final class HashRing implements Placement {
     }
 
     /**
-     * The ring of these members. It does not depend on the ring {@code before}, but is quickly made from it: points
-     * that stay are sorted already, and sorting merges such runs.
+     * Builds the ring for the given instances. The result does not depend on {@code before}, but reusing its already
+     * sorted points makes the sort much faster.
      */
     static HashRing of(String[] ids, double[] weights, int least, int most, @Nullable Object before) {
         HashRing old = before instanceof HashRing ring ? ring : EMPTY;
         int[] counts = counts(ids, weights, least, most);
-        int[] stays = new int[old.ids.length]; // the new number of each old owner and one, or 0
+        int[] stays = new int[old.ids.length]; // each old owner's new index plus 1, or 0 if it changed
         long[] points = new long[Arrays.stream(counts).sum()];
         int end = points.length;
         for (int owner = 0, next = 0; owner < ids.length; owner++) {
             while (next < stays.length && old.ids[next].compareTo(ids[owner]) < 0) {
-                next++; // Both are sorted.
+                next++; // Both id arrays are sorted.
             }
             if (next < stays.length && old.ids[next].equals(ids[owner]) && old.counts[next] == counts[owner]) {
                 stays[next] = owner + 1;
@@ -128,7 +127,7 @@ final class HashRing implements Placement {
         return counts;
     }
 
-    /** How many bits number {@code count} things. */
+    /** Returns the number of bits needed to index {@code count} items. */
     private static int bits(int count) {
         return Math.max(1, 32 - Integer.numberOfLeadingZeros(count - 1));
     }

@@ -2,7 +2,7 @@ package io.rollcall.loadbalancer.strategy;
 
 import org.jspecify.annotations.Nullable;
 
-/** Equal keys go to the same instance, by a {@linkplain MaglevTable table}: the most even and the fastest. */
+/** Sends equal keys to the same instance, using a {@linkplain MaglevTable Maglev lookup table}. */
 record Maglev(int tableSize, double boundedLoad) implements TableStrategy<MaglevTable> {
     Maglev(MaglevOptions options) {
         this(options.tableSize, options.boundedLoad);

@@ -3,17 +3,17 @@ package io.rollcall.loadbalancer.strategy;
 import java.math.BigInteger;
 
 /**
- * Options of {@link Strategies#maglev(java.util.function.Consumer)}. Not threadsafe.
+ * The options for {@link Strategies#maglev(java.util.function.Consumer)}. This class is not thread-safe.
  *
  * @since 0.1
  */
 public final class MaglevOptions {
-    /** The default number of slots. */
+    /** The default number of slots in the lookup table. */
     public static final int DEFAULT_TABLE_SIZE = 65_537;
-    /** The greatest number of slots that can be set. */
+    /** The maximum number of slots in the lookup table. */
     public static final int MAX_TABLE_SIZE = 5_000_011;
 
-    private static final int LEAST = 100;
+    private static final int SIZE_LOWER_BOUND = 100;
 
     int tableSize = DEFAULT_TABLE_SIZE;
     double boundedLoad = BoundedLoad.OFF;
@@ -21,27 +21,27 @@ public final class MaglevOptions {
     MaglevOptions() {}
 
     /**
-     * The number of slots in the table. Default: 65,537. For shares within 1 %, use a hundred times the number of
-     * instances.
+     * Sets the number of slots in the lookup table. For shares that are accurate to 1%, use 100 times the number of
+     * instances. Default: 65,537.
      *
-     * @throws IllegalArgumentException if it is not a prime from 101 to 5,000,011
+     * @throws IllegalArgumentException if {@code slots} is not a prime from 101 to 5,000,011
      */
     public MaglevOptions tableSize(int slots) {
-        if (slots <= LEAST
+        if (slots <= SIZE_LOWER_BOUND
                 || slots > MAX_TABLE_SIZE
                 || !BigInteger.valueOf(slots).isProbablePrime(50)) {
             throw new IllegalArgumentException(
-                    "tableSize: " + slots + " (expected: a prime > " + LEAST + ", at most " + MAX_TABLE_SIZE + ")");
+                    "tableSize: " + slots + " (expected: a prime > " + SIZE_LOWER_BOUND + ", at most " + MAX_TABLE_SIZE + ")");
         }
         this.tableSize = slots;
         return this;
     }
 
     /**
-     * No instance takes more than {@code factor} times its share of the calls in flight; further calls go to the key's
-     * next choice. Default: no bound. 1.25 is usual.
+     * Limits each instance to {@code factor} times its fair share of the in-flight calls. Excess calls go to the key's
+     * next choice. A typical factor is 1.25. By default, the load is unbounded.
      *
-     * @throws IllegalArgumentException if it is not above 1 and at most 100
+     * @throws IllegalArgumentException if {@code factor} is 1 or less, or greater than 100
      */
     public MaglevOptions boundedLoad(double factor) {
         this.boundedLoad = BoundedLoad.checked(factor);

@@ -5,9 +5,9 @@ import io.rollcall.loadbalancer.internal.algorithm.Schedule;
 import java.util.function.IntPredicate;
 
 /**
- * Maglev hashing (Eisenbud and others, 2016): a table of a prime number of slots, which members fill in turns, each in
- * an order of its own. The larger the table, the more even the shares; a look-up is one read. The turns are those of a
- * {@linkplain Schedule schedule}, so a member has slots by its weight.
+ * A Maglev lookup table (Eisenbud et al., 2016). The table has a prime number of slots. The instances take turns
+ * claiming slots, each following its own permutation. The turns come from a weighted {@linkplain Schedule schedule}, so
+ * each instance owns slots in proportion to its weight. A lookup is a single array read.
  */
 final class MaglevTable implements Placement {
     private static final long OTHER = 0x9e3779b97f4a7c15L;
@@ -18,7 +18,7 @@ final class MaglevTable implements Placement {
         this.slots = slots;
     }
 
-    /** @param size a prime */
+    /** Builds a table with {@code size} slots. The size must be a prime. */
     static MaglevTable of(String[] ids, double[] weights, int size) {
         int[] next = new int[ids.length];
         int[] skip = new int[ids.length];
@@ -49,9 +49,7 @@ final class MaglevTable implements Placement {
         return slots[Hash.below(hash, slots.length)];
     }
 
-    /**
-     * Neighbours in the table are as good as drawn at random, so the slots after a member's own belong to all others.
-     */
+    /** Scans the following slots. Adjacent slots are effectively random, so retries spread over all instances. */
     @Override
     public int next(long hash, IntPredicate excluded) {
         int first = Hash.below(hash, slots.length);

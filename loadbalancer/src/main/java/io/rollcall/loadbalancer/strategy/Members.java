@@ -4,11 +4,11 @@ import java.util.Arrays;
 import java.util.Comparator;
 
 /**
- * Candidates in the order of their ids, which is the same for every caller.
+ * The candidates sorted by instance id, so that every client sees the same order.
  *
  * @param all the candidates
- * @param ids their ids
- * @param weights their weights
+ * @param ids the instance id of each candidate
+ * @param weights the weight of each candidate
  */
 record Members(Candidate[] all, String[] ids, double[] weights) {
 

@@ -7,17 +7,16 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * Of a few instances drawn at random, the one likely to respond soonest: its latency, as a {@linkplain LatencyAverage
- * peak EWMA}, times the calls it has in flight and this one (Finagle, tower).
+ * Draws a few instances at random and picks the one with the lowest cost, as in Finagle and tower. The cost is the
+ * {@linkplain LatencyAverage peak EWMA} of the latency, multiplied by the in-flight calls plus one.
  *
- * <p>Failures are left to the health score. An instance without a sample gets its fair share and no more: it ties with
- * any that is not slow, until its first call is in flight; then it waits for that call's outcome. A call that did not
- * succeed only shows that a response would have taken longer: so an instance that hangs is avoided although its callers
- * gave up, and no instance looks faster than it is. The average is stored when a call ends and decays with each tick,
- * so that a slow instance is eventually tried again.
+ * <p>An idle instance without a latency sample ties with any instance that is not slow. While its first call is in
+ * flight, it loses every comparison. A failed or cancelled call gives only a lower bound for the latency, so it can
+ * raise the average but not lower it. The average decays on each tick, so a slow instance is eventually tried again.
+ * Failure rates are handled by outlier detection.
  */
 record PeakEwma(double decayNanos, double initialNanos, int choices) implements Strategy {
-    /** The cost of a call to an instance without a sample whose first call is in flight: more than any latency. */
+    /** The cost of an instance that is busy and has no latency sample yet. This cost exceeds any real latency. */
     private static final double UNSAMPLED = Duration.ofDays(1).toNanos();
 
     PeakEwma(PeakEwmaOptions options) {
@@ -41,7 +40,7 @@ record PeakEwma(double decayNanos, double initialNanos, int choices) implements 
 
     @Override
     public Picker compile(Candidates candidates) {
-        return new Soonest(candidates, choices, initialNanos);
+        return new LowestCostPicker(candidates, choices, initialNanos);
     }
 
     @Override
@@ -74,13 +73,13 @@ record PeakEwma(double decayNanos, double initialNanos, int choices) implements 
         return candidate.memory(LatencyAverage.class, LatencyAverage::new);
     }
 
-    private static final class Soonest extends PowerOfChoices {
+    private static final class LowestCostPicker extends PowerOfChoices {
         private final LatencyAverage[] averages;
         private final double[] perWeight;
         private final boolean equalWeights;
         private final double initialNanos;
 
-        Soonest(Candidates candidates, int choices, double initialNanos) {
+        LowestCostPicker(Candidates candidates, int choices, double initialNanos) {
             super(candidates, choices);
             this.averages = candidates.list().stream().map(PeakEwma::average).toArray(LatencyAverage[]::new);
             this.perWeight = perWeight(candidates.weights());
@@ -97,8 +96,8 @@ record PeakEwma(double decayNanos, double initialNanos, int choices) implements 
         }
 
         /**
-         * The holder was drawn by weight. A challenger of another weight must be clearly faster, or idle instances
-         * would share the calls equally.
+         * Returns the penalty for a challenger whose weight differs from the holder's. Without this penalty, idle
+         * instances would receive equal traffic regardless of their weights.
          */
         private double handicap(int challenger, int holder) {
             if (equalWeights) {
@@ -109,8 +108,8 @@ record PeakEwma(double decayNanos, double initialNanos, int choices) implements 
         }
 
         /**
-         * The cost of a call now. Below 0 for a candidate without a sample: it is equal to any of lower cost than that
-         * amount, and cheaper than any of higher cost.
+         * Returns the current cost of a call. For an idle candidate without a sample, the result is the negated initial
+         * latency. Such a candidate ties with cheaper candidates and beats more expensive candidates.
          */
         private double cost(int index, double thisCall) {
             double load = load(index) * perWeight[index];

@@ -3,7 +3,7 @@ package io.rollcall.loadbalancer.strategy;
 import java.time.Duration;
 
 /**
- * Options of {@link Strategies#peakEwma(java.util.function.Consumer)}. Not threadsafe.
+ * The options for {@link Strategies#peakEwma(java.util.function.Consumer)}. This class is not thread-safe.
  *
  * @since 0.1
  */
@@ -17,9 +17,9 @@ public final class PeakEwmaOptions {
     PeakEwmaOptions() {}
 
     /**
-     * The time in which a sample loses 63 % of its weight. Default: 10 s.
+     * Sets the time in which a latency sample loses 63% of its weight. Default: 10 seconds.
      *
-     * @throws IllegalArgumentException if it is not above 0 and at most an hour
+     * @throws IllegalArgumentException if {@code decay} is not positive, or is longer than one hour
      */
     public PeakEwmaOptions decay(Duration decay) {
         this.decay = checked("decay", decay);
@@ -27,9 +27,9 @@ public final class PeakEwmaOptions {
     }
 
     /**
-     * The greatest cost assumed for an instance without a sample and without a call in flight. Default: 30 ms.
+     * Sets the highest latency that is assumed for an idle instance without a sample. Default: 30 ms.
      *
-     * @throws IllegalArgumentException if it is not above 0 and at most an hour
+     * @throws IllegalArgumentException if {@code initial} is not positive, or is longer than one hour
      */
     public PeakEwmaOptions initial(Duration initial) {
         this.initial = checked("initial", initial);
@@ -37,9 +37,9 @@ public final class PeakEwmaOptions {
     }
 
     /**
-     * How many instances are drawn and compared. Default: 2.
+     * Sets the number of instances that are drawn and compared for each pick. Default: 2.
      *
-     * @throws IllegalArgumentException if it is below 2
+     * @throws IllegalArgumentException if {@code choices} is less than 2
      */
     public PeakEwmaOptions choices(int choices) {
         this.choices = PowerOfChoices.checkedChoices(choices);

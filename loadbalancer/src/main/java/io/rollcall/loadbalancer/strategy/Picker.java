@@ -5,7 +5,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Picks one candidate per call. Threadsafe, without locks and without garbage.
+ * Picks one candidate for each call. Implementations must be thread-safe, and must neither lock nor allocate.
  *
  * @since 0.1
  */
@@ -13,26 +13,26 @@ import org.jspecify.annotations.Nullable;
 public interface Picker {
 
     /**
-     * The candidate for {@code request}: one of those that this picker was compiled for, as the same object. Anything
-     * else fails the call with an {@link IllegalStateException} that names the strategy.
+     * Picks a candidate for {@code request}. The result must be one of the objects that were passed to {@link
+     * Strategy#compile}. Any other result fails the call with an {@link IllegalStateException}.
      */
     Candidate pick(RequestContext request);
 
     /**
-     * The candidate that {@link #pick} would return next, for explanations. The default picks, which is right unless
-     * picks take turns: then this takes none.
+     * Returns the candidate that {@link #pick} would return next, for use in explanations. The default implementation
+     * calls {@code pick}. Override this method if {@code pick} advances a position.
      */
     default Candidate peek(RequestContext request) {
         return pick(request);
     }
 
     /**
-     * A candidate for a retry of {@code request}, or null to let the balancer take any. A retry must not take a turn:
-     * else the next call begins where this one did. So the default returns null and does not pick. A strategy that
-     * hashes returns the key's next choice, so that all retries of one key go to one instance; one that compares draws
-     * again.
+     * Picks a candidate for a retry, or returns null to let the balancer choose any untried candidate. The default
+     * implementation returns null. A retry must not advance a round-robin position, because the next call could then
+     * start at the same failing instance. A hashing strategy should return the key's next choice, so that all retries
+     * for one key go to the same instance.
      *
-     * @param tried the candidates that must not be returned
+     * @param tried matches the candidates that must not be returned
      */
     default @Nullable Candidate pickOther(RequestContext request, Predicate<Candidate> tried) {
         return null;

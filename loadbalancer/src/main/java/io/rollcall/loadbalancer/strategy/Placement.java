@@ -4,21 +4,21 @@ import io.rollcall.loadbalancer.internal.algorithm.Hash;
 import io.rollcall.model.RequestContext;
 import java.util.function.IntPredicate;
 
-/** Which member a hash belongs to. Immutable and threadsafe. */
+/** Maps hashes to instances. Implementations are immutable and thread-safe. */
 interface Placement {
-    /** Differs from a sticky split's, or all keys of one share of the split would belong to the same few members. */
+    /** This salt differs from that of sticky splits. Otherwise, each side of a split would use only a few instances. */
     long SALT = 0x9e3779b97f4a7c15L;
 
-    /** The index of the member that {@code hash} belongs to. */
+    /** Returns the index of the instance that owns {@code hash}. */
     int at(long hash);
 
     /**
-     * The index of the member for {@code hash} without the members in {@code excluded}: always the same one for one
-     * hash, different ones for many hashes; -1 if no member is left.
+     * Returns the index of the best instance for {@code hash} that is not excluded, or -1 if all are excluded. The
+     * result is deterministic for each hash.
      */
     int next(long hash, IntPredicate excluded);
 
-    /** The hash of {@code request}: of its key, or a random one if it has none. */
+    /** Returns the hash of the request's key, or a random value if the request has no key. */
     static long hash(RequestContext request, Candidates candidates) {
         String key = candidates.key(request);
         return key == null ? candidates.randomness().bits() : Hash.ofKey(key, SALT);

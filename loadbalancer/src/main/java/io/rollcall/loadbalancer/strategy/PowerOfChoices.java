@@ -7,20 +7,20 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The best of a few different candidates drawn at random (Mitzenmacher, 2001); of equals the first drawn, so ties are
- * broken at random. Subclasses decide which of two is better.
+ * Picks the best of a few distinct random candidates ("power of two choices", Mitzenmacher, 2001). The first candidate
+ * drawn wins ties. Subclasses define which of two candidates is better.
  *
- * <p>Unequal weights enter twice: the draw is by weight, and load is divided by the weight. So idle instances share
- * traffic exactly by weight, and busy ones by capacity.
+ * <p>Weights affect both the draw and the comparison, where the load is divided by the weight. Idle instances therefore
+ * share traffic exactly by weight, and busy instances share it by capacity.
  *
- * <p>An {@linkplain Candidate#isOverloaded overloaded} candidate is taken as often as it is drawn first. It never looks
- * busy, and would win most comparisons. For the same reason, a candidate never wins against a
- * {@linkplain Candidate#reliability more reliable} one that was drawn first.
+ * <p>An {@linkplain Candidate#isOverloaded overloaded} candidate is picked only if it is drawn first. It rejects calls
+ * quickly and looks idle, so it would otherwise win most comparisons. For the same reason, a candidate never beats a
+ * {@linkplain Candidate#reliability more reliable} candidate that was drawn first.
  *
- * <p>While all are healthy, there is no branch on what is drawn or on which of two is better: both are unpredictable,
- * and a mispredicted branch costs as much as the rest of the pick.
+ * <p>While all candidates are healthy, the draw and the comparison are branch-free. A mispredicted branch would cost as
+ * much as the rest of the pick.
  */
-abstract class PowerOfChoices implements Draws {
+abstract class PowerOfChoices implements RandomPicker {
     static final int DEFAULT_CHOICES = 2;
     private static final int REDRAWS = 3;
     private static final long LOW = 0xffff_ffffL;
@@ -29,7 +29,7 @@ abstract class PowerOfChoices implements Draws {
     private final int choices;
     private final Randomness random;
     private final @Nullable AliasTable table;
-    /** The reliability of each candidate, or NaN if it is overloaded. Null if all are healthy. */
+    /** The reliability of each candidate, with NaN for overloaded candidates. The array is null if all are healthy. */
     private final double @Nullable [] reliability;
 
     PowerOfChoices(Candidates candidates, int choices) {
@@ -50,7 +50,7 @@ abstract class PowerOfChoices implements Draws {
         return choices;
     }
 
-    /** {@code challenger} if it is better than {@code holder}, else {@code holder}. */
+    /** Returns {@code challenger} if it is better than {@code holder}, and {@code holder} otherwise. */
     abstract int better(int challenger, int holder);
 
     final int load(int index) {
@@ -85,13 +85,13 @@ abstract class PowerOfChoices implements Draws {
         return reliability == null || reliability[challenger] >= reliability[holder] ? better : holder;
     }
 
-    /** Any index but {@code taken}: those from there on are one higher. */
+    /** Returns a random index other than {@code taken}. */
     private int other(long bits32, int taken) {
         int drawn = spread(bits32, all.length - 1);
         return drawn + 1 + (drawn - taken >> 31);
     }
 
-    /** Where one has nearly all of the weight, any other is taken. */
+    /** Draws another index by weight. If the draws keep hitting {@code taken}, falls back to a uniform draw. */
     private int otherByWeight(AliasTable byWeight, long bits32, int taken) {
         int drawn = byWeight.at(bits32);
         for (int redraw = 0; drawn == taken && redraw < REDRAWS; redraw++) {
@@ -100,20 +100,20 @@ abstract class PowerOfChoices implements Draws {
         return drawn == taken ? other(random.bits() & LOW, taken) : drawn;
     }
 
-    /** One of each of as many arcs as there are choices, on a circle turned at random: never the same one twice. */
+    /** Draws an index from one arc of a randomly rotated circle. The arcs are disjoint, so no index is drawn twice. */
     private int inArc(int draw, long turned) {
         int n = all.length;
         int from = (int) ((long) draw * n / choices);
         int to = (int) ((draw + 1L) * n / choices);
         int at = spread(turned >>> 32, n) + from + spread(random.bits() & LOW, to - from);
-        return at - (n & n - 1 - at >> 31); // less n, if it is beyond the end
+        return at - (n & n - 1 - at >> 31); // wraps around at n
     }
 
     private static int spread(long bits32, int bound) {
         return (int) ((bits32 * bound) >>> 32);
     }
 
-    /** The load of one call on each: the mean weight divided by its own. */
+    /** Returns the relative cost of one call for each candidate, which is the mean weight divided by its weight. */
     static double[] perWeight(double[] weights) {
         double mean = Arrays.stream(weights).average().orElse(1);
         return Arrays.stream(weights).map(weight -> mean / weight).toArray();

@@ -4,9 +4,9 @@ import io.rollcall.loadbalancer.internal.algorithm.AliasTable;
 import io.rollcall.random.Randomness;
 
 /**
- * Picks each instance with the probability of its weight, in constant time by an alias table.
+ * Picks an instance at random in proportion to its weight. An alias table makes each pick take constant time.
  *
- * @param weighted whether registered weights count; otherwise only each instance's {@link Candidate#share} does
+ * @param weighted true to use registered weights, and false to use only {@link Candidate#share}
  */
 record RandomChoice(boolean weighted) implements Strategy {
     @Override
@@ -20,9 +20,9 @@ record RandomChoice(boolean weighted) implements Strategy {
         Randomness random = candidates.randomness();
         double[] weights = weighted ? candidates.weights() : candidates.shares();
         if (weights.length == 0 || (weighted && candidates.equalWeights())) {
-            return (Draws) request -> all[random.below(all.length)];
+            return (RandomPicker) request -> all[random.below(all.length)];
         }
         AliasTable table = AliasTable.of(weights);
-        return (Draws) request -> all[table.at(random.bits() >>> 32)];
+        return (RandomPicker) request -> all[table.at(random.bits() >>> 32)];
     }
 }

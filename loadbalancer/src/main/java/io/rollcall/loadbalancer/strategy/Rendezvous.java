@@ -7,9 +7,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Equal keys go to the same instance: the one that scores highest for the key (Thaler and Ravishankar, 1998), with
- * weights by −w / ln h (Schindelhauer and Schomaker, 2005). When an instance goes, exactly its own keys move. Nothing
- * is precomputed, but a pick looks at every instance: for up to about a hundred instances.
+ * Sends each key to the instance with the highest hash score for that key (Thaler and Ravishankar, 1998). Weighted
+ * scores are −w / ln h (Schindelhauer and Schomaker, 2005). When an instance leaves, only its own keys move. Each pick
+ * visits every instance, so this strategy suits up to about 100 instances.
  */
 record Rendezvous(double boundedLoad) implements Strategy {
     @Override
@@ -27,7 +27,7 @@ record Rendezvous(double boundedLoad) implements Strategy {
         return new Highest(Members.of(candidates), candidates, boundedLoad);
     }
 
-    private static final class Highest implements Draws {
+    private static final class Highest implements RandomPicker {
         private static final Predicate<Candidate> NONE = candidate -> false;
 
         private final Candidate[] all;
@@ -60,7 +60,7 @@ record Rendezvous(double boundedLoad) implements Strategy {
         public @Nullable Candidate pickOther(RequestContext request, Predicate<Candidate> tried) {
             String key = candidates.key(request);
             if (key == null) {
-                return Draws.super.pickOther(request, tried);
+                return RandomPicker.super.pickOther(request, tried);
             }
             int best = highest(Hash.ofKey(key, Placement.SALT), tried);
             return best < 0 ? null : all[best];
@@ -79,7 +79,7 @@ record Rendezvous(double boundedLoad) implements Strategy {
             return best;
         }
 
-        /** The highest score by weight of those not {@code tried}, or −1 if there is none. */
+        /** Returns the index of the untried candidate with the highest weighted score, or −1 if all were tried. */
         private int highest(long hash, Predicate<Candidate> tried) {
             int best = -1;
             double most = 0;
@@ -93,7 +93,7 @@ record Rendezvous(double boundedLoad) implements Strategy {
             return best;
         }
 
-        /** The highest score of those below their share of the load. Unless calls race with this, there is one. */
+        /** Returns the highest-scoring candidate below its load bound. If a race leaves none, the bound is ignored. */
         private Candidate withRoom(long hash) {
             long total = BoundedLoad.sum(all);
             int best = -1;

@@ -2,7 +2,7 @@ package io.rollcall.loadbalancer.strategy;
 
 import org.jspecify.annotations.Nullable;
 
-/** Equal keys go to the same instance, by a {@linkplain HashRing ring}: few keys move when instances come or go. */
+/** Sends equal keys to the same instance, using a {@linkplain HashRing consistent hash ring}. */
 record RingHash(int minPoints, int maxPoints, double boundedLoad) implements TableStrategy<HashRing> {
     RingHash(RingHashOptions options) {
         this(options.minPoints, options.maxPoints, options.boundedLoad);

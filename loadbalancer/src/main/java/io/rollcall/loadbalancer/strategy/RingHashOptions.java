@@ -1,16 +1,16 @@
 package io.rollcall.loadbalancer.strategy;
 
 /**
- * Options of {@link Strategies#ringHash(java.util.function.Consumer)}. Not threadsafe.
+ * The options for {@link Strategies#ringHash(java.util.function.Consumer)}. This class is not thread-safe.
  *
  * @since 0.1
  */
 public final class RingHashOptions {
-    /** The default minimum number of points. */
+    /** The default minimum number of points on the ring. */
     public static final int DEFAULT_MIN_POINTS = 1_024;
-    /** The default maximum number of points. */
+    /** The default maximum number of points on the ring. */
     public static final int DEFAULT_MAX_POINTS = 2_097_152;
-    /** The largest number of points that can be set. */
+    /** The upper limit for the number of points on the ring. */
     public static final int MAX_POINTS = 8_388_608;
 
     int minPoints = DEFAULT_MIN_POINTS;
@@ -20,9 +20,9 @@ public final class RingHashOptions {
     RingHashOptions() {}
 
     /**
-     * The total number of points of all instances. Default: 1,024 to 2,097,152, with 128 for each instance of the
-     * default weight. More points make shares more even: with p points an instance's share is off by about 1/√p. Each
-     * instance has at least one.
+     * Sets the minimum and maximum number of points on the ring. Within this range, an instance with the default weight
+     * gets 128 points. Every instance gets at least one point. With p points, an instance's share deviates by about
+     * 1/√p. Default: 1,024 to 2,097,152.
      *
      * @throws IllegalArgumentException unless {@code 1 <= least <= most <= 8388608}
      */
@@ -37,10 +37,10 @@ public final class RingHashOptions {
     }
 
     /**
-     * No instance takes more than {@code factor} times its share of the calls in flight; further calls go to the key's
-     * next choice. Default: no bound. 1.25 is usual.
+     * Limits each instance to {@code factor} times its fair share of the in-flight calls. Excess calls go to the key's
+     * next choice. A typical factor is 1.25. By default, the load is unbounded.
      *
-     * @throws IllegalArgumentException if it is not above 1 and at most 100
+     * @throws IllegalArgumentException if {@code factor} is 1 or less, or greater than 100
      */
     public RingHashOptions boundedLoad(double factor) {
         this.boundedLoad = BoundedLoad.checked(factor);

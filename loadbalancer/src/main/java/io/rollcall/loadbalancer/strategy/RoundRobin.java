@@ -3,8 +3,8 @@ package io.rollcall.loadbalancer.strategy;
 import io.rollcall.loadbalancer.internal.algorithm.Schedule;
 
 /**
- * Picks one instance after the other, without regard to weights except for its {@link Candidate#share}. The position
- * survives updates; the start is random.
+ * Picks instances in turn. Registered weights are ignored, but {@link Candidate#share} applies. The position starts at
+ * random and survives updates.
  */
 record RoundRobin() implements Strategy {
     @Override
@@ -15,6 +15,6 @@ record RoundRobin() implements Strategy {
     @Override
     public Picker compile(Candidates candidates) {
         double[] shares = candidates.shares();
-        return new Turns(candidates, shares.length == 0 ? null : Schedule.of(shares));
+        return new RoundRobinPicker(candidates, shares.length == 0 ? null : Schedule.of(shares));
     }
 }

@@ -3,8 +3,8 @@ package io.rollcall.loadbalancer.strategy;
 import io.rollcall.loadbalancer.internal.algorithm.Schedule;
 
 /**
- * Picks one instance after the other, each as often as its weight and spread evenly, by a {@linkplain Schedule
- * precomputed schedule}. The position survives updates; the start is random.
+ * Picks instances in turn and in proportion to their weights, using a {@linkplain Schedule precomputed schedule}. The
+ * position starts at random and survives updates.
  */
 record SmoothWeightedRoundRobin() implements Strategy {
     @Override
@@ -15,11 +15,11 @@ record SmoothWeightedRoundRobin() implements Strategy {
     @Override
     public Picker compile(Candidates candidates) {
         if (candidates.equalWeights()) {
-            return new Turns(candidates, null);
+            return new RoundRobinPicker(candidates, null);
         }
         double[] weights = candidates.weights();
         int[] round =
-                KeptTables.of(candidates).get(int[].class, this, new String[0], weights, () -> Schedule.of(weights));
-        return new Turns(candidates, round);
+                TableCache.of(candidates).get(int[].class, this, new String[0], weights, () -> Schedule.of(weights));
+        return new RoundRobinPicker(candidates, round);
     }
 }

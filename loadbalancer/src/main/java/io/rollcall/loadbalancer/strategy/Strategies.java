@@ -10,15 +10,15 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The strategies that come with Rollcall, and the look-up of any by name. Start with {@link #leastRequest()}, the
- * default; take {@link #peakEwma()} where instances differ in speed, {@link #smoothWeightedRoundRobin()} where shares
- * must be exact, and {@link #ringHash()} or {@link #maglev()} where equal keys must go to the same instance.
+ * Factory methods for the built-in load balancing strategies. Start with {@link #leastRequest()}, which is the default.
+ * Use {@link #peakEwma()} if instances differ in speed, and {@link #smoothWeightedRoundRobin()} if shares must be
+ * exact. Use {@link #ringHash()} or {@link #maglev()} if equal keys must go to the same instance.
  *
  * <pre>{@code
  * ServicePolicy.builder().strategy(Strategies.maglev(o -> o.boundedLoad(1.25))).hashKey("user-id").build()
  * }</pre>
  *
- * <p>Strategies are stateless, so that one may serve many services.
+ * <p>Strategies are stateless, so many services can share one strategy object.
  *
  * @since 0.1
  */
@@ -26,123 +26,125 @@ public final class Strategies {
     private Strategies() {}
 
     /**
-     * Picks one instance after the other, without regard to weights. Choose it for equal instances and short calls that
-     * all take about the same time: it is the cheapest, but one slow instance slows its whole share of the calls. Name:
-     * {@code round-robin}.
+     * Returns the {@code round-robin} strategy, which picks instances in turn and ignores their weights. Use it for
+     * identical instances and short calls of similar duration. It is the cheapest strategy, but a slow instance still
+     * receives its full share of the calls.
      */
     public static Strategy roundRobin() {
         return new RoundRobin();
     }
 
     /**
-     * Picks one instance after the other, each as often as its weight says and spread evenly over the round. Choose it
-     * if calls must be shared exactly by weight, whatever the load. Name: {@code smooth-weighted-round-robin}.
+     * Returns the {@code smooth-weighted-round-robin} strategy, which picks instances in turn and in proportion to
+     * their weights. Use it if calls must be split exactly by weight, regardless of load.
      */
     public static Strategy smoothWeightedRoundRobin() {
         return new SmoothWeightedRoundRobin();
     }
 
     /**
-     * A random instance, each with the same probability, without regard to weights. Choose it for equal instances with
-     * many callers that start together: callers share no state, so they never move in step. Name: {@code random}.
+     * Returns the {@code random} strategy, which picks each instance with equal probability and ignores weights. Use it
+     * for identical instances with many clients that start at the same time. Random picks prevent those clients from
+     * moving in lockstep.
      */
     public static Strategy random() {
         return new RandomChoice(false);
     }
 
     /**
-     * A random instance, with a probability by weight. Choose it like {@link #random()}, if instances differ in size.
-     * Name: {@code weighted-random}.
+     * Returns the {@code weighted-random} strategy, which picks instances at random in proportion to their weights. Use
+     * it instead of {@link #random()} if instances differ in size.
      */
     public static Strategy weightedRandom() {
         return new RandomChoice(true);
     }
 
     /**
-     * The less busy of two instances drawn at random by weight. The default: choose another only for a reason. It
-     * avoids instances whose calls pile up, but not one that fails fast; outlier detection does that. Name:
-     * {@code least-request}.
+     * Returns the default strategy, {@code least-request}. It draws two instances at random by weight and picks the one
+     * with fewer in-flight calls. This avoids instances whose calls pile up. Instances that fail fast are handled by
+     * outlier detection.
      */
     public static Strategy leastRequest() {
         return leastRequest(PowerOfChoices.DEFAULT_CHOICES);
     }
 
     /**
-     * The least busy of {@code choices} different instances drawn at random by weight. Choose more than two for a small
-     * fleet with long calls, where a busy instance costs more than a slower pick.
+     * Returns a {@code least-request} strategy that compares {@code choices} instances. Use more than two choices for a
+     * small fleet with long calls, where picking a busy instance is expensive.
      *
-     * @throws IllegalArgumentException if {@code choices} is below 2
+     * @throws IllegalArgumentException if {@code choices} is less than 2
      */
     public static Strategy leastRequest(int choices) {
         return new LeastRequest(choices);
     }
 
     /**
-     * Of two instances drawn at random by weight, the one likely to respond sooner. This depends on calls in flight and
-     * recent latency; failures count as slow. Choose it where instances differ in speed, or slow down now and then.
-     * Name: {@code peak-ewma}.
+     * Returns the {@code peak-ewma} strategy. It draws two instances at random by weight and picks the one that is
+     * likely to respond sooner, based on recent latency and in-flight calls. Use it if instances differ in speed or
+     * occasionally slow down.
      */
     public static Strategy peakEwma() {
         return peakEwma(options -> {});
     }
 
-    /** As {@link #peakEwma()}, with other options. */
+    /** Returns the {@link #peakEwma() peak-ewma} strategy with custom options. */
     public static Strategy peakEwma(Consumer<PeakEwmaOptions> options) {
         return new PeakEwma(with(options, new PeakEwmaOptions()));
     }
 
     /**
-     * Equal {@linkplain io.rollcall.model.RequestContext#key() keys} go to the same instance, whichever caller sends
-     * them; few keys move when instances come or go. Requests without a key go to any. Choose it for caches or sessions
-     * in the instances of a fleet that changes often, with a bounded load if some keys are hot. Name:
-     * {@code ring-hash}.
+     * Returns the {@code ring-hash} strategy, which sends equal {@linkplain io.rollcall.model.RequestContext#key()
+     * keys} to the same instance from every client. Few keys move when instances join or leave. Requests without a key
+     * go to a random instance. Use it for caches or sessions in a fleet that changes often. If some keys are hot, set a
+     * bounded load.
      */
     public static Strategy ringHash() {
         return ringHash(options -> {});
     }
 
-    /** As {@link #ringHash()}, with other options. */
+    /** Returns the {@link #ringHash() ring-hash} strategy with custom options. */
     public static Strategy ringHash(Consumer<RingHashOptions> options) {
         return new RingHash(with(options, new RingHashOptions()));
     }
 
     /**
-     * As {@link #ringHash()}, with more even shares and a faster pick; when an instance goes, about twice as many keys
-     * move as it had. Choose it for caches or sessions in the instances of a fleet that seldom changes. Name:
-     * {@code maglev}.
+     * Returns the {@code maglev} strategy, which sends equal keys to the same instance. Compared with {@link
+     * #ringHash()}, shares are more even and picks are faster. However, about twice as many keys move when an instance
+     * leaves. Use it for caches or sessions in a fleet that rarely changes.
      */
     public static Strategy maglev() {
         return maglev(options -> {});
     }
 
-    /** As {@link #maglev()}, with other options. */
+    /** Returns the {@link #maglev() maglev} strategy with custom options. */
     public static Strategy maglev(Consumer<MaglevOptions> options) {
         return new Maglev(with(options, new MaglevOptions()));
     }
 
     /**
-     * As {@link #ringHash()}, with even shares, and as few keys move as possible; but a pick looks at every instance.
-     * Choose it for up to about a hundred instances where each key that moves is expensive. Name: {@code rendezvous}.
+     * Returns the {@code rendezvous} strategy, which sends equal keys to the same instance. Shares are even, and as few
+     * keys as possible move when instances change. Each pick visits every instance. Use it for up to about 100
+     * instances if moving a key is expensive.
      */
     public static Strategy rendezvous() {
         return new Rendezvous(BoundedLoad.OFF);
     }
 
     /**
-     * As {@link #rendezvous()}, but no instance takes more than {@code boundedLoad} times its share of the calls in
-     * flight; further calls go to the key's next choice. 1.25 is usual.
+     * Returns a {@link #rendezvous() rendezvous} strategy that limits each instance to {@code boundedLoad} times its
+     * fair share of the in-flight calls. Excess calls go to the key's next choice. A typical factor is 1.25.
      *
-     * @throws IllegalArgumentException if it is not above 1 and at most 100
+     * @throws IllegalArgumentException if {@code boundedLoad} is 1 or less, or greater than 100
      */
     public static Strategy rendezvous(double boundedLoad) {
         return new Rendezvous(BoundedLoad.checked(boundedLoad));
     }
 
     /**
-     * A new strategy by its name: one of the above, or one that {@link ServiceLoader} finds, by itself or through the
-     * {@link StrategyProvider} for the scheme with which the name begins.
+     * Creates a strategy by name. The name can refer to a built-in strategy or to a strategy that {@link ServiceLoader}
+     * finds. A name with a scheme, such as {@code wasm:}, is passed to the matching {@link StrategyProvider}.
      *
-     * @throws IllegalArgumentException if there is no such strategy; the message lists the known names
+     * @throws IllegalArgumentException if no strategy has this name
      */
     public static Strategy named(String name) {
         int colon = name.indexOf(':');
@@ -167,12 +169,12 @@ public final class Strategies {
                 + "\" (expected: a scheme whose library is on the class path, such as rollcall-wasm for wasm:)");
     }
 
-    /** The names without a scheme that {@link #named(String)} accepts, in order, as a new set. */
+    /** Returns a new sorted set of the names that {@link #named(String)} accepts, excluding names with a scheme. */
     public static SortedSet<String> names() {
         return new TreeSet<>(known().keySet());
     }
 
-    /** Built-in strategies cannot be replaced by others of the same name. */
+    /** Returns all strategies by name. A built-in strategy takes precedence over a custom strategy of the same name. */
     private static Map<String, Supplier<Strategy>> known() {
         Map<String, Supplier<Strategy>> known = new TreeMap<>();
         for (ServiceLoader.Provider<Strategy> provider :

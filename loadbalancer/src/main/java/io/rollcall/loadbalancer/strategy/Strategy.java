@@ -4,12 +4,11 @@ import io.rollcall.model.RequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A way to pick one of several instances. {@link #compile(Candidates)} runs once per change of the candidates and does
- * all the work that can be done in advance; the {@link Picker} that it returns runs once per call. Write your own if
- * none of the {@link Strategies} fits.
+ * A load balancing algorithm. {@link #compile(Candidates)} runs once whenever the candidates change, and should
+ * precompute as much as possible. The returned {@link Picker} runs once per call. Implement this interface if none of
+ * the built-in {@link Strategies} fits.
  *
- * <p>A strategy is one class. As a record it is equal to another with the same options, and so are the policies that
- * use it:
+ * <p>A record is a convenient implementation, because policies are compared with {@code equals}:
  *
  * <pre>{@code
  * public record Newest() implements Strategy {
@@ -24,34 +23,35 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>A strategy is stateless: one object may serve many services, as the policy's default does, and is compiled for
- * several pools of each. State of an instance, such as a latency, goes into {@link Candidate#memory}, which is read
- * once in {@code compile} and not per pick. State of a pool, such as a position, goes into {@link Candidates#keep}.
- * Both are dropped with the instance or pool. Implementations are threadsafe.
+ * <p>A strategy must be stateless and thread-safe, because one object may serve many services and several pools of each
+ * service. Store per-instance state, such as a latency, in {@link Candidate#memory}, and fetch it in {@code compile}
+ * instead of on each pick. Store per-pool state, such as a position, in {@link Candidates#keep}. The balancer discards
+ * the state together with its instance or pool.
  *
- * <p>A strategy is found by its {@link #name()} through {@link java.util.ServiceLoader}, or passed as an object. To be
- * found, the class is listed in {@code META-INF/services/io.rollcall.loadbalancer.strategy.Strategy}, or in its
- * module's {@code provides}.
+ * <p>You can pass a strategy to a policy as an object, or refer to it by {@link #name()}. For lookup by name, register
+ * the class with {@link java.util.ServiceLoader}. List it in {@code
+ * META-INF/services/io.rollcall.loadbalancer.strategy.Strategy}, or in a {@code provides} clause of its module.
  *
  * @since 0.1
  */
 public interface Strategy {
 
-    /** The name that configuration uses: lower case words with hyphens. */
+    /** Returns the name of this strategy in configuration, as lowercase words separated by hyphens. */
     String name();
 
     /**
-     * Prepares picks among {@code candidates}.
+     * Creates a picker for {@code candidates}.
      *
-     * <p>A strategy that decorates another passes it {@code candidates}, or a view of them that returns the same
-     * {@link Candidate} objects.
+     * <p>A strategy that wraps another strategy must pass on the same {@link Candidate} objects.
      *
-     * @param candidates at least one, all eligible, weights above 0
-     * @return a picker that is threadsafe, takes no lock, makes no garbage and returns nothing but these candidates
+     * @param candidates one or more eligible candidates, all with positive weights
+     * @return a thread-safe picker that neither locks nor allocates, and returns only the given candidates
      */
     Picker compile(Candidates candidates);
 
-    /** Returns whether this strategy balances load. If so, slow instances get less weight. The default is false. */
+    /**
+     * Returns whether this strategy balances load. If true, slow instances get a lower weight. The default is false.
+     */
     default boolean balancesLoad() {
         return false;
     }
@@ -64,32 +64,39 @@ public interface Strategy {
         return false;
     }
 
-    /** Whether {@link #finished} is called: then the clock is read twice per call. The default is false. */
+    /**
+     * Returns whether the balancer measures latencies and calls {@link #finished}. Measuring reads the clock twice per
+     * call. The default is false.
+     */
     default boolean timed() {
         return false;
     }
 
     /**
-     * Records the outcome of a call, if this strategy is {@link #timed()}. Runs on the caller's thread. The default
-     * does nothing.
+     * Records the outcome of a call if {@link #timed()} returns true. This method runs on the thread that reports the
+     * outcome. The default implementation does nothing.
      */
     default void finished(FinishedCall call) {}
 
     /**
-     * Runs periodically, at least once a second while there is traffic, for each candidate. The default does nothing.
+     * Performs periodic work for one candidate. The balancer calls this method at least once per second while there is
+     * traffic. The default implementation does nothing.
      */
     default void tick(Candidate candidate, long nowNanos) {}
 
     /**
-     * Why this strategy cannot pick at the moment, and what picks instead; null if it can. For a strategy that depends
-     * on something outside, such as a file: shown by explanations, listeners and metrics. Must be quick. The default is
-     * null.
+     * Returns why this strategy currently cannot pick and which fallback it uses, or null if it works. Override this
+     * method if the strategy depends on an external resource, such as a file. The result appears in explanations,
+     * events and metrics. This method must return quickly. The default is null.
      */
     default @Nullable String failure() {
         return null;
     }
 
-    /** The text about a candidate in explanations, such as {@code cost 3.1 ms}. The default shows calls in flight. */
+    /**
+     * Describes a candidate for explanations, for example as {@code cost 3.1 ms}. The default implementation returns
+     * the number of in-flight calls.
+     */
     default String describe(Candidate candidate, RequestContext request) {
         return candidate.inFlight() + " in flight";
     }

@@ -1,24 +1,24 @@
 package io.rollcall.loadbalancer.strategy;
 
 /**
- * Creates strategies whose names begin with a scheme, such as {@code wasm:/etc/rollcall/p2c.wasm}: the rest of the name
- * says where the strategy is, or how it is set. A strategy with a fixed name needs no provider.
+ * Creates strategies whose names start with a scheme, such as {@code wasm:/etc/rollcall/p2c.wasm}. The rest of the name
+ * locates or configures the strategy. A strategy with a fixed name needs no provider.
  *
- * <p>A provider is found by its {@link #scheme()} through {@link java.util.ServiceLoader}. To be found, the class is
- * listed in {@code META-INF/services/io.rollcall.loadbalancer.strategy.StrategyProvider}, or in its module's
- * {@code provides}. Threadsafe.
+ * <p>Providers are loaded with {@link java.util.ServiceLoader}. List the class in {@code
+ * META-INF/services/io.rollcall.loadbalancer.strategy.StrategyProvider}, or in a {@code provides} clause of its module.
+ * Implementations must be thread-safe.
  *
  * @since 0.1
  */
 public interface StrategyProvider {
 
-    /** What its names begin with, without the colon: lower case letters. */
+    /** Returns the scheme that this provider handles, in lowercase letters and without the colon. */
     String scheme();
 
     /**
-     * A strategy by its whole name. Equal names give equal strategies.
+     * Creates the strategy with the given name. Equal names must give equal strategies.
      *
-     * @param name the name, with the scheme
+     * @param name the full name, including the scheme
      * @throws IllegalArgumentException if the name is invalid
      */
     Strategy create(String name);

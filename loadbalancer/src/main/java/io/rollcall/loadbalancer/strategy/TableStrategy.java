@@ -6,23 +6,23 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Equal keys go to the same instance, by a {@link Placement} that is built when members or weights change, and kept
- * while instances come and go.
+ * A hashing strategy that uses a precomputed {@link Placement}. The table is rebuilt only when the instances or their
+ * weights change.
  *
- * @param <T> the kind of table
+ * @param <T> the type of the table
  */
 interface TableStrategy<T extends Placement> extends Strategy {
 
-    /** The class of what {@link #build} returns. */
+    /** Returns the class of the table that {@link #build} creates. */
     Class<T> table();
 
-    /** The factor of the bound, or {@link BoundedLoad#OFF}. */
+    /** Returns the bounded load factor, or {@link BoundedLoad#OFF}. */
     double boundedLoad();
 
     /**
-     * Depends on nothing but the members and this strategy's options.
+     * Builds the table. The result depends only on {@code members} and this strategy's options.
      *
-     * @param before any table of an earlier fleet, which may save work, or null
+     * @param before a previous table that may speed up the build, or null
      */
     T build(Members members, @Nullable Object before);
 
@@ -34,7 +34,7 @@ interface TableStrategy<T extends Placement> extends Strategy {
     @Override
     default Picker compile(Candidates candidates) {
         Members members = Members.of(candidates);
-        KeptTables kept = KeptTables.of(candidates);
+        TableCache kept = TableCache.of(candidates);
         T table = kept.get(table(), this, members.ids(), members.weights(), () -> build(members, kept.latest()));
         return boundedLoad() == BoundedLoad.OFF
                 ? new TablePicker(candidates, members.all(), table)
@@ -45,8 +45,8 @@ interface TableStrategy<T extends Placement> extends Strategy {
                         new BoundedLoad(members, boundedLoad(), candidates.randomness()));
     }
 
-    /** Where a key belongs. */
-    class TablePicker implements Draws {
+    /** Picks the instance that owns the request's key. */
+    class TablePicker implements RandomPicker {
         final Candidates candidates;
         final Candidate[] all;
         final Placement table;
@@ -65,7 +65,7 @@ interface TableStrategy<T extends Placement> extends Strategy {
         @Override
         public @Nullable Candidate pickOther(RequestContext request, Predicate<Candidate> tried) {
             String key = candidates.key(request);
-            return key == null ? Draws.super.pickOther(request, tried) : next(Hash.ofKey(key, Placement.SALT), tried);
+            return key == null ? RandomPicker.super.pickOther(request, tried) : next(Hash.ofKey(key, Placement.SALT), tried);
         }
 
         @Nullable
@@ -75,7 +75,7 @@ interface TableStrategy<T extends Placement> extends Strategy {
         }
     }
 
-    /** Where a key belongs, or the first with room on its walk. */
+    /** Picks the instance that owns the request's key, or another instance if the owner has reached its load bound. */
     final class BoundedPicker extends TablePicker {
         private final BoundedLoad bound;
 

@@ -3,7 +3,10 @@ package io.rollcall.wasm;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Reads WebAssembly's binary format. What a module claims is believed only as far as it has bytes. Not threadsafe. */
+/**
+ * Reads the WebAssembly binary format, and checks each declared length against the remaining bytes. This class is not
+ * thread-safe.
+ */
 final class ByteReader {
     private final byte[] bytes;
     private final int end;
@@ -23,7 +26,7 @@ final class ByteReader {
         return at < end;
     }
 
-    /** The position in the array. */
+    /** Returns the current offset in the array. */
     int position() {
         return at;
     }
@@ -35,7 +38,7 @@ final class ByteReader {
         return bytes[at++] & 0xff;
     }
 
-    /** An unsigned number of up to 32 bits, as a long. */
+    /** Reads an unsigned LEB128 number of up to 32 bits. */
     long number() throws ModuleException {
         long value = 0;
         for (int shift = 0; shift < 35; shift += 7) {
@@ -48,7 +51,7 @@ final class ByteReader {
         throw new ModuleException("module: a number of more than 5 bytes at byte " + at + " (expected: WebAssembly)");
     }
 
-    /** The length of something that follows, in bytes or in entries of at least one byte. */
+    /** Reads a length or an entry count, which must not exceed the number of remaining bytes. */
     int length() throws ModuleException {
         int from = at;
         long length = number();
@@ -59,21 +62,21 @@ final class ByteReader {
         return (int) length;
     }
 
-    /** A reader of the next {@code length} bytes, which this one passes over. */
+    /** Returns a reader for the next {@code length} bytes, and advances this reader past them. */
     ByteReader part(int length) {
         at += length;
         return new ByteReader(bytes, at - length, at);
     }
 
-    /** Passes over bytes, as many as the number before them says. */
+    /** Skips a length-prefixed byte sequence. */
     void skipBytes() throws ModuleException {
         part(length());
     }
 
-    /** Passes over a number of any size. */
+    /** Skips a LEB128 number of any size. */
     void skipNumber() throws ModuleException {
         while (next() >= 0x80) {
-            // its last byte has no continuation bit
+            // The last byte of a number has no continuation bit.
         }
     }
 

@@ -16,13 +16,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The candidates as a module sees them: columns of 8 bytes for each candidate, and one row more for the caller. Load
- * and latency, the first two columns, are read when a pick asks for them; the others are written here, once per change.
+ * The table of candidates that a module reads. Each column has one 8-byte cell per candidate, plus one cell for the
+ * caller. The load and latency columns are filled on demand during a pick. The other columns are computed once, when
+ * the candidates change.
  */
 final class CandidateTable {
-    /** How many columns are not written here. */
+    /** The number of columns that are filled on demand. */
     static final int LIVE_COLUMNS = 2;
-    /** How many columns every module gets: load, latency, weight, overloaded, 3 for the version, zone, id. */
+    /** The number of standard columns: load, latency, weight, overloaded, three version parts, zone and id. */
     static final int COLUMNS = 9;
 
     private static final Pattern VERSION = Pattern.compile("v?(\\d{1,9})(?:\\.(\\d{1,9}))?(?:\\.(\\d{1,9}))?.*");
@@ -31,7 +32,11 @@ final class CandidateTable {
     private final LatencyAverage[] latencies;
     private final byte[] fixed;
 
-    /** @param fields the metadata that the module asks for */
+    /**
+     * Creates the table.
+     *
+     * @param fields the metadata keys that the module has requested
+     */
     CandidateTable(Set<String> fields, List<Candidate> candidates, ServiceInstance caller) {
         this.candidates = candidates.toArray(Candidate[]::new);
         this.latencies = candidates.stream()
@@ -63,7 +68,7 @@ final class CandidateTable {
         cells.putLong(8 * (column * rows() + row), bits);
     }
 
-    /** A part of a version such as 1.4.0; 0 if only that part is missing, −1 if there is no version. */
+    /** Returns one part of a version such as 1.4.0. A missing part is 0, and a missing version gives −1. */
     private static double version(@Nullable String version, int part) {
         Matcher parts = VERSION.matcher(version == null ? "" : version);
         if (!parts.matches()) {
@@ -73,7 +78,9 @@ final class CandidateTable {
         return digits == null ? 0 : Double.parseDouble(digits);
     }
 
-    /** Names of exports have neither hyphens nor dots in most languages. */
+    /**
+     * Looks up a metadata value. Underscores also match hyphens and dots, which most languages forbid in export names.
+     */
     private static @Nullable String metadata(ServiceInstance instance, String field) {
         String exact = instance.metadata(field);
         if (exact != null) {
@@ -95,7 +102,7 @@ final class CandidateTable {
         }
     }
 
-    /** As a request's key is hashed, so that the two can be compared; 0 if there is none. */
+    /** Hashes a string in the same way as a request key, so that a module can compare them. Null hashes to 0. */
     static long hash(@Nullable String text) {
         return text == null ? 0 : Hash.ofKey(text, 0);
     }
@@ -104,7 +111,7 @@ final class CandidateTable {
         return candidates.length;
     }
 
-    /** One more than there are candidates. */
+    /** Returns the number of rows, which is one per candidate plus one for the caller. */
     int rows() {
         return candidates.length + 1;
     }
@@ -117,12 +124,12 @@ final class CandidateTable {
         return candidates[row];
     }
 
-    /** The columns that are written once. */
+    /** Returns the precomputed columns. */
     byte[] fixed() {
         return fixed;
     }
 
-    /** A cell of the first two columns, as it is now. */
+    /** Returns the current value of a cell in the load or latency column. */
     double live(int cell) {
         int row = cell < rows() ? cell : cell - rows();
         if (row == size()) {

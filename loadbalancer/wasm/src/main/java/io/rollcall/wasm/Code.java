@@ -3,11 +3,11 @@ package io.rollcall.wasm;
 import java.util.concurrent.CancellationException;
 
 /**
- * One instance of a module: its functions, its memory and its variables. One of these is the budget of instructions
- * that {@link TimeBound} added. Not threadsafe.
+ * An executable instance of a module, with its functions, memory and globals. One global holds the instruction budget
+ * that {@link InstructionMetering} added. This class is not thread-safe.
  */
 abstract class Code {
-    /** How many instructions may start a module, and how many prepare and filter a table. */
+    /** The base instruction budget for starting a module, and for preparing and filtering a table. */
     static final int TABLE_BUDGET = 2_000_000;
 
     final GuestMemory memory;
@@ -17,23 +17,23 @@ abstract class Code {
         this.memory = memory;
     }
 
-    /** Calls {@code rc_pick}. Whatever this throws but a {@link CancellationException} is a trap. */
+    /** Calls {@code rc_pick}. Any exception other than {@link CancellationException} is a trap. */
     abstract int pick(long random, long key);
 
     abstract long[] run(int function, long... arguments);
 
-    /** How many instructions are left; negative if they did not suffice. */
+    /** Returns the remaining instruction budget, which is negative if the budget was exceeded. */
     abstract int budget();
 
     abstract void setBudget(int instructions);
 
-    /** Lets the calls that follow run so many instructions together. */
+    /** Sets the total instruction budget for the following calls. */
     final void allow(int instructions) {
         allowed = instructions;
         setBudget(instructions);
     }
 
-    /** Calls the function {@code name}, whose result is a number; 0 if it has none. */
+    /** Calls an exported function and returns its result, or 0 if the function returns nothing. */
     final int call(String name, int function, long... arguments) throws ModuleException {
         try {
             long[] results = run(function, arguments);
@@ -46,8 +46,8 @@ abstract class Code {
     }
 
     /**
-     * Returns {@code e}, or throws the stack overflow that it wraps: Chicory and reflection do so. Recursion of a
-     * module ends by its budget, so that its caller had nearly used up the stack.
+     * Returns {@code e}, unless it wraps a {@link StackOverflowError}, which is rethrown. The budget limits a module's
+     * recursion, so an overflow means that the calling thread had almost no stack left.
      */
     static <E extends Exception> E unlessOverflow(E e) {
         for (Throwable cause = e; cause != null; cause = cause.getCause()) {
@@ -58,7 +58,7 @@ abstract class Code {
         return e;
     }
 
-    /** What went wrong in the last call, in the words of the ABI. */
+    /** Returns an error message for the exception from the last call. */
     final String fault(RuntimeException thrown) {
         return budget() < 0
                 ? "too many instructions (expected: an end after " + allowed + "). Next: look for an endless loop"

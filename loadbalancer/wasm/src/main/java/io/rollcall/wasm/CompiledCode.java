@@ -4,8 +4,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a compiled module extends ({@link ModuleCompiler}): the variables and tables of one instance. It takes the place
- * of Chicory's {@code Instance} in compiled code, which calls the methods below by their names there.
+ * The superclass of the classes that {@link ModuleCompiler} generates. It holds the globals and tables of one module
+ * instance. Generated code uses this class in place of Chicory's {@code Instance}, so the method names must match
+ * Chicory's.
  */
 abstract class CompiledCode extends Code {
     final long[] globals;
@@ -40,10 +41,9 @@ abstract class CompiledCode extends Code {
     }
 
     /**
-     * The functions that a module calls by a number of its own. No instruction changes them, so that all instances
-     * share them.
+     * A table for indirect calls. No permitted instruction modifies a table, so all instances share the array.
      *
-     * @param functions their numbers; −1 for none
+     * @param functions the function indices, with −1 for an empty entry
      */
     record Table(int[] functions) {
 
@@ -55,7 +55,7 @@ abstract class CompiledCode extends Code {
             return function;
         }
 
-        /** The instance that has the function: null for the caller. */
+        /** Returns null, which tells the generated code that the function belongs to the calling instance. */
         @Nullable
         CompiledCode instance(int index) {
             return null;

@@ -14,12 +14,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory of one guest. It looks like any other, but the columns of load and latency are filled as they are read:
- * each cell once per pick, so that it does not change while the guest looks at it. A pick that reads two cells costs
- * two reads, however many candidates there are, and sees them as they are now.
+ * The linear memory of one guest. The load and latency cells, called live cells, are filled lazily when the guest reads
+ * them. Each live cell is filled once per pick, so its value is stable during that pick. The cost of a pick thus
+ * depends on the cells that it reads, and not on the number of candidates.
  *
- * <p>What lies outside of the memory throws an {@link IndexOutOfBoundsException}, which is a trap like any other. Not
- * threadsafe: a guest serves one thread at a time.
+ * <p>An out-of-bounds access throws {@link IndexOutOfBoundsException}, which counts as a trap. This class is not
+ * thread-safe.
  */
 final class GuestMemory implements Memory {
     private static final VarHandle SHORTS =
@@ -27,32 +27,32 @@ final class GuestMemory implements Memory {
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final byte[] DROPPED = {};
-    /** What a live cell holds until it is read: not a number that anything computes. */
+    /** The NaN bit pattern that marks a live cell as not yet filled. */
     private static final long UNREAD = 0x7ff8_726f_6c6c_6361L;
 
-    /** So many live cells are read in loops. */
+    /** If a pick reads more live cells than this, it probably loops over the table. */
     private static final int MANY = 8;
 
     private final int initialPages;
     private final int maximumPages;
-    /** How many bytes the guest has. */
+    /** The size of the memory in bytes, as seen by the guest. */
     private int size;
-    /** Those that it has touched: of a page, which is the least that a guest can have, that is often a part. */
+    /** The backing array grows on demand, because many guests use only part of their first page. */
     private byte[] bytes = {};
 
     private byte[][] segments = {};
     private @Nullable CandidateTable table;
     private int live;
     private int liveBytes;
-    /** The live cells that the guest has read in this pick. */
+    /** The addresses of the live cells that the guest has read in this pick. */
     private int[] read = {};
 
     private int reads;
 
-    /** The memory that instances of {@code image} begin with. */
+    /** Creates a memory with the initial content of {@code image}. */
     GuestMemory(ModuleImage image) {
         this.initialPages = image.pages();
-        this.maximumPages = image.mostPages();
+        this.maximumPages = image.maxPages();
         this.size = initialPages * PAGE_SIZE;
         this.bytes = image.memory().clone();
         this.segments = image.segments().clone();
@@ -60,7 +60,7 @@ final class GuestMemory implements Memory {
 
     GuestMemory(MemoryLimits limits) {
         this.initialPages = limits.initialPages();
-        this.maximumPages = Math.min(limits.maximumPages(), ModuleAbi.MOST_PAGES);
+        this.maximumPages = Math.min(limits.maximumPages(), ModuleAbi.MAX_PAGES);
         this.size = initialPages * PAGE_SIZE;
     }
 
@@ -84,7 +84,7 @@ final class GuestMemory implements Memory {
         reads = 0;
     }
 
-    /** What is in the memory, without the zeros at its end. */
+    /** Returns a copy of the memory without trailing zeros. */
     byte[] content() {
         int end = bytes.length;
         while (end > 0 && bytes[end - 1] == 0) {
@@ -93,12 +93,12 @@ final class GuestMemory implements Memory {
         return Arrays.copyOf(bytes, end);
     }
 
-    /** The data that instructions may copy into the memory. */
+    /** Returns the data segments that {@code memory.init} can copy. */
     byte[][] segments() {
         return segments;
     }
 
-    /** Makes room for what lies in the guest's memory; what does not is left to fail. */
+    /** Grows the backing array to cover the given range. An out-of-bounds range is left to fail on access. */
     private void reach(int address, int length) {
         if (address > bytes.length - length && address <= size - length) {
             bytes = Arrays.copyOf(bytes, Math.min(size, Math.max(address + length, 2 * bytes.length)));
@@ -106,8 +106,8 @@ final class GuestMemory implements Memory {
     }
 
     /**
-     * From now on live cells are read anew. If the last pick has read many, they are filled here: this one will read
-     * them too, and its loops are quicker if they find them filled.
+     * Invalidates the live cells before a pick. If the previous pick read many cells, they are refilled eagerly,
+     * because the next pick will probably read them too.
      */
     void nextPick() {
         if (reads > MANY) {
@@ -125,7 +125,7 @@ final class GuestMemory implements Memory {
         return Double.doubleToRawLongBits(Objects.requireNonNull(table).live(address - live >>> 3));
     }
 
-    /** The value at {@code address}, which holds {@link #UNREAD}: if that is a live cell, it is filled first. */
+    /** Fills and returns the live cell at {@code address}. For any other address, returns {@link #UNREAD} unchanged. */
     private long filled(int address) {
         int offset = address - live;
         if (offset < 0 || offset >= liveBytes) {
@@ -137,7 +137,7 @@ final class GuestMemory implements Memory {
         return bits;
     }
 
-    /** Fills the live cells that {@code size} bytes from {@code address} on touch. */
+    /** Fills the live cells that overlap the {@code size} bytes starting at {@code address}. */
     private void fill(int address, int size) {
         if (address < live + liveBytes && address > live - size) {
             int end = Math.min(address + size, live + liveBytes);
@@ -173,7 +173,7 @@ final class GuestMemory implements Memory {
         return (int) INTS.get(bytes, address);
     }
 
-    /** Strategies read little else: so what is rare costs nothing here. */
+    /** Reads a long. Strategies mostly use this method, so the rare array growth is moved off the fast path. */
     @Override
     public long readLong(int address) {
         long bits;
@@ -208,7 +208,7 @@ final class GuestMemory implements Memory {
 
     @Override
     public byte[] readBytes(int address, int length) {
-        Objects.checkFromIndexSize(address, length, size); // before so much is reserved
+        Objects.checkFromIndexSize(address, length, size); // check before allocating
         reach(address, length);
         fill(address, length);
         byte[] read = new byte[length];
@@ -326,7 +326,7 @@ final class GuestMemory implements Memory {
         segments[segment] = DROPPED;
     }
 
-    /** Threads are refused when a module is loaded, with all instructions that need what follows. */
+    /** Returns false. Modules that use threads are rejected on load, so the following methods are never called. */
     @Override
     public boolean shared() {
         return false;

@@ -4,15 +4,15 @@ import com.dylibso.chicory.runtime.MemCopyWorkaround;
 import com.dylibso.chicory.runtime.TrapException;
 
 /**
- * Instructions for which compiled code calls a method. Names and parameters are those of Chicory's {@code Shaded},
- * whose place this takes in compiled code: there each loop asks whether its thread is interrupted, which the budget
- * makes needless, and memory is behind an interface.
+ * Runtime helpers that compiled modules call. This class replaces Chicory's {@code Shaded} class, so the method
+ * signatures must match Chicory's. These versions are faster, because they skip the interrupt check in loops and access
+ * memory without an interface call.
  */
 @SuppressWarnings("unused") // called by compiled code
 final class Instructions {
     private Instructions() {}
 
-    /** The budget ends loops. */
+    /** Does nothing, because the instruction budget already terminates loops. */
     static void checkInterruption() {}
 
     static long readGlobal(int number, CompiledCode code) {
@@ -23,7 +23,7 @@ final class Instructions {
         code.globals[number] = value;
     }
 
-    /** An address of 2 GiB or more is negative, and remains so. */
+    /** Adds the offset to a base address. An address of 2 GiB or more stays negative, so the access traps. */
     private static int address(int base, int offset) {
         return base < 0 ? base : base + offset;
     }
@@ -76,7 +76,7 @@ final class Instructions {
         memory.writeF64(address(base, offset), value);
     }
 
-    /** JDK 17 may crash if it compiles a copy into its caller; Chicory knows how to prevent that. */
+    /** Copies memory, using Chicory's workaround for a JIT compiler bug in JDK 17 where necessary. */
     static void memoryCopy(int to, int from, int size, GuestMemory memory) {
         if (Detour.NEEDED) {
             MemCopyWorkaround.memoryCopy(to, from, size, memory);
@@ -109,7 +109,7 @@ final class Instructions {
         return memory.pages();
     }
 
-    /** Not by {@link Integer#compareUnsigned}, which JDK 17 may compile wrongly here. */
+    /** Compares without {@link Integer#compareUnsigned}, which JDK 17 may miscompile here. */
     static int i32_ge_u(int a, int b) {
         return Integer.toUnsignedLong(a) >= Integer.toUnsignedLong(b) ? 1 : 0;
     }

@@ -6,8 +6,9 @@ import com.dylibso.chicory.runtime.Instance;
 import java.util.concurrent.CancellationException;
 
 /**
- * Code that Chicory interprets. It ends when its thread is interrupted, by a {@link CancellationException}; a thread
- * that was interrupted before does not matter. Either stays interrupted.
+ * A module instance that runs in Chicory's interpreter. If the thread is interrupted during a call, the call throws
+ * {@link CancellationException}. An earlier interrupt does not affect the call. In both cases, the thread's interrupt
+ * status is preserved.
  */
 final class InterpretedCode extends Code {
     private final Instance instance;

@@ -14,12 +14,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a module exports, compared with the ABI of docs/guides/wasm.md. Signatures are compared here because Chicory takes a
- * missing argument for 0 and drops a surplus one.
+ * Validates a module's exports against the ABI in docs/guides/wasm.md. Signatures must be checked here, because Chicory
+ * passes 0 for missing arguments and ignores extra arguments.
  */
 final class ModuleAbi {
     static final int VERSION = 1;
-    static final int MOST_PAGES = 64;
+    static final int MAX_PAGES = 64;
     private static final String VERSION_NAME = "rc_abi_version";
     private static final String UPDATE = "rc_update";
     private static final String READY = "rc_ready";
@@ -68,9 +68,9 @@ final class ModuleAbi {
     }
 
     /**
-     * The functions that the host calls.
+     * Validates the module and returns the functions that the host calls.
      *
-     * @throws ModuleException with all problems
+     * @throws ModuleException if the module violates the ABI
      */
     static ModuleExports exports(WasmModule module) throws ModuleException {
         ModuleAbi abi = new ModuleAbi(module);
@@ -88,7 +88,9 @@ final class ModuleAbi {
         return function(name, parameters, results);
     }
 
-    /** The number of an exported function, or {@link ModuleExports#NONE} if there is none with this signature. */
+    /**
+     * Checks the signature of an exported function. Returns its index, or {@link ModuleExports#NONE} if it is missing.
+     */
     private int function(String name, List<ValType> parameters, List<ValType> results) {
         Export export = functions.get(name);
         if (export == null) {
@@ -112,7 +114,9 @@ final class ModuleAbi {
                 types.stream().map(type -> type.name().toLowerCase(Locale.ROOT)).toList());
     }
 
-    /** Numbers, memory and calls: others could wait or reserve memory without a bound, and no strategy needs them. */
+    /**
+     * Allows only numeric, memory and control instructions. Other instructions could block or allocate without limit.
+     */
     private void checkInstructions() {
         for (int i = 0; i < module.codeSection().functionBodyCount(); i++) {
             for (Instruction instruction :

@@ -14,18 +14,18 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * What a module does before it is deployed: loaded as a service loads it, and tried on fleets of 1 to 1,000 instances.
- * For the tests of those who write strategies; {@code ./rollcall wasm check FILE} prints it.
+ * The result of testing a module before deployment. The check loads the module like a service does, and runs it with 1
+ * to 1,000 instances. Use this class to test a custom strategy. {@code ./rollcall wasm check FILE} prints the same
+ * result.
  *
  * <pre>{@code
  * assertThat(ModuleCheck.of(Path.of("p2c.wasm")).problems()).isEmpty();
  * }</pre>
  *
- * @param file the module
- * @param problems why a service would refuse the module or set it aside, each with the rule and what to do; empty if it
- *     works
- * @param pickNanos the time of a pick among 10 instances in nanoseconds, or 0 if there are problems
- * @param leastRequestNanos the same for the strategy {@code least-request}, measured beside it
+ * @param file the module's file
+ * @param problems the reasons why a service would reject or disable the module, or an empty list if the module works
+ * @param pickNanos the duration of a pick among 10 instances in nanoseconds, or 0 if there are problems
+ * @param leastRequestNanos the duration of a {@code least-request} pick in nanoseconds, for comparison
  * @since 0.1
  */
 public record ModuleCheck(Path file, List<String> problems, double pickNanos, double leastRequestNanos) {
@@ -35,12 +35,12 @@ public record ModuleCheck(Path file, List<String> problems, double pickNanos, do
     private static final int ROUNDS = 200;
     private static final int KEYS = 100;
 
-    /** Copies the list. */
+    /** Creates a result with an unmodifiable copy of {@code problems}. */
     public ModuleCheck {
         problems = List.copyOf(problems);
     }
 
-    /** Checks the module in {@code file}, which takes about a second. Each of its {@code problems} is found at once. */
+    /** Checks the module in {@code file}. The check takes about one second, or less if it finds a problem. */
     public static ModuleCheck of(Path file) {
         List<String> refused = refusals(file);
         if (!refused.isEmpty()) {
@@ -62,7 +62,7 @@ public record ModuleCheck(Path file, List<String> problems, double pickNanos, do
         LoadBalancer leastRequest = balancer(Strategies.leastRequest(), TYPICAL);
         double ownNanos = Double.MAX_VALUE;
         double otherNanos = Double.MAX_VALUE;
-        for (int round = 0; round < ROUNDS; round++) { // in turns, so that a busy machine slows both
+        for (int round = 0; round < ROUNDS; round++) { // Alternate, so that machine load affects both.
             ownNanos = Math.min(ownNanos, pick(own));
             otherNanos = Math.min(otherNanos, pick(leastRequest));
         }
@@ -96,7 +96,7 @@ public record ModuleCheck(Path file, List<String> problems, double pickNanos, do
         return balancer;
     }
 
-    /** Picks, and returns the nanoseconds of one pick. */
+    /** Runs a batch of picks and returns the average duration in nanoseconds. */
     private static double pick(LoadBalancer balancer) {
         RequestContext[] requests = IntStream.range(0, KEYS)
                 .mapToObj(i -> RequestContext.keyed("key-" + i))

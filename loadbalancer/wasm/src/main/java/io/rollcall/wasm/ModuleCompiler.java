@@ -6,7 +6,10 @@ import com.dylibso.chicory.runtime.Instance;
 import com.dylibso.chicory.runtime.Memory;
 import com.dylibso.chicory.runtime.TableInstance;
 import com.dylibso.chicory.wasm.WasmModule;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.Map;
+import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
@@ -19,15 +22,20 @@ import org.objectweb.asm.commons.ClassRemapper;
 import org.objectweb.asm.commons.Remapper;
 
 /**
- * Has Chicory translate a module to Java bytecode, and links its functions to {@link CompiledCode} and
- * {@link Instructions} instead of Chicory's own classes, so that a pick costs less.
+ * Compiles a module to Java bytecode with Chicory. To make picks faster, the generated code is relinked to {@link
+ * CompiledCode} and {@link Instructions} in place of Chicory's runtime classes.
+ *
+ * <p>Relinking depends on Chicory's internal compiler API and on its generated names. This class therefore supports
+ * only one Chicory version, and {@link #checkChicoryVersion} rejects other versions.
  */
 final class ModuleCompiler {
+    static final String CHICORY_VERSION = "1.7.5";
+
     private static final String NAME =
             Type.getInternalName(ModuleCompiler.class).replace("ModuleCompiler", "Compiled");
     private static final String CODE = Type.getInternalName(CompiledCode.class);
     private static final String MEMORY = Type.getDescriptor(GuestMemory.class);
-    /** What Chicory's functions get after their own parameters. */
+    /** The descriptor of the extra parameters that Chicory appends to each function. */
     private static final String CONTEXT = MEMORY + "L" + CODE + ";";
 
     private static final String CHICORYS = "com/dylibso/chicory/$gen/CompiledMachine";
@@ -50,7 +58,27 @@ final class ModuleCompiler {
 
     private ModuleCompiler() {}
 
-    /** A class that extends {@link CompiledCode}. */
+    /** Returns the version of Chicory's compiler, or null if repackaging has removed its Maven metadata. */
+    static @Nullable String chicoryVersion() {
+        String name = "/META-INF/maven/com.dylibso.chicory/compiler/pom.properties";
+        try (InputStream in = InterpreterFallback.class.getResourceAsStream(name)) {
+            Properties pom = new Properties();
+            pom.load(in == null ? InputStream.nullInputStream() : in);
+            return pom.getProperty("version");
+        } catch (IOException e) {
+            return null;
+        }
+    }
+
+    /** Rejects an unsupported version of Chicory. An unknown version is accepted. */
+    static void checkChicoryVersion(@Nullable String version) throws ModuleException {
+        if (version != null && !version.equals(CHICORY_VERSION)) {
+            throw new ModuleException("Chicory version: " + version + " (expected: " + CHICORY_VERSION
+                    + "). Next: use that version, or add ?engine=interpreter to the strategy name");
+        }
+    }
+
+    /** Returns the class file of a {@link CompiledCode} subclass that implements the module. */
     static byte[] compile(WasmModule module, int pick) {
         Map<String, byte[]> classes = Compiler.builder(module)
                 .withInterpreterFallback(InterpreterFallback.FAIL)
@@ -83,7 +111,7 @@ final class ModuleCompiler {
         end(code, Opcodes.RETURN, 2, 2);
     }
 
-    /** Chicory's method {@code call} has a switch over all functions. */
+    /** Adds {@code run}, which delegates to Chicory's {@code call} method to dispatch by function index. */
     private static void addRun(ClassWriter writer) {
         MethodVisitor code = writer.visitMethod(Opcodes.ACC_VARARGS, "run", "(I[J)[J", null, null);
         code.visitVarInsn(Opcodes.ALOAD, 0);
@@ -115,7 +143,7 @@ final class ModuleCompiler {
         code.visitEnd();
     }
 
-    /** Takes the static methods of Chicory's classes into one class. */
+    /** Copies the static methods of Chicory's generated classes into a single class. */
     private static final class Functions extends ClassVisitor {
         Functions(ClassVisitor to) {
             super(Opcodes.ASM9, to);

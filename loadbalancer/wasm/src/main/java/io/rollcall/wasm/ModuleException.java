@@ -2,7 +2,7 @@ package io.rollcall.wasm;
 
 import java.util.List;
 
-/** A module that cannot be used, with every reason for it. */
+/** Thrown when a module is invalid or fails while it runs. */
 final class ModuleException extends Exception {
     private final transient List<String> problems;
 
@@ -15,7 +15,7 @@ final class ModuleException extends Exception {
         this(List.of(problem));
     }
 
-    /** The reasons, each with the rule, and what to do. At least one. */
+    /** Returns one or more messages, each of which describes a problem. */
     List<String> problems() {
         return problems;
     }

@@ -3,14 +3,14 @@ package io.rollcall.wasm;
 import java.util.Map;
 
 /**
- * The functions of a module that the host calls, by number.
+ * The indices of the module functions that the host calls.
  *
- * @param version {@code rc_abi_version}
- * @param update {@code rc_update}
- * @param ready {@code rc_ready}, or {@link #NONE}
- * @param filter {@code rc_filter}, or {@link #NONE}
- * @param pick {@code rc_pick}, or {@link #NONE}
- * @param metadata the functions that take the column of a metadata field, by the field's name and in their order
+ * @param version the index of {@code rc_abi_version}
+ * @param update the index of {@code rc_update}
+ * @param ready the index of {@code rc_ready}, or {@link #NONE}
+ * @param filter the index of {@code rc_filter}, or {@link #NONE}
+ * @param pick the index of {@code rc_pick}, or {@link #NONE}
+ * @param metadata the index of each {@code rc_metadata_} function by metadata key, in column order
  */
 record ModuleExports(int version, int update, int ready, int filter, int pick, Map<String, Integer> metadata) {
     static final int NONE = -1;

@@ -20,11 +20,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A module's file, and the module in force: that of the file's latest usable content. Content that is refused changes
- * nothing, and is reported once.
+ * Watches a module's file and holds the last valid module. Invalid content is logged once and otherwise ignored.
  *
- * <p><em>Concurrency:</em> threadsafe. Readings run one after the other under this object's lock; picks read the module
- * without it. Followers are held weakly, and follow a change on the thread that reads.
+ * <p><em>Concurrency:</em> this class is thread-safe. Reloads run under this object's lock, and picks read the module
+ * without locking. Listeners are held weakly and run on the thread that reloads the file.
  */
 final class ModuleFile {
     private static final Logger LOG = System.getLogger(ModuleFile.class.getName());
@@ -33,9 +32,9 @@ final class ModuleFile {
 
     private final Source source;
     private final Path path;
-    private final Set<Follower> followers = Collections.newSetFromMap(new WeakHashMap<>());
+    private final Set<ChangeListener> followers = Collections.newSetFromMap(new WeakHashMap<>());
     private volatile @Nullable StrategyModule module;
-    /** Why the file's content is not the module in force. */
+    /** The reason why the file's current content was rejected, or null if it was accepted. */
     private volatile @Nullable String refusal;
 
     private final Executor background;
@@ -44,17 +43,21 @@ final class ModuleFile {
     private Stamp settled = Stamp.NONE;
     private String logged = "";
 
-    /** Is told when the module in force has changed. */
-    interface Follower {
+    /** Receives a notification when the active module changes. */
+    interface ChangeListener {
         void refresh();
     }
 
-    /** What changes with a file's content. */
+    /** The file attributes that are used to detect a change. */
     private record Stamp(long size, long modified, @Nullable Object key) {
         static final Stamp NONE = new Stamp(-1, 0, null);
     }
 
-    /** @param background reads the file when {@link #tick} finds it due */
+    /**
+     * Loads the module.
+     *
+     * @param background runs the periodic reloads that {@link #tick} triggers
+     */
     ModuleFile(Source source, Executor background) {
         this.background = background;
         this.source = source;
@@ -63,13 +66,13 @@ final class ModuleFile {
         load();
     }
 
-    /** The module in force, or null as long as there was no usable one. It may be set aside. */
+    /** Returns the last valid module, which may be disabled, or null if no valid module was ever loaded. */
     @Nullable
     StrategyModule module() {
         return module;
     }
 
-    /** Why the file's module does not pick now, or null if it does. */
+    /** Returns why the file's module is not in use, or null if it is in use. */
     @Nullable
     String failure() {
         StrategyModule now = module;
@@ -84,15 +87,15 @@ final class ModuleFile {
                         + " picks instead";
     }
 
-    /** Tells {@code follower} now, and of changes from now on. */
-    void follow(Follower follower) {
+    /** Registers {@code follower} for changes, and notifies it once immediately. */
+    void follow(ChangeListener follower) {
         synchronized (followers) {
             followers.add(follower);
         }
         follower.refresh();
     }
 
-    /** Has the file read in the background if the last reading is a second old. Called by balancers that use it. */
+    /** Checks the file in the background, at most once per second. */
     void tick(long nowNanos) {
         long last = readNanos.get();
         if (Math.abs(nowNanos - last) >= INTERVAL_NANOS && readNanos.compareAndSet(last, nowNanos)) {
@@ -100,7 +103,7 @@ final class ModuleFile {
         }
     }
 
-    /** Loads the file if it has changed, and has not changed again since the last reading: it may be half written. */
+    /** Reloads the file if it has changed and then stayed the same for two checks. This avoids half-written files. */
     synchronized void read() {
         Stamp now = stamp();
         boolean rests = now.equals(seen);
@@ -118,14 +121,14 @@ final class ModuleFile {
             module = Uninterrupted.run(() ->
                     source.interpreted() ? StrategyModule.interpreted(content) : StrategyModule.compiled(content));
             refusal = null;
-            followers().forEach(Follower::refresh);
+            followers().forEach(ChangeListener::refresh);
         } catch (ModuleException e) {
             refusal = e.getMessage();
         }
         report();
     }
 
-    private List<Follower> followers() {
+    private List<ChangeListener> followers() {
         synchronized (followers) {
             return List.copyOf(followers);
         }
@@ -140,13 +143,13 @@ final class ModuleFile {
         }
     }
 
-    /** The bytes of {@code file}: one more than allowed at most. */
+    /** Reads {@code file}, but stops one byte after the size limit. */
     static byte[] content(Path file) throws IOException, ModuleException {
         if (!Files.isRegularFile(file)) {
             throw new ModuleException("file: " + file + " is not there (expected: a WebAssembly module)");
         }
         try (InputStream in = Files.newInputStream(file)) {
-            return in.readNBytes(StrategyModule.MOST_BYTES + 1);
+            return in.readNBytes(StrategyModule.MAX_BYTES + 1);
         }
     }
 
@@ -164,21 +167,21 @@ final class ModuleFile {
         }
     }
 
-    /** The hash as {@code sha256sum} prints it. */
+    /** Returns the SHA-256 hash in the hexadecimal format of {@code sha256sum}. */
     private static String sha256(byte[] content) {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every JDK has it
+            throw new IllegalStateException(e); // Every JDK supports SHA-256.
         }
     }
 
-    /** Logs a failure once; one that a pick noticed, as soon as the file is read again. */
+    /** Logs each failure once. A failure during a pick is logged at the next check of the file. */
     private void report() {
         String now = failure();
         if (now != null && !now.equals(logged)) {
             LOG.log(Level.WARNING, "Strategy wasm:" + path + " " + now + ".");
-            followers().forEach(Follower::refresh); // a module that is set aside filters no more
+            followers().forEach(ChangeListener::refresh); // Remove the filter of a disabled module.
         } else if (now == null && !logged.isEmpty()) {
             LOG.log(Level.INFO, "Strategy wasm:" + path + " picks again.");
         }

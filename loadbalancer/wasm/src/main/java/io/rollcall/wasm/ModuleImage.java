@@ -1,24 +1,23 @@
 package io.rollcall.wasm;
 
 /**
- * A compiled module after its start, as each of its instances begins. So neither the module's file nor what reads it is
- * needed again.
+ * A snapshot of a compiled and initialized module. New instances are copied from the image without parsing the file.
  *
  * @param exports the functions that the host calls
- * @param budget the global variable that counts instructions
- * @param pages how large the memory is, in pages of 64 KiB
- * @param mostPages how large it may become
- * @param memory its content; what follows is 0
- * @param segments the data that instructions may copy into the memory
- * @param globals the values of the module's variables
- * @param tables its tables of functions: their numbers, and −1 for none
- * @param classFile the compiled functions: a class that extends {@code CompiledCode}
+ * @param budget the index of the global that holds the instruction budget
+ * @param pages the initial memory size in pages of 64 KiB
+ * @param maxPages the maximum memory size in pages
+ * @param memory the initial memory content, without trailing zeros
+ * @param segments the data segments that {@code memory.init} can copy
+ * @param globals the initial values of the globals
+ * @param tables the function tables, with −1 for an empty entry
+ * @param classFile the bytecode of the generated {@code CompiledCode} subclass
  */
 record ModuleImage(
         ModuleExports exports,
         int budget,
         int pages,
-        int mostPages,
+        int maxPages,
         byte[] memory,
         byte[][] segments,
         long[] globals,

@@ -8,23 +8,23 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of a strategy, taken apart: {@code wasm:FILE}, and options after a question mark: {@code sha256=HASH} pins
- * the file's content, {@code engine=interpreter} has it interpreted, and all others are metadata of the caller:
- * {@code zone=eu-1a&tier=gold}.
+ * A parsed strategy name of the form {@code wasm:FILE?OPTIONS}. The option {@code sha256=HASH} pins the file's content,
+ * and {@code engine=interpreter} disables compilation. All other options, such as {@code zone=eu-1a&tier=gold}, are the
+ * caller's metadata.
  *
- * @param source the module
- * @param caller an instance with the caller's metadata
+ * @param source the module's file and engine
+ * @param caller an instance that holds the caller's metadata
  */
 record ModuleName(Source source, ServiceInstance caller) {
     static final String SCHEME = "wasm";
     private static final Pattern HASH = Pattern.compile("[0-9a-f]{64}");
 
     /**
-     * Where a module comes from, and how it runs.
+     * The location of a module and the engine that runs it.
      *
-     * @param file an absolute path
-     * @param sha256 64 digits in lower case, or null for any content
-     * @param interpreted whether it is not compiled
+     * @param file the absolute path of the module
+     * @param sha256 the expected hash as 64 lowercase hexadecimal digits, or null to accept any content
+     * @param interpreted whether the module runs in the interpreter
      */
     record Source(Path file, @Nullable String sha256, boolean interpreted) {
 
@@ -84,7 +84,7 @@ record ModuleName(Source source, ServiceInstance caller) {
         return digits;
     }
 
-    /** Without options, for logs and metrics. */
+    /** Returns the name without options, for logs and metrics. */
     @Override
     public String toString() {
         return SCHEME + ":" + source.file();

@@ -9,25 +9,25 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The sections of a module's file, without custom ones such as debug information. What a section claims to hold is
- * compared with its bytes first, and all that the sections declare is bounded together: Chicory's parser, and each
- * instance, reserve the memory that a few bytes ask for. Imports are refused here by name.
+ * Splits a module into sections and validates their sizes before Chicory parses them. Declared counts are checked
+ * against the actual bytes and against a total limit, which bounds the memory that a module can use. Imports are
+ * rejected, and custom sections such as debug information are dropped.
  */
 final class ModuleSections {
     private static final byte[] BEGIN = {0, 'a', 's', 'm', 1, 0, 0, 0};
-    /** So many types, functions, variables, segments and entries of tables may all sections declare together. */
-    private static final int MOST_DECLARED = 100_000;
+    /** The maximum total number of types, functions, variables, segments and table entries in a module. */
+    private static final int MAX_DECLARED = 100_000;
 
-    private static final int MOST_LOCALS = 10_000;
-    /** Each may ask for a column of metadata, and have a problem of its own. */
-    private static final int MOST_EXPORTS = 256;
+    private static final int MAX_LOCALS = 10_000;
+    /** Exports are limited because each export can add a metadata column or an error message. */
+    private static final int MAX_EXPORTS = 256;
 
-    private static final int MOST_PARAMETERS = 100;
-    private static final int MOST_PROBLEMS = 10;
-    /** The order of sections in a file: that of their numbers, but for the number of data segments. */
+    private static final int MAX_PARAMETERS = 100;
+    private static final int MAX_PROBLEMS = 10;
+    /** Sections are ordered by id, except that the data count section follows the section with this id. */
     private static final int DATA_COUNT_PLACE = 9;
 
-    /** By place in the file. */
+    /** The sections, keyed by their position in the file. */
     private final TreeMap<Integer, Section> sections = new TreeMap<>();
 
     private int declared;
@@ -100,7 +100,7 @@ final class ModuleSections {
     }
 
     private int declare(long count) throws ModuleException {
-        declared = atMost(MOST_DECLARED, declared + count, "types, functions, variables, segments and table entries");
+        declared = atMost(MAX_DECLARED, declared + count, "types, functions, variables, segments and table entries");
         return (int) count;
     }
 
@@ -118,14 +118,14 @@ final class ModuleSections {
                         "module: a type that is no function's (expected: WebAssembly 2.0). Next: build "
                                 + "without --enable gc");
             }
-            section.part(atMost(MOST_PARAMETERS, section.length(), "parameters of a function"));
-            section.part(atMost(MOST_PARAMETERS, section.length(), "results of a function"));
+            section.part(atMost(MAX_PARAMETERS, section.length(), "parameters of a function"));
+            section.part(atMost(MAX_PARAMETERS, section.length(), "results of a function"));
         }
     }
 
     private static void checkImports(ByteReader section) throws ModuleException {
         List<String> problems = new ArrayList<>();
-        for (int imports = section.length(); imports > 0 && problems.size() < MOST_PROBLEMS; imports--) {
+        for (int imports = section.length(); imports > 0 && problems.size() < MAX_PROBLEMS; imports--) {
             String name = section.text() + "." + section.text();
             problems.add("import: " + name + " (expected: none: a strategy has no access to anything). Next: "
                     + instead(name));
@@ -133,7 +133,7 @@ final class ModuleSections {
             if (kind == 0) {
                 section.skipNumber();
             } else {
-                break; // of others the length is not known here, and one reason is enough
+                break; // This code cannot skip other kinds of imports, and one error is enough.
             }
         }
         if (!problems.isEmpty()) {
@@ -169,11 +169,11 @@ final class ModuleSections {
 
     private static void checkMemories(ByteReader section) throws ModuleException {
         if (atMost(1, section.length(), "memories") == 1) {
-            atMost(ModuleAbi.MOST_PAGES, leastSize(section), "pages of 64 KiB that the memory begins with");
+            atMost(ModuleAbi.MAX_PAGES, leastSize(section), "pages of 64 KiB that the memory begins with");
         }
     }
 
-    /** The size that a table or memory begins with; passes over the greatest. */
+    /** Reads the initial size of a table or memory, and skips its maximum size. */
     private static long leastSize(ByteReader section) throws ModuleException {
         int kind = atMost(1, section.next(), "kind of a table's or memory's size");
         long least = section.number();
@@ -184,7 +184,7 @@ final class ModuleSections {
     }
 
     private static void checkExports(ByteReader section) throws ModuleException {
-        for (int exports = atMost(MOST_EXPORTS, section.length(), "exports"); exports > 0; exports--) {
+        for (int exports = atMost(MAX_EXPORTS, section.length(), "exports"); exports > 0; exports--) {
             section.skipBytes();
             section.next();
             section.skipNumber();
@@ -235,11 +235,11 @@ final class ModuleSections {
                 locals += body.number();
                 body.next();
             }
-            declare(atMost(MOST_LOCALS, locals, "variables of a function"));
+            declare(atMost(MAX_LOCALS, locals, "variables of a function"));
         }
     }
 
-    /** Passes over a constant expression. */
+    /** Skips a constant expression. */
     private static void skipExpression(ByteReader section) throws ModuleException {
         for (int opcode = section.next(); opcode != 0x0b; opcode = section.next()) {
             switch (opcode) {

@@ -7,11 +7,11 @@ import com.dylibso.chicory.wasm.WasmModule;
 import java.util.stream.IntStream;
 
 /**
- * A module as Chicory reads it, checked against the ABI and with its time bound.
+ * A parsed module that has passed ABI validation and has instruction metering added.
  *
  * @param exports the functions that the host calls
- * @param budget the global variable that counts instructions
- * @param module the module with its counter
+ * @param budget the index of the global that holds the instruction budget
+ * @param module the metered module
  */
 record ParsedModule(ModuleExports exports, int budget, WasmModule module) {
 
@@ -20,14 +20,14 @@ record ParsedModule(ModuleExports exports, int budget, WasmModule module) {
         try {
             WasmModule parsed = Parser.parse(sections.toBytes());
             ModuleExports exports = ModuleAbi.exports(parsed);
-            WasmModule bounded = Parser.parse(TimeBound.added(sections, parsed));
+            WasmModule bounded = Parser.parse(InstructionMetering.added(sections, parsed));
             return new ParsedModule(exports, parsed.globalSection().globalCount(), bounded);
         } catch (RuntimeException | StackOverflowError | LinkageError e) {
             throw new ModuleException("module: " + e.getMessage() + " (expected: valid WebAssembly)");
         }
     }
 
-    /** A new instance, which knows its columns. Its ABI version is the right one. */
+    /** Starts a new instance, verifies its ABI version, and assigns its metadata columns. */
     InterpretedCode start() throws ModuleException {
         InterpretedCode code;
         try {
@@ -54,7 +54,7 @@ record ParsedModule(ModuleExports exports, int budget, WasmModule module) {
         return code;
     }
 
-    /** The first instance, made while the module is loaded. If its calls fill the stack then, nobody else's did. */
+    /** Starts the first instance during loading. At this point, a stack overflow is attributed to the module. */
     InterpretedCode tried() throws ModuleException {
         try {
             return start();
@@ -63,7 +63,7 @@ record ParsedModule(ModuleExports exports, int budget, WasmModule module) {
         }
     }
 
-    /** The module compiled, and what its instances have after their start. */
+    /** Compiles the module and captures the state of a freshly started instance. */
     ModuleImage compiled() throws ModuleException {
         Instance started = tried().instance();
         GuestMemory memory = (GuestMemory) started.memory();

@@ -5,13 +5,13 @@ import java.lang.reflect.Constructor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A module that fulfils the ABI, ready to run. It serves until a call of it fails; then it is set aside for good.
+ * A validated module that is ready to run. If any call to the module fails, the module is permanently disabled.
  *
- * <p><em>Concurrency:</em> threadsafe. The reason is written once, and read by each pick.
+ * <p><em>Concurrency:</em> this class is thread-safe. The failure reason is written once and read by every pick.
  */
 final class StrategyModule {
-    /** A larger file is not read. */
-    static final int MOST_BYTES = 1 << 20;
+    /** The maximum size of a module file. */
+    static final int MAX_BYTES = 1 << 20;
 
     private final ModuleExports exports;
     private final Start start;
@@ -26,13 +26,14 @@ final class StrategyModule {
         this.start = start;
     }
 
-    /** Translates a module to Java bytecode. */
+    /** Loads a module and compiles it to Java bytecode. */
     static StrategyModule compiled(byte[] file) throws ModuleException {
+        ModuleCompiler.checkChicoryVersion(ModuleCompiler.chicoryVersion());
         checkSize(file);
         try {
             return linked(ParsedModule.of(file).compiled());
         } catch (RuntimeException | ReflectiveOperationException | LinkageError e) {
-            throw new ModuleException("module: " + e.getMessage() + " (expected: functions that fit in Java's)");
+            throw new ModuleException("module: " + e.getMessage() + " (expected: functions within the JVM's size limit, and Chicory " + ModuleCompiler.CHICORY_VERSION + ")");
         }
     }
 
@@ -46,12 +47,12 @@ final class StrategyModule {
             try {
                 return constructor.newInstance(image);
             } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException(Code.unlessOverflow(e)); // never: it has done so before
+                throw new IllegalStateException(Code.unlessOverflow(e)); // This constructor is not expected to fail.
             }
         });
     }
 
-    /** A module that is interpreted: for a JVM that may not define classes; 20 to 80 times slower. */
+    /** Loads a module for the interpreter, which is 20 to 80 times slower but does not define classes at run time. */
     static StrategyModule interpreted(byte[] file) throws ModuleException {
         checkSize(file);
         ParsedModule parsed = ParsedModule.of(file);
@@ -60,13 +61,13 @@ final class StrategyModule {
     }
 
     private static void checkSize(byte[] file) throws ModuleException {
-        if (file.length > MOST_BYTES) {
-            throw new ModuleException("module: more than " + MOST_BYTES + " bytes (expected: at most so many). Next: "
+        if (file.length > MAX_BYTES) {
+            throw new ModuleException("module: more than " + MAX_BYTES + " bytes (expected: at most so many). Next: "
                     + "build with optimisation, and without debug information");
         }
     }
 
-    /** A new instance, with a memory of its own. */
+    /** Starts a new instance with a separate memory. */
     Code start() throws ModuleException {
         return start.code();
     }
@@ -75,8 +76,8 @@ final class StrategyModule {
         return exports;
     }
 
-    /** Whether a call failed: the module must not pick any more. */
-    boolean isSetAside() {
+    /** Returns whether the module is disabled because a call failed. */
+    boolean isDisabled() {
         return failure != null;
     }
 
@@ -85,8 +86,8 @@ final class StrategyModule {
         return failure;
     }
 
-    /** Sets this module aside, for the first reason that is given. */
-    synchronized void setAside(String reason) {
+    /** Disables this module. If it is already disabled, the first reason is kept. */
+    synchronized void disable(String reason) {
         failure = failure == null ? reason : failure;
     }
 }

@@ -2,7 +2,7 @@ package io.rollcall.wasm;
 
 import java.util.concurrent.CancellationException;
 
-/** Runs modules on a thread that may be interrupted meanwhile, which is not their matter. */
+/** Runs module code to completion even if the current thread is interrupted. */
 final class Uninterrupted {
     private Uninterrupted() {}
 
@@ -10,7 +10,7 @@ final class Uninterrupted {
         T run() throws ModuleException;
     }
 
-    /** Runs {@code work}; the thread is interrupted afterwards if it was before, or became so. */
+    /** Runs {@code work}, retries it after an interrupt, and then restores the thread's interrupt status. */
     static <T> T run(Work<T> work) throws ModuleException {
         boolean interrupted = Thread.interrupted();
         try {

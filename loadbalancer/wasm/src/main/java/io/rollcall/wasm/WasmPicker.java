@@ -15,35 +15,35 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the module of a file pick, and least-request whenever the module does not: among the candidates that the module
- * keeps, if it filters.
+ * Picks candidates with a WebAssembly module. If the module abstains or is unavailable, least-request picks instead.
+ * The module's filter also applies to least-request.
  *
- * <p><em>Concurrency:</em> a pick reads one reference. {@link #refresh} replaces it, under this object's lock, so that
- * the latest module wins.
+ * <p><em>Concurrency:</em> a pick reads one volatile reference. {@link #refresh} replaces that reference under this
+ * object's lock, so the latest module always wins.
  */
-final class WasmPicker implements Picker, ModuleFile.Follower {
+final class WasmPicker implements Picker, ModuleFile.ChangeListener {
     private static final Strategy OTHERWISE = Strategies.leastRequest();
 
     private final Candidates candidates;
     private final ModuleFile file;
     private final ServiceInstance caller;
-    private final Guests guests;
+    private final GuestPool guests;
     private final Randomness random;
     private volatile Choice choice;
 
     /**
-     * Who picks.
+     * The module and the fallback that picks currently use.
      *
-     * @param task the module and what it sees, or null if it does not pick
-     * @param otherwise picks if the module does not
+     * @param task the module and its candidate table, or null if only the fallback picks
+     * @param otherwise the fallback picker
      */
-    private record Choice(Guests.@Nullable Task task, Picker otherwise) {}
+    private record Choice(GuestPool.@Nullable Task task, Picker otherwise) {}
 
     WasmPicker(Candidates candidates, ModuleFile file, ServiceInstance caller) {
         this.candidates = candidates;
         this.file = file;
         this.caller = caller;
-        this.guests = candidates.keep(Guests.class, Guests::new);
+        this.guests = candidates.keep(GuestPool.class, GuestPool::new);
         this.random = candidates.randomness();
         this.choice = new Choice(null, OTHERWISE.compile(candidates));
     }
@@ -51,41 +51,41 @@ final class WasmPicker implements Picker, ModuleFile.Follower {
     @Override
     public Candidate pick(RequestContext request) {
         Choice now = choice;
-        Guests.Task task = now.task();
-        if (task != null && !task.module().isSetAside()) {
+        GuestPool.Task task = now.task();
+        if (task != null && !task.module().isDisabled()) {
             String key = candidates.key(request);
             int row = guests.pick(task, random.bits(), CandidateTable.hash(key));
-            if (row != Guests.ABSTAINS) {
+            if (row != GuestPool.ABSTAINS) {
                 return task.table().candidate(row);
             }
         }
         return now.otherwise().pick(request);
     }
 
-    /** By least-request, because a module may take turns, and a retry must not. */
+    /** Picks a retry with least-request, because a retry must not advance a module's round-robin position. */
     @Override
     public @Nullable Candidate pickOther(RequestContext request, Predicate<Candidate> tried) {
         return choice.otherwise().pickOther(request, tried);
     }
 
-    /** Has the file's module of this moment pick from now on. */
+    /** Switches to the file's current module. */
     @Override
     public synchronized void refresh() {
         StrategyModule module = file.module();
-        if (module == null || module.isSetAside()) {
+        if (module == null || module.isDisabled()) {
             choice = new Choice(null, OTHERWISE.compile(candidates));
             return;
         }
         try {
             choice = Uninterrupted.run(() -> choice(module));
         } catch (ModuleException e) {
-            module.setAside(String.valueOf(e.getMessage()));
+            module.disable(String.valueOf(e.getMessage()));
             choice = new Choice(null, OTHERWISE.compile(candidates));
         }
     }
 
     private Choice choice(StrategyModule module) throws ModuleException {
-        Guests.Task all = task(module, candidates.list());
+        GuestPool.Task all = task(module, candidates.list());
         List<Candidate> kept = guests.kept(all);
         boolean picks = module.exports().picks() && kept.size() > 1;
         if (kept.size() == all.table().size()) {
@@ -94,12 +94,12 @@ final class WasmPicker implements Picker, ModuleFile.Follower {
         return new Choice(picks ? task(module, kept) : null, OTHERWISE.compile(new Kept(kept, candidates)));
     }
 
-    private Guests.Task task(StrategyModule module, List<Candidate> among) {
-        return new Guests.Task(
+    private GuestPool.Task task(StrategyModule module, List<Candidate> among) {
+        return new GuestPool.Task(
                 module, new CandidateTable(module.exports().metadata().keySet(), among, caller));
     }
 
-    /** Some of the candidates. */
+    /** The candidates that passed the module's filter. */
     private record Kept(List<Candidate> list, Candidates of) implements Candidates {
 
         @Override

@@ -9,16 +9,17 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Provides strategies such as {@code wasm:/etc/rollcall/p2c.wasm}, which a WebAssembly module makes up. Found through
- * the {@link java.util.ServiceLoader}; an application names the strategy, and never this class.
+ * Provides strategies that are implemented by WebAssembly modules, with names such as {@code
+ * wasm:/etc/rollcall/p2c.wasm}. {@link java.util.ServiceLoader} loads this class, so applications do not use it
+ * directly.
  *
  * @since 0.1
  */
 public final class WasmStrategies implements StrategyProvider {
-    /** One object for each file, as long as a strategy or a plan has it. Guarded by itself. */
+    /** Weakly caches one watcher per file. Access is synchronized on this map. */
     private static final Map<Source, WeakReference<ModuleFile>> FILES = new HashMap<>();
 
-    /** For the {@link java.util.ServiceLoader}. */
+    /** Creates the provider. {@link java.util.ServiceLoader} calls this constructor. */
     public WasmStrategies() {}
 
     @Override
@@ -27,8 +28,8 @@ public final class WasmStrategies implements StrategyProvider {
     }
 
     /**
-     * The strategy of a module's file. A file that is missing or refused is no error here: least-request picks until
-     * there is a usable one.
+     * Creates the strategy for a module file. If the file is missing or invalid, this method does not throw, and
+     * least-request is used until a valid module appears.
      *
      * @throws IllegalArgumentException if the name is not {@code wasm:FILE}, or an option is invalid
      */
@@ -38,7 +39,7 @@ public final class WasmStrategies implements StrategyProvider {
         return new WasmStrategy(module, fileOf(module.source()));
     }
 
-    /** Loaded now, unless another strategy uses it. */
+    /** Returns the cached watcher for {@code source}, or loads the file if there is none. */
     private static ModuleFile fileOf(Source source) {
         synchronized (FILES) {
             FILES.values().removeIf(file -> file.get() == null);

@@ -12,10 +12,10 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A strategy whose picks a WebAssembly module makes. Latencies are those of peak-ewma.
+ * A strategy that delegates picks to a WebAssembly module. Latencies are tracked as in peak-ewma.
  *
- * @param module its name, which makes two strategies equal
- * @param file shared by all strategies with this file and hash
+ * @param module the parsed strategy name
+ * @param file the file watcher, which all strategies with the same file and hash share
  */
 record WasmStrategy(ModuleName module, ModuleFile file) implements Strategy {
     private static final Strategy LATENCIES = Strategies.peakEwma();
@@ -25,7 +25,7 @@ record WasmStrategy(ModuleName module, ModuleFile file) implements Strategy {
         return module.toString();
     }
 
-    /** A module may hash keys, so only an ejection changes its candidates. */
+    /** Returns true because a module may hash keys. Health scores then affect a candidate only by ejecting it. */
     @Override
     public boolean hashesKeys() {
         return true;

@@ -4,18 +4,18 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** "Did you mean": finds the known word closest to an unknown one. */
+/** Suggests the closest known word for a misspelled word. */
 public final class Suggestion {
     private Suggestion() {}
 
-    /** {@code "; did you mean …?"}, or an empty text if no word is close. */
+    /** Returns {@code "; did you mean …?"}, or an empty string if no known word is close. */
     public static String of(String word, Collection<String> known) {
         return nearest(word, known)
                 .map(other -> "; did you mean " + other + "?")
                 .orElse("");
     }
 
-    /** The closest known word, or empty if no word is close. */
+    /** Returns the closest known word, or empty if no known word is close. */
     public static Optional<String> nearest(String word, Collection<String> known) {
         if (word.length() > 64) {
             return Optional.empty();
@@ -26,7 +26,7 @@ public final class Suggestion {
                         .thenComparing(Comparator.naturalOrder()));
     }
 
-    /** The number of letters to insert, delete, replace or swap, ignoring case (optimal string alignment). */
+    /** Returns the case-insensitive edit distance, in which a swap counts as one edit (optimal string alignment). */
     private static int distance(String a, String b) {
         int[][] d = new int[a.length() + 1][b.length() + 1];
         for (int i = 0; i <= a.length(); i++) {

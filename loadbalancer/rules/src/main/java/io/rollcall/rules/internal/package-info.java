@@ -1,4 +1,4 @@
-/** Internals that the Spring Boot starter uses too. */
+/** Contains internal helpers that the Spring Boot starter also uses. */
 @NullMarked
 package io.rollcall.rules.internal;
 

@@ -1,11 +1,12 @@
 package io.rollcall.loadbalancer.internal.algorithm;
 
 /**
- * A weighted draw in constant time: Walker's alias method, built as by Vose (1991). Each of n columns holds its own
- * index up to a threshold and one other above it. Immutable and threadsafe.
+ * Draws a weighted random index in constant time, using Walker's alias method with Vose's construction (1991). Each
+ * column yields its own index below a threshold, and an alias index above the threshold. This class is immutable and
+ * thread-safe.
  */
 public final class AliasTable {
-    /** Per column: the threshold of 2^32 in the upper half, the alias in the lower. */
+    /** Each entry packs the column's threshold (upper 32 bits) and its alias (lower 32 bits). */
     private final long[] columns;
 
     private AliasTable(long[] columns) {
@@ -13,9 +14,9 @@ public final class AliasTable {
     }
 
     /**
-     * Builds a table in O(n).
+     * Builds a table in O(n) time.
      *
-     * @param weights at least one above 0, none below
+     * @param weights non-negative weights, of which at least one is positive
      */
     public static AliasTable of(double[] weights) {
         int n = weights.length;
@@ -51,7 +52,7 @@ public final class AliasTable {
             columns[full] = column(1, full);
         }
         while (small > 0) {
-            // Only rounding leaves any of these, and a weight of 0 must not become one.
+            // These entries remain only because of rounding. An entry with weight 0 must never be drawn.
             int full = work[--small];
             columns[full] = weights[full] > 0 ? column(1, full) : column(0, heaviest(weights));
         }
@@ -59,9 +60,9 @@ public final class AliasTable {
     }
 
     /**
-     * The index that 32 random bits select. Without a branch: which half of a column they hit is unpredictable.
+     * Returns the index that 32 random bits select. The code is branch-free, because the comparison is unpredictable.
      *
-     * @param bits32 uniform, from 0 to 2^32 - 1
+     * @param bits32 a uniform random number from 0 to 2^32 - 1
      */
     public int at(long bits32) {
         long column32 = bits32 * columns.length;
@@ -72,7 +73,7 @@ public final class AliasTable {
         return alias ^ ((alias ^ own) & below);
     }
 
-    /** A full column's threshold is one draw short of all, so its alias is itself. */
+    /** Packs a column. The threshold cannot represent 2^32, so a full column must use itself as its alias. */
     private static long column(double share, int alias) {
         long threshold = share >= 1 ? 0xffff_ffffL : Math.round(share * 0x1p32);
         return Math.min(threshold, 0xffff_ffffL) << 32 | alias;

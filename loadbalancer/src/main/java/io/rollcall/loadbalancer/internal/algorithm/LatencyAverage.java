@@ -4,19 +4,18 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * An exponentially weighted moving average of one instance's latency that follows a rise at once: a sample above it
- * replaces it, any other lowers it by how long ago the last was.
+ * A peak-sensitive exponentially weighted moving average (EWMA) of one instance's latency. A sample above the average
+ * replaces the average immediately. A lower sample is weighted by the time since the previous sample.
  *
- * <p><em>Concurrency:</em> lock-free. Each sample claims the time since the one before by an atomic step of the stamp,
- * so that no interval is counted twice, and then moves the average by compare-and-set. A reader sees a whole value. It
- * has a cache line of its own.
+ * <p><em>Concurrency:</em> this class is lock-free. Each sample atomically advances the timestamp, so no interval is
+ * counted twice. The average is then updated by compare-and-set. The fields are padded against false sharing.
  */
 public final class LatencyAverage extends LatencyCell {
-    /** What {@link #nanos()} returns before the first sample. */
+    /** The value of {@link #nanos()} before the first sample. */
     public static final double UNKNOWN = 0;
 
-    /** Keeps the product with calls in flight above 0, however long there was no sample. */
-    private static final double LEAST = 1;
+    /** The average never decays below this value, so that in-flight calls always affect the cost. */
+    private static final double MIN_NANOS = 1;
 
     private static final VarHandle NANOS;
     private static final VarHandle STAMP;
@@ -34,13 +33,13 @@ public final class LatencyAverage extends LatencyCell {
     @SuppressWarnings("unused")
     private long q0, q1, q2, q3, q4, q5, q6;
 
-    /** The average in nanoseconds, or {@link #UNKNOWN}. */
+    /** Returns the average in nanoseconds, or {@link #UNKNOWN}. */
     public double nanos() {
         return (double) NANOS.getOpaque(this);
     }
 
     public void record(double sample, long now, double decayNanos) {
-        double bounded = Math.max(LEAST, sample);
+        double bounded = Math.max(MIN_NANOS, sample);
         if (nanos() == UNKNOWN) {
             STAMP.setVolatile(this, now);
             if (NANOS.compareAndSet(this, UNKNOWN, bounded)) {
@@ -51,8 +50,8 @@ public final class LatencyAverage extends LatencyCell {
     }
 
     /**
-     * A call was cancelled after {@code sample}, and would have taken longer: counts only if that is longer than the
-     * average, or than {@code initial} before the first sample.
+     * Records a lower bound for the latency, for example from a cancelled call. The sample is used only if it exceeds
+     * the average, or exceeds {@code initial} while there is no average.
      */
     public void recordAtLeast(double sample, long now, double decayNanos, double initial) {
         double known = nanos();
@@ -61,10 +60,10 @@ public final class LatencyAverage extends LatencyCell {
         }
     }
 
-    /** Lowers the average by the time since the last sample. */
+    /** Decays the average by the time since the last sample. */
     public void decay(long now, double decayNanos) {
         if (nanos() != UNKNOWN) {
-            move(LEAST, kept(now, decayNanos));
+            move(MIN_NANOS, kept(now, decayNanos));
         }
     }
 
@@ -77,7 +76,7 @@ public final class LatencyAverage extends LatencyCell {
         } while (!NANOS.compareAndSet(this, known, next));
     }
 
-    /** e^(−Δt/τ) for the time since the last sample; by its series where that is exact to ten digits. */
+    /** Returns e^(−Δt/τ) for the time since the last sample. Small exponents use a faster Taylor series. */
     private double kept(long now, double decayNanos) {
         double x = elapsed(now) / decayNanos;
         return x < 1e-3 ? 1 - x + x * x / 2 : Math.exp(-x);
@@ -95,7 +94,7 @@ public final class LatencyAverage extends LatencyCell {
     }
 }
 
-/** The state, apart from what the heap holds before it. */
+/** Holds the fields of the average between the leading and the trailing padding. */
 class LatencyCell extends LeadingPadding {
     volatile double nanos;
     volatile long stamp;

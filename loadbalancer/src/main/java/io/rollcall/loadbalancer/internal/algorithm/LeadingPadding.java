@@ -1,14 +1,14 @@
 package io.rollcall.loadbalancer.internal.algorithm;
 
 /**
- * Keeps the fields of a subclass off the cache line of whatever the heap holds before the object. Fields of a
- * superclass come first in memory, so the padding must be one. What needs padding behind as well adds seven longs of
- * its own in a further subclass.
+ * Pads the start of an object to prevent false sharing with the preceding object on the heap. The padding is a
+ * superclass because superclass fields come first in memory. For trailing padding, add seven longs in a further
+ * subclass.
  */
 @SuppressWarnings("unused")
 public abstract class LeadingPadding {
     private long p0, p1, p2, p3, p4, p5, p6;
 
-    /** Only pads. */
+    /** Creates the padding. */
     protected LeadingPadding() {}
 }

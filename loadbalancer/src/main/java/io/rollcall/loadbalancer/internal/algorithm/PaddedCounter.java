@@ -4,9 +4,9 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * A counter with a cache line of its own, so that writing it does not slow down reads of its neighbours in memory.
+ * A counter that is padded to prevent false sharing.
  *
- * <p><em>Concurrency:</em> any thread adds, atomically; {@link #get()} may miss the newest additions.
+ * <p><em>Concurrency:</em> any thread may add atomically. {@link #get()} may miss the latest additions.
  */
 public final class PaddedCounter extends PaddedCell {
     private static final VarHandle VALUE;
@@ -35,7 +35,7 @@ public final class PaddedCounter extends PaddedCell {
     }
 }
 
-/** The value, apart from what the heap holds before it. */
+/** Holds the counter's value between the leading and the trailing padding. */
 class PaddedCell extends LeadingPadding {
     volatile long value;
 }

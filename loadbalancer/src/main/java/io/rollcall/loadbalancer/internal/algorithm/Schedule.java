@@ -5,29 +5,29 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 
 /**
- * An order of turns in which each of n gets a share that equals its weight, spread as evenly as can be: smooth weighted
- * round-robin, computed once instead of per pick.
+ * Precomputes one round of smooth weighted round-robin. Each index appears in proportion to its weight, and its turns
+ * are spread as evenly as possible.
  *
- * <p>An index of share r may take its k-th turn (from 0) once k / r turns are over, and should have taken it when (k +
- * 1) / r are; of those that may, the one that should soonest goes first. This is the chairman assignment problem
- * (Tijdeman, 1980), and the deadlines are those of Envoy's earliest-deadline-first scheduler. Any whole round is exact,
- * and within a round no index is ahead of its share by a whole turn.
+ * <p>For an index with share r, turn k (starting at 0) becomes available at position k / r and is due at position (k +
+ * 1) / r. The available turn with the earliest deadline goes first, as in Envoy's earliest-deadline-first scheduler.
+ * This solves the chairman assignment problem (Tijdeman, 1980). A full round is exact, and within a round no index is a
+ * whole turn ahead of its share.
  *
- * <p>Whole weights are divided by what they have in common. Where that leaves too long a round, or where weights are
- * not whole, they are rounded to shares of a round of a fixed length, so that no share is off by more than one turn.
+ * <p>Integer weights are divided by their greatest common divisor. If the round is still too long, or the weights are
+ * fractional, the weights are scaled and rounded. The rounding error is at most one turn per index.
  */
 public final class Schedule {
-    /** The most turns of one round. */
+    /** The maximum number of turns in one round. */
     public static final int LONGEST = 65_536;
-    /** Turns of the average weight in a round of weights that are not whole. */
+    /** The average number of turns per index if the weights are fractional. */
     private static final int FINE = 256;
 
     private Schedule() {}
 
     /**
-     * One round of turns as indices into {@code weights}, in O(turns × log n).
+     * Returns one round of indices into {@code weights}, computed in O(turns × log n) time.
      *
-     * @param weights at least one above 0, none below
+     * @param weights non-negative weights, of which at least one is positive
      */
     public static int[] of(double[] weights) {
         int[] turns = turns(weights);
@@ -60,7 +60,7 @@ public final class Schedule {
         return round;
     }
 
-    /** Weights as small whole numbers: reduced where they are whole, rounded where they are not or are too many. */
+    /** Converts the weights to the number of turns that each index gets per round. */
     private static int[] turns(double[] weights) {
         double sum = Arrays.stream(weights).sum();
         boolean whole = Arrays.stream(weights).allMatch(w -> w == Math.rint(w));
@@ -83,7 +83,7 @@ public final class Schedule {
         return b == 0 ? a : gcd(b, a % b);
     }
 
-    /** A turn that an index may take: the soonest due goes first, of equals that of the lowest index. */
+    /** An available turn. Turns are ordered by deadline, and then by index. */
     private record Turn(int index, double due) implements Comparable<Turn> {
         @Override
         public int compareTo(Turn other) {

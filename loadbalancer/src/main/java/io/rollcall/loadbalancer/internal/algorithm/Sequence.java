@@ -1,27 +1,27 @@
 package io.rollcall.loadbalancer.internal.algorithm;
 
 /**
- * A counter that hands out turns, round after round.
+ * A round-robin counter.
  *
- * <p><em>Concurrency:</em> any thread takes turns; each turn is given once, by one atomic add. The counter is moved
- * back before it could overflow, by a whole number of rounds, so that no round is cut short.
+ * <p><em>Concurrency:</em> this class is thread-safe, and each turn costs one atomic add. Before the counter overflows,
+ * it is reduced by a whole number of rounds, so that no turn is skipped.
  */
 public final class Sequence {
-    /** Far enough below overflow for every thread to take turns while one moves the counter back. */
+    /** The counter is reduced at this value, which leaves room for concurrent increments before an overflow. */
     private static final int HIGH = 1 << 30;
 
     private final PaddedCounter next;
 
     /**
-     * Starts anywhere: callers that start together must not stay in step.
+     * Creates a counter.
      *
-     * @param start any number; random, as a rule
+     * @param start the initial position, usually random so that clients that start together pick different instances
      */
     public Sequence(int start) {
         this.next = new PaddedCounter(start & (HIGH - 1));
     }
 
-    /** The next turn among {@code size}: 0 to {@code size - 1}. */
+    /** Advances the counter and returns an index from 0 to {@code size - 1}. */
     public int next(int size) {
         int turn = (int) next.getAndAdd(1);
         if (turn == HIGH) {
@@ -30,12 +30,12 @@ public final class Sequence {
         return turn % size;
     }
 
-    /** What {@link #next} would return now. */
+    /** Returns the index that {@link #next} would return, without advancing the counter. */
     public int peek(int size) {
         return position() % size;
     }
 
-    /** Where the counter is, for tests: no test can wait for it to overflow. */
+    /** Returns the raw counter, so that tests can check the overflow handling. */
     int position() {
         return (int) next.get();
     }

@@ -1,4 +1,4 @@
-/** Weighted choice and turn-taking, precomputed. Not exported. */
+/** Provides hashing, weighted random choice and round-robin schedules for strategies. This package is internal. */
 @NullMarked
 package io.rollcall.loadbalancer.internal.algorithm;
 

@@ -1,0 +1,84 @@
+package io.rollcall.loadbalancer.internal.candidate;
+
+import io.rollcall.loadbalancer.internal.algorithm.LeadingPadding;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+
+/**
+ * Counts the calls to one instance. This class is the superclass of {@link CandidateStats}, so the counters come first
+ * in memory. A pick that compares loads therefore reads only one cache line per instance. The remaining statistics are
+ * rarely written and serve as padding against false sharing.
+ *
+ * <p><em>Concurrency:</em> any thread may start and complete calls. One field holds the in-flight calls (lower 32 bits)
+ * and the completed calls (upper 32 bits). Each update is therefore a single atomic add.
+ */
+public abstract class CallCounts extends LeadingPadding {
+    private static final long ONE_ENDED = (1L << 32) - 1;
+    private static final long ONE_LEFT = -1;
+    private static final long ONE_RESPONDED = 1L << 32;
+    private static final long NOT_REPORTED = -1;
+    private static final VarHandle CALLS;
+
+    static {
+        try {
+            CALLS = MethodHandles.lookup().findVarHandle(CallCounts.class, "calls", long.class);
+        } catch (ReflectiveOperationException e) {
+            throw new ExceptionInInitializerError(e);
+        }
+    }
+
+    @SuppressWarnings("unused") // accessed through the CALLS handle
+    private volatile long calls;
+    /** Packs the load that the instance reported (upper 32 bits) and this client's in-flight calls at that time. */
+    private volatile long report = NOT_REPORTED;
+
+    public int inFlight() {
+        return (int) (long) CALLS.getOpaque(this);
+    }
+
+    int load() {
+        long reported = report;
+        int own = inFlight();
+        return reported == NOT_REPORTED ? own : Math.max(own, (int) (reported >>> 32) + own - (int) reported);
+    }
+
+    public void began() {
+        add(1);
+    }
+
+    /** Counts an in-flight call as completed. */
+    final void countEnded() {
+        add(ONE_ENDED);
+    }
+
+    /** Counts a call as completed, but keeps it in flight because its response body is still open. */
+    final void countResponded() {
+        add(ONE_RESPONDED);
+    }
+
+    /** Decrements the in-flight count without changing the number of completed calls. */
+    public final void countLeft() {
+        add(ONE_LEFT);
+    }
+
+    /** Returns the number of completed calls, modulo 2^32. */
+    public final long ended() {
+        return (long) CALLS.getOpaque(this) >>> 32;
+    }
+
+    public final void report(int requestsInFlight) {
+        report = (long) requestsInFlight << 32 | inFlight();
+    }
+
+    final boolean hasReport() {
+        return report != NOT_REPORTED;
+    }
+
+    final void forgetReport() {
+        report = NOT_REPORTED;
+    }
+
+    private void add(long delta) {
+        CALLS.getAndAdd(this, delta);
+    }
+}

@@ -1,0 +1,96 @@
+package io.rollcall.loadbalancer.internal.candidate;
+
+import java.util.function.Supplier;
+
+/**
+ * The health scores and latency statistics that {@code HealthScores} keeps for one instance.
+ *
+ * <p><em>Concurrency:</em> any thread may record latencies and keys without a lock. A race loses only one sample. The
+ * volatile fields are written under the balancer's lock.
+ */
+public final class InstanceScores {
+    /** The number of responses over which the latency is averaged. */
+    private static final int LATENCY_SAMPLES = 16;
+
+    /** The minimum interval between latency samples. More frequent sampling costs time and adds little accuracy. */
+    private static final long MIN_SAMPLE_GAP_NANOS = 1_000_000;
+
+    private static final long SUCCESS_VALID_NANOS = 1_000_000_000L;
+
+    public final Score failing = new Score();
+    public final Score slow = new Score();
+    public final Score rejecting = new Score();
+
+    /** The factor by which the scores scale the instance's weight. The factor is above 0 and at most 1. */
+    public volatile double share = 1;
+    /** The weight factor that results from errors alone, ignoring slow responses. */
+    public volatile double reliability = 1;
+    /** The number of times that the scores halved the share when they were last applied. */
+    public volatile int halvings;
+    /** Whether the instance receives calls even while ejected, because the other instances are overloaded. */
+    public volatile boolean needed;
+    /** The expected latency of the instance in nanoseconds, or 0 while its latency is not evaluated. */
+    public volatile double expectedNanos;
+    /** Explains why the share is below 1. */
+    public volatile Supplier<String> reason = () -> "";
+    /** Whether listeners were last notified that the instance is degraded. */
+    public boolean degraded;
+
+    /** The in-flight count when the instance last returned from an ejection. Additional calls are trial calls. */
+    public int inFlightAtReturn = Integer.MAX_VALUE;
+    /** Whether a trial call was in flight at the last tick. */
+    public boolean hadTrial;
+
+    public int samples;
+    public long sampledAt;
+    public long warmSince;
+    public long respondedQuicklyAt;
+    private double logNanos;
+
+    /** The keys of the last four failed calls, stored as 16-bit hashes. */
+    private long failedKeys;
+
+    private int succeededKey;
+    private long succeededAt;
+
+    public boolean isClean() {
+        return halvings == 0 && failing.isClean() && slow.isClean() && rejecting.isClean();
+    }
+
+    public void noteLatency(long nanos, long now) {
+        if (samples == 0) {
+            warmSince = now;
+            respondedQuicklyAt = now - nanos;
+        } else if (now - sampledAt < MIN_SAMPLE_GAP_NANOS) {
+            return;
+        }
+        samples = Math.min(LATENCY_SAMPLES, samples + 1);
+        logNanos += (Math.log(Math.max(1, nanos)) - logNanos) / samples;
+        sampledAt = now;
+    }
+
+    /** Returns the geometric mean of the recent latencies, which is robust against a few outliers. */
+    public double typicalNanos() {
+        return Math.exp(logNanos);
+    }
+
+    /** Records a call with a hash key. Returns true if this key failed again while other keys succeed. */
+    public boolean isRepeatedFailure(String key, boolean failed, long now) {
+        int hash = Math.floorMod(key.hashCode(), 0xffff) + 1;
+        if (!failed) {
+            succeededKey = hash;
+            succeededAt = now;
+            return false;
+        }
+        for (long keys = failedKeys; keys != 0; keys >>>= Short.SIZE) {
+            if ((keys & 0xffff) == hash) {
+                boolean othersSucceed = succeededKey != 0 && succeededKey != hash;
+                // Low traffic makes successes rare, so allow an older success unless most recent calls failed.
+                long valid = failing.badOfLast(3) < 2 ? 10 * SUCCESS_VALID_NANOS : SUCCESS_VALID_NANOS;
+                return othersSucceed && now - succeededAt < valid;
+            }
+        }
+        failedKeys = failedKeys << Short.SIZE | hash;
+        return false;
+    }
+}

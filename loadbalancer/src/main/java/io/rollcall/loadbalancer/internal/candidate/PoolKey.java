@@ -1,0 +1,45 @@
+package io.rollcall.loadbalancer.internal.candidate;
+
+import io.rollcall.loadbalancer.route.Subset;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Identifies a pool by its position in the policy. A pool's state is carried to the next plan under this key.
+ *
+ * @param route the position of the route, starting at 1, or 0 for requests that match no route
+ * @param fallback whether the pool is one of the route's fallbacks
+ * @param subset the subset that the route selects
+ */
+public record PoolKey(int route, boolean fallback, Subset subset) {
+    /** The key of the pool for requests that match no route. */
+    public static final PoolKey ANY = new PoolKey(0, false, Subset.all());
+
+    public static PoolKey destination(int route, Subset subset) {
+        return new PoolKey(route, false, subset);
+    }
+
+    public static PoolKey fallback(int route, Subset subset) {
+        return new PoolKey(route, true, subset);
+    }
+
+    // This method is written by hand, because bootstrapping the generated method would slow down the first plan.
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof PoolKey that
+                && route == that.route
+                && fallback == that.fallback
+                && subset.equals(that.subset);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * (fallback ? -route : route) + subset.hashCode();
+    }
+
+    /** Returns the name of the pool in events and explanations. */
+    @Override
+    public String toString() {
+        return route == 0 ? subset.toString() : "route " + route + (fallback ? " or else → " : " → ") + subset;
+    }
+}

@@ -1,0 +1,54 @@
+package io.rollcall.loadbalancer.internal.candidate;
+
+import io.rollcall.loadbalancer.strategy.Candidate;
+import io.rollcall.loadbalancer.strategy.Strategy;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Identifies the pool to which a candidate belongs. The balancer uses the tag to verify that a picker returns only
+ * candidates for which it was compiled. The check is a single reference comparison.
+ */
+public final class PoolTag {
+    private final PoolKey destination;
+    private final String service;
+    private final Strategy strategy;
+
+    public PoolTag(PoolKey destination, String service, Strategy strategy) {
+        this.destination = destination;
+        this.service = service;
+        this.strategy = strategy;
+    }
+
+    /** Returns whether {@code other} has the same pool key and strategy. */
+    public boolean isLike(PoolTag other) {
+        return strategy == other.strategy && destination.equals(other.destination);
+    }
+
+    public PoolKey destination() {
+        return destination;
+    }
+
+    /**
+     * Returns the picked candidate after verifying that it has this tag.
+     *
+     * @throws IllegalStateException if the candidate is null or belongs to another pool
+     */
+    public TrackedCandidate checked(@Nullable Candidate picked) {
+        if (picked instanceof TrackedCandidate candidate && candidate.tag() == this) {
+            return candidate;
+        }
+        throw foreign(picked);
+    }
+
+    private IllegalStateException foreign(@Nullable Candidate picked) {
+        String what = picked == null
+                ? "null"
+                : picked instanceof TrackedCandidate candidate
+                        ? candidate.instance().id() + " of "
+                                + candidate.instance().service()
+                        : "a " + picked.getClass().getName();
+        return new IllegalStateException("strategy " + strategy.name() + " for " + service + ": its picker returned "
+                + what + " (expected: one of the candidates that it was compiled for). Next: return candidates as they"
+                + " were given to compile, and keep none of them in the strategy");
+    }
+}

@@ -1,0 +1,79 @@
+package io.rollcall.loadbalancer.internal.candidate;
+
+import io.rollcall.loadbalancer.internal.candidate.CandidateStats.Window;
+import java.util.Locale;
+
+/**
+ * Tracks the calls that one instance rejected because of overload or a quota, and the resulting share.
+ *
+ * <p><em>Concurrency:</em> the counters are guarded by this object's monitor. Accepted calls do not take the lock.
+ */
+public final class RefusedCalls {
+    /** The window holds at most this many calls. It is small, so that changes are detected quickly. */
+    private static final int REMEMBERED = 64;
+
+    private int counted;
+    private long acceptedBefore;
+    private long askedAt;
+    private long waitNanos;
+    private Window latest = Window.NONE;
+    private volatile double share = 1;
+
+    public synchronized void refused() {
+        counted++;
+    }
+
+    /** Records that the instance asked for no calls during the next {@code nanos} nanoseconds. */
+    public synchronized void wait(long nanos, long now) {
+        askedAt = now;
+        waitNanos = nanos;
+    }
+
+    /** Returns the remaining {@code Retry-After} delay in nanoseconds, or 0 if there is none. */
+    public synchronized long remainingWait(long now) {
+        return waitNanos == 0 ? 0 : Math.max(0, waitNanos - (now - askedAt));
+    }
+
+    /** Adds new calls to the window. {@code accepted} is the total number of accepted calls, modulo 2^32. */
+    public synchronized Window update(long accepted) {
+        long taken = (accepted - acceptedBefore) & 0xffff_ffffL;
+        long refused = Math.max(0, latest.failures() + counted);
+        latest = new Window(latest.calls() - latest.failures() + taken + refused, refused);
+        acceptedBefore = accepted;
+        counted = 0;
+        while (latest.calls() > REMEMBERED) {
+            latest = latest.halved();
+        }
+        return latest;
+    }
+
+    /** Returns the number of recent calls and rejections. */
+    public synchronized Window latest() {
+        return latest;
+    }
+
+    /**
+     * Halves the window, unless the instance receives no calls. Returns whether any rejections still have an effect.
+     */
+    public synchronized boolean fade() {
+        latest = share == 0 ? latest : latest.halved();
+        return share < 1 || latest.failures() + counted > 0;
+    }
+
+    /** Returns the factor that scales the instance's weight, from 0 to 1. */
+    public double share() {
+        return share;
+    }
+
+    public void share(double now) {
+        share = now;
+    }
+
+    /** Returns the rejection rate as a phrase for explanations. */
+    @Override
+    public String toString() {
+        Window known = latest();
+        return String.format(
+                Locale.ROOT, "refused %.0f%% of its latest %d calls", 100 * known.failureShare(), known.calls());
+    }
+}

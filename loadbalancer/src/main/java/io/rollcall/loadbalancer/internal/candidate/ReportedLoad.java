@@ -1,0 +1,70 @@
+package io.rollcall.loadbalancer.internal.candidate;
+
+import io.rollcall.loadbalancer.policy.LoadWeights;
+import io.rollcall.model.LoadReport;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the latest load report of one instance and the resulting weight factor.
+ *
+ * <p><em>Concurrency:</em> any thread may submit a report. The other methods run under the balancer's lock. A reader
+ * may see fields from two different reports, which has no lasting effect.
+ */
+public final class ReportedLoad {
+    /** Reports are ignored for this long after the first report, because early values are unreliable. */
+    private static final long BLACKOUT_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private static final double RATE_SECONDS = 4;
+    private static final long EXPIRY_NANOS = Duration.ofMinutes(3).toNanos();
+
+    private volatile @Nullable LoadReport latest;
+    private volatile long latestAt;
+    private volatile long firstAt;
+    private volatile double share = 1;
+    private long endedBefore;
+    private double callsPerSecond;
+
+    public void report(LoadReport report, long now) {
+        if (latest == null || now - latestAt > EXPIRY_NANOS) {
+            firstAt = now;
+        }
+        latestAt = now;
+        latest = report;
+    }
+
+    /**
+     * Updates this client's call rate to the instance. The rate is smoothed like the reported utilization, because the
+     * shares would otherwise oscillate.
+     *
+     * @param ended the total number of completed calls, modulo 2^32
+     * @return the number of completed calls per second
+     */
+    public double count(long ended, double seconds) {
+        double latestRate = ((ended - endedBefore) & 0xffff_ffffL) / seconds;
+        callsPerSecond += (latestRate - callsPerSecond) * Math.min(1, seconds / RATE_SECONDS);
+        endedBefore = ended;
+        return callsPerSecond;
+    }
+
+    /** Returns the estimated capacity of the instance in calls per second, or 0 if it is unknown. */
+    public double capacity(LoadWeights weights, long now) {
+        LoadReport report = latest;
+        if (report == null || now - firstAt < BLACKOUT_NANOS || now - latestAt > EXPIRY_NANOS) {
+            return 0;
+        }
+        double utilization = weights.utilization(report);
+        double stated = report.get("rps_fractional");
+        double errors = stated > 0 ? report.get("eps") / stated : 0;
+        double capacity = (stated > 0 ? stated : callsPerSecond) / (utilization + errors);
+        return utilization > 0 && capacity > 0 && capacity < Double.POSITIVE_INFINITY ? capacity : 0;
+    }
+
+    public double share() {
+        return share;
+    }
+
+    public void share(double now) {
+        share = now;
+    }
+}

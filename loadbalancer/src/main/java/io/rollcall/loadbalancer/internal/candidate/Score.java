@@ -1,0 +1,106 @@
+package io.rollcall.loadbalancer.internal.candidate;
+
+import java.time.Duration;
+import java.util.Locale;
+
+/**
+ * The evidence, in bits, that one instance shows a symptom more often than its peers.
+ *
+ * <p><em>Concurrency:</em> updates take this object's lock. A good call to an instance without recent bad calls takes
+ * no lock.
+ */
+public final class Score {
+    /** The score at which the share is first halved. A single bad call cannot reach this score. */
+    static final double SUSPECT = 6.5;
+    /** The score at which a failing instance is ejected. */
+    public static final double EJECTED = 18.5;
+    /** The score below which an ejected instance returns. */
+    public static final double RETURNS = 15.5;
+
+    public static final double MAX = 21.5;
+    /** The number of halvings at a score of {@link #EJECTED} or more. */
+    public static final int MAX_HALVINGS = 7;
+
+    private static final double BITS_PER_HALVING = 2;
+    private static final long HISTORY_VALID_NANOS = Duration.ofMinutes(2).toNanos();
+
+    private volatile double bits;
+    /** One bit for each of the last 32 calls, set if it was bad. The lowest bit is the latest call. */
+    private volatile int history;
+    /** The number of calls since the score was last clean, capped at 32. */
+    private int calls;
+
+    private long addedAt;
+    /** The evidence from the current streak of bad calls, without decay. */
+    private double run;
+
+    /**
+     * Records a call and adds its {@code evidence}, which is negative for a good call.
+     *
+     * @param overlapNanos the time within which concurrent calls count as one sample, or 0 for a single call
+     */
+    public synchronized void add(boolean bad, double evidence, double overlapNanos, long now) {
+        double weight = overlapNanos == 0 || isClean() ? 1 : Math.min(1, Math.max(0, now - addedAt) / overlapNanos);
+        calls = isClean() ? 1 : Math.min(Integer.SIZE, calls + 1);
+        addedAt = now;
+        history = history << 1 | (bad ? 1 : 0);
+        if (!bad && run >= EJECTED) {
+            bits /= 2; // The first good call after an outage suggests that the outage is over.
+        }
+        run = bad ? run + weight * evidence : 0;
+        bits = Math.max(0, Math.min(MAX, bits + weight * evidence));
+    }
+
+    /** Undoes the decay since the last good call. */
+    public synchronized void restoreRun() {
+        bits = Math.max(bits, Math.min(MAX, run));
+    }
+
+    /** Clears the old bad calls of an idle instance, which would otherwise mask failures of other instances. */
+    public void forgetIfIdle(long now) {
+        if (history != 0 && bits == 0) {
+            synchronized (this) {
+                history = now - addedAt < HISTORY_VALID_NANOS ? history : 0;
+            }
+        }
+    }
+
+    /** Subtracts {@code less} from the score, and caps the result at {@code max}. */
+    public void lower(double less, double max) {
+        if (bits > 0) {
+            synchronized (this) {
+                bits = Math.max(0, Math.min(max, bits - less));
+            }
+        }
+    }
+
+    public double bits() {
+        return bits;
+    }
+
+    public boolean isClean() {
+        return history == 0 && bits == 0;
+    }
+
+    /** Returns how many times this score halves the instance's share. */
+    public int halvings() {
+        return bits < SUSPECT ? 0 : Math.min(MAX_HALVINGS, 1 + (int) ((bits - SUSPECT) / BITS_PER_HALVING));
+    }
+
+    /** Returns how many of the last {@code count} calls were bad, for a count of 1 to 32. */
+    public int badOfLast(int count) {
+        return Integer.bitCount(history << Integer.SIZE - count);
+    }
+
+    /** Returns whether at least one of the last eight calls was good. */
+    public synchronized boolean isPartial() {
+        int last = Math.min(calls, 8);
+        return last > 0 && badOfLast(last) < last;
+    }
+
+    /** Returns a phrase such as {@code 18 of its last 20 calls}. */
+    @Override
+    public synchronized String toString() {
+        return String.format(Locale.ROOT, "%d of its last %d calls", Integer.bitCount(history), calls);
+    }
+}

@@ -1,0 +1,186 @@
+package io.rollcall.loadbalancer.internal.candidate;
+
+import io.rollcall.loadbalancer.internal.candidate.CandidateStats.Ejection;
+import io.rollcall.loadbalancer.policy.SlowStart;
+import io.rollcall.loadbalancer.strategy.Candidate;
+import io.rollcall.model.InstanceStatus;
+import io.rollcall.model.ServiceInstance;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An instance with its call statistics and its share at the time the plan was compiled.
+ *
+ * @param tag the tag of the candidate's pool, or null if the candidate is not in a pool
+ */
+public record TrackedCandidate(
+        ServiceInstance instance,
+        CandidateStats stats,
+        double share,
+        @Nullable PoolTag tag) implements Candidate {
+
+    @SuppressWarnings("ReferenceEquality") // a fast path, because most instances are the same object
+    public boolean isOf(ServiceInstance other) {
+        return instance == other || instance.id().equals(other.id());
+    }
+
+    /** Groups the candidates by the value of the metadata entry {@code key}, and omits those without the entry. */
+    public static Map<String, List<TrackedCandidate>> byMetadata(String key, List<TrackedCandidate> all) {
+        Map<String, List<TrackedCandidate>> byValue = new HashMap<>();
+        for (TrackedCandidate candidate : all) {
+            String value = candidate.instance.metadata(key);
+            if (value != null) {
+                byValue.computeIfAbsent(value, same -> new ArrayList<>()).add(candidate);
+            }
+        }
+        return byValue;
+    }
+
+    /** Returns the candidates with their current shares. The same list is returned if no share has changed. */
+    public static List<TrackedCandidate> at(List<TrackedCandidate> all, SlowStart slowStart, long now) {
+        for (TrackedCandidate candidate : all) {
+            if (candidate.isStale(slowStart, now)) {
+                return all.stream().map(c -> c.at(slowStart, now)).toList();
+            }
+        }
+        return all;
+    }
+
+    /** Returns whether the only change is that instances stopped taking calls, and marks those instances as leaving. */
+    public static boolean onlyLeave(List<TrackedCandidate> before, List<TrackedCandidate> after) {
+        int next = 0;
+        for (TrackedCandidate old : before) {
+            boolean stays = next < after.size() && after.get(next).stats == old.stats;
+            TrackedCandidate now = stays ? after.get(next++) : null;
+            if (now == null || (now != old && !now.takesTraffic())) {
+                old.stats.leaving(true);
+            } else if (now != old) {
+                return false;
+            }
+        }
+        return next == after.size();
+    }
+
+    /** Returns the candidates that match {@code condition}. The result may be {@code all}, so do not modify it. */
+    public static List<TrackedCandidate> filter(List<TrackedCandidate> all, Predicate<TrackedCandidate> condition) {
+        List<TrackedCandidate> some = all.stream().filter(condition).toList();
+        return some.size() == all.size() ? all : some;
+    }
+
+    /**
+     * Creates a candidate with empty statistics.
+     *
+     * @param isFirst whether the instance skips slow start
+     */
+    public static TrackedCandidate joining(ServiceInstance instance, boolean isFirst, long now) {
+        TrackedCandidate candidate = new TrackedCandidate(instance, new CandidateStats(), 1, null);
+        if (!isFirst) {
+            candidate.stats.ramp(now);
+        }
+        return candidate;
+    }
+
+    /**
+     * Returns a candidate for the updated instance. The statistics are kept if the process and address are the same.
+     */
+    public TrackedCandidate updated(ServiceInstance newer, long now) {
+        if (instance.equals(newer)) {
+            return this;
+        }
+        boolean same = instance.generation() == newer.generation()
+                && instance.port() == newer.port()
+                && instance.host().equals(newer.host());
+        if (!same) {
+            return joining(newer, false, now);
+        }
+        TrackedCandidate updated = new TrackedCandidate(newer, stats, share, null);
+        if (updated.takesTraffic() && !takesTraffic()) {
+            stats.ramp(now);
+        }
+        return updated;
+    }
+
+    private TrackedCandidate at(SlowStart slowStart, long now) {
+        double current = stats.share(slowStart, now);
+        return current == share ? this : new TrackedCandidate(instance, stats, current, null);
+    }
+
+    public TrackedCandidate tagged(PoolTag by) {
+        return new TrackedCandidate(instance, stats, share, by);
+    }
+
+    /** Returns whether the instance's share has changed since this candidate was created. */
+    public boolean isStale(SlowStart slowStart, long now) {
+        return stats.share(slowStart, now) != share;
+    }
+
+    /** Returns whether the instance is up and has a positive weight. */
+    public boolean takesTraffic() {
+        return instance.status() == InstanceStatus.UP && instance.weight() > 0;
+    }
+
+    /** Returns whether the instance accepts traffic and is still in adaptive slow start. */
+    public boolean isNew() {
+        return takesTraffic() && !stats.earned().isComplete();
+    }
+
+    /** Returns whether the instance is draining and has a positive weight. */
+    public boolean isDraining() {
+        return instance.status() == InstanceStatus.DRAINING && instance.weight() > 0;
+    }
+
+    /** Returns a copy whose share is divided by {@code greatest}. If {@code greatest} is 0, the share is 1. */
+    public TrackedCandidate relativeTo(double greatest) {
+        return new TrackedCandidate(instance, stats, greatest == 0 ? 1 : share / greatest, tag);
+    }
+
+    /** Returns whether the instance is degraded, meaning that its health score reduces its share. */
+    public boolean isSuspect() {
+        return stats.health().halvings > 0;
+    }
+
+    public boolean isEjected() {
+        return stats.ejection() != null;
+    }
+
+    /** Returns whether the instance is ejected because connections to it fail. */
+    public boolean isUnreachable() {
+        Ejection ejection = stats.ejection();
+        return ejection != null && ejection.cause() == Ejection.Cause.UNREACHABLE;
+    }
+
+    @Override
+    public double weight() {
+        return instance.weight() * share;
+    }
+
+    @Override
+    public boolean isOverloaded() {
+        return stats.refusals().share() < 1;
+    }
+
+    @Override
+    public double reliability() {
+        return stats.health().reliability;
+    }
+
+    @Override
+    public int inFlight() {
+        return stats.inFlight();
+    }
+
+    @Override
+    public int load() {
+        return stats.load();
+    }
+
+    @Override
+    public <T> T memory(Class<T> type, Supplier<T> initial) {
+        return stats.ofStrategy(type, initial);
+    }
+}

@@ -1,0 +1,117 @@
+package io.rollcall.loadbalancer.internal.health;
+
+import java.util.Arrays;
+
+/**
+ * Computes the minimum traffic share of degraded instances, so that the healthy instances are not overloaded.
+ *
+ * <p>As in CoDel, a queue is detected when even the fastest recent response is slow. A proportional-integral controller
+ * then raises the minimum share until the latency is back at its target. If the latency stays high although all
+ * instances have their full share, load is not the cause. That latency then becomes the new baseline.
+ *
+ * <p><em>Concurrency:</em> any thread may record a response without a lock. A race loses only one sample. {@link #tick}
+ * runs under the balancer's lock.
+ */
+public final class Backpressure {
+    /** The healthy instances also count as overloaded if they reject more than this fraction of calls. */
+    private static final double MAX_REFUSED = 0.05;
+
+    private static final double PROPORTIONAL_GAIN = 0.4;
+    private static final double INTEGRAL_GAIN = 0.03;
+    /** The minimum share changes in steps of this size, to avoid needless recompilation of the plan. */
+    private static final double STEP = 1.0 / 16;
+    /** The latency target doubles over this period of backpressure, because the target may be too strict. */
+    private static final double DOUBLING_SECONDS = 60;
+    /** The latency is steady if its averages over two periods of this length differ by less than 10%. */
+    private static final double PERIOD_SECONDS = 4;
+
+    private final double[] latestSeconds = new double[4];
+    private int next;
+    private double refused;
+    private double suspectSeconds;
+    private volatile boolean active;
+    private double usualSeconds;
+    private double tolerance = 1;
+    private double integral;
+    private double minShare;
+    private double periodSeconds;
+    private double periodSum;
+    private double previousAverage;
+
+    /** Records a response from a healthy instance. */
+    public void note(long nanos, boolean isRefusal) {
+        if (active) {
+            refused += ((isRefusal ? 1 : 0) - refused) / 32;
+            if (!isRefusal) {
+                latestSeconds[Math.floorMod(next++, latestSeconds.length)] = nanos / 1e9;
+            }
+        }
+    }
+
+    /** Records a successful response from a degraded instance. */
+    void noteSuspect(long nanos) {
+        suspectSeconds += (nanos / 1e9 - suspectSeconds) / 8;
+    }
+
+    /** Returns the minimum share of each degraded instance, from 0 to 1. */
+    public double minShare() {
+        return minShare;
+    }
+
+    /**
+     * Adjusts the minimum share.
+     *
+     * @param manyAreSuspect whether the healthy instances receive much more than their normal share
+     * @param suspectsServe whether the degraded instances still serve calls successfully
+     * @param typical the latency of the healthy instances in seconds, or 0 if unknown
+     * @param seconds the time since the last tick
+     */
+    public void tick(boolean manyAreSuspect, boolean suspectsServe, double typical, double seconds) {
+        active = manyAreSuspect || integral > 0;
+        if (typical > 0 && (!active || usualSeconds == 0 || typical < usualSeconds)) {
+            usualSeconds = typical;
+        }
+        if (!active) {
+            Arrays.fill(latestSeconds, 0);
+            refused = 0;
+            tolerance = 1;
+            minShare = 0;
+            return;
+        }
+        double latency = Arrays.stream(latestSeconds).min().orElseThrow();
+        // If the degraded instances fail every call, tolerate a longer queue at the healthy instances.
+        double queue = suspectsServe ? 0.04 : Math.min(0.5, 2 * usualSeconds + 0.22);
+        double target = tolerance * (2 * usualSeconds + queue);
+        double scale = Math.min(12 * usualSeconds + 0.1, 3 * usualSeconds + 1.2); // Slow responses delay the feedback.
+        double excess = Math.max((latency - target) / scale, suspectsServe ? 5 * (refused - MAX_REFUSED) : -1);
+        integral = clamp(integral + INTEGRAL_GAIN * excess * Math.min(seconds, 1) / scale);
+        minShare = clamp(Math.rint((integral + PROPORTIONAL_GAIN * excess) / STEP) * STEP);
+        tolerance = Math.min(2, tolerance + (minShare > 0 ? seconds / DOUBLING_SECONDS : 0));
+        double steady = steadyLatency(latency, seconds);
+        boolean suspectsAreFaster = suspectsServe && suspectSeconds < steady / 2;
+        if (steady > 1.2 * target && !suspectsAreFaster) {
+            usualSeconds = steady;
+            integral = 0;
+        }
+    }
+
+    /** Returns the average latency if it was steady for two periods at nearly the full share, and 0 otherwise. */
+    private double steadyLatency(double latency, double seconds) {
+        boolean full = minShare >= 1 - 2 * STEP;
+        periodSeconds += seconds;
+        periodSum += latency * seconds;
+        if (full && periodSeconds < Math.max(PERIOD_SECONDS, 2 * latency)) {
+            return 0;
+        }
+        double average = full ? periodSum / periodSeconds : 0;
+        boolean steady = Math.abs(average - previousAverage) < average / 10;
+        previousAverage = average;
+        periodSeconds = 0;
+        periodSum = 0;
+        return steady ? average : 0;
+    }
+
+    private static double clamp(double share) {
+        return Math.max(0, Math.min(1, share));
+    }
+}

@@ -1,0 +1,43 @@
+package io.rollcall.loadbalancer.internal.health;
+
+import io.rollcall.loadbalancer.event.InstanceEjectedEvent;
+import io.rollcall.loadbalancer.event.InstanceHealthEvent;
+import io.rollcall.loadbalancer.event.InstanceReturnedEvent;
+import io.rollcall.loadbalancer.event.LoadBalancerListener;
+import io.rollcall.model.ServiceInstance;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Queues ejection and health events until the resulting plan is active. This ensures that no call goes to an instance
+ * after listeners were notified of its ejection.
+ *
+ * <p><em>Concurrency:</em> every method runs under the balancer's lock.
+ */
+public final class EjectionEvents {
+    private final List<Consumer<LoadBalancerListener>> unpublished = new ArrayList<>();
+
+    void ejected(ServiceInstance instance, String reason, long nanos) {
+        InstanceEjectedEvent event = new InstanceEjectedEvent(instance, reason, Duration.ofNanos(nanos));
+        unpublished.add(listener -> listener.onEjected(event));
+    }
+
+    public void returned(ServiceInstance instance) {
+        InstanceReturnedEvent event = new InstanceReturnedEvent(instance);
+        unpublished.add(listener -> listener.onReturned(event));
+    }
+
+    void healthChanged(ServiceInstance instance, boolean degraded, String reason) {
+        InstanceHealthEvent event = new InstanceHealthEvent(instance, degraded, reason);
+        unpublished.add(listener -> listener.onHealthChanged(event));
+    }
+
+    /** Sends all queued events to {@code listener} and clears the queue. */
+    public void publish(LoadBalancerListener listener) {
+        List<Consumer<LoadBalancerListener>> events = List.copyOf(unpublished);
+        unpublished.clear();
+        events.forEach(event -> event.accept(listener));
+    }
+}

@@ -1,0 +1,367 @@
+package io.rollcall.loadbalancer.internal.health;
+
+import io.rollcall.loadbalancer.internal.candidate.CandidateStats;
+import io.rollcall.loadbalancer.internal.candidate.InstanceScores;
+import io.rollcall.loadbalancer.internal.plan.Plan;
+import io.rollcall.loadbalancer.internal.plan.PlanInputs;
+import io.rollcall.loadbalancer.internal.candidate.Score;
+import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
+
+import io.rollcall.loadbalancer.internal.candidate.CandidateStats.Ejection;
+import io.rollcall.loadbalancer.internal.candidate.CandidateStats.Ejection.Cause;
+import io.rollcall.loadbalancer.policy.OutlierDetection;
+import io.rollcall.model.Outcome;
+import io.rollcall.model.RequestContext;
+import io.rollcall.time.TimeSource;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.StringJoiner;
+
+/**
+ * Reduces the traffic share of instances that perform worse than their peers.
+ *
+ * <p><b>Scores.</b> An instance has a {@link Score} for each {@link Symptom}: failures, slow responses, and rejecting
+ * every request with 401, 403 or 404. A score is a cumulative sum of log-likelihood ratios (Page's CUSUM test, 1954). A
+ * bad call adds about 5 bits if the peers have no bad calls, and nothing if all their calls are bad. A call without a
+ * response counts double. A good call lowers the score. The peers are the instances that perform at least as well as
+ * the average, so even a majority of instances can be degraded.
+ *
+ * <p><b>Shares.</b> Starting at a score of 6.5 bits, every 2 bits halve the instance's share, down to 1/128. At a
+ * failure score of 18.5 bits, the instance is ejected, so that routes and preferences also avoid it. The lowest score
+ * is subtracted from all scores, so the best instance always has its full share. Scores decay over time, so a degraded
+ * instance receives enough calls to show that it has recovered.
+ *
+ * <p><b>Safeguards.</b>
+ *
+ * <ol>
+ *   <li>Concurrent calls count as one sample. Repeated failures of one hash key also count once if other keys succeed.
+ *   <li>A call is slow if it takes three times the expected latency. The expected latency rises when the faster
+ *       instances slow down, but falls only when the instance itself speeds up. A slow call is ignored if the instance
+ *       responded quickly to a later call.
+ *   <li>If many instances are degraded and the healthy instances are overloaded, {@link Backpressure} returns traffic
+ *       to the degraded instances.
+ *   <li>A new instance is not penalized for slow responses until it has warmed up.
+ *   <li>A strategy never prefers an instance with errors over a more reliable instance, because an instance that fails
+ *       fast looks idle.
+ *   <li>Slow responses count only if the strategy balances load. With a hashing strategy, keys move only when their
+ *       instance is ejected.
+ * </ol>
+ *
+ * <p><em>Concurrency:</em> any thread may call {@link #note} and {@link #noteLatency}. The other methods run under the
+ * balancer's lock.
+ */
+public final class HealthScores {
+    /** The score decay in bits per call and instance. A client with little traffic thus sends few trial calls. */
+    private static final double DECAY_PER_CALL = 0.06;
+    /** The maximum decay in bits per second. The minimum decay is derived from the maximum ejection time. */
+    private static final double MAX_DECAY = 0.25;
+    /** Concurrent calls that complete within this time count as one sample. */
+    private static final double OVERLAP_NANOS = 150e6;
+    /** A call is slow if it takes this multiple of the expected latency, plus the margin. */
+    private static final double SLOW = 3;
+
+    private static final double SLOW_MARGIN_NANOS = 10e6;
+    /** Backpressure starts when the degraded instances have lost this fraction of the total traffic. */
+    private static final double MANY = 0.15;
+    /** Listeners are notified after the share has been halved this many times. Fewer halvings may be random noise. */
+    private static final int DEGRADED_HALVINGS = 4;
+    /** In a large fleet, the typical latency is estimated from a sample of about this many instances. */
+    private static final int MAX_SAMPLE = 64;
+
+    private static final long LATENCY_VALID_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final long WARM_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final long MAX_WARM_UP_NANOS = Duration.ofMinutes(10).toNanos();
+    private static final long CLIENT_EJECTION_NANOS = Duration.ofSeconds(30).toNanos();
+
+    private final EjectionEvents events;
+    private final TimeSource clock;
+    private final Symptom failures;
+    private final Symptom slowness;
+    private final Symptom rejections;
+    private final Backpressure backpressure = new Backpressure();
+    private long tickedAt;
+    private long endedBefore;
+    private double callsPerInstance;
+
+    public HealthScores(EjectionEvents events, TimeSource clock) {
+        this.events = events;
+        this.clock = clock;
+        this.failures = new Symptom(health -> health.failing, "failed", clock);
+        this.slowness = new Symptom(health -> health.slow, "were slow", clock);
+        this.rejections = new Symptom(health -> health.rejecting, "were rejected (401, 403 or 404)", clock);
+        this.tickedAt = clock.nanoTime();
+    }
+
+    /** Records the outcome of a call that is still in flight. Returns true if the shares should be adjusted now. */
+    public boolean note(Plan plan, TrackedCandidate candidate, RequestContext request, Outcome outcome) {
+        InstanceScores health = candidate.stats().health();
+        boolean hashes = plan.strategy().hashesKeys();
+        if (outcome == Outcome.SUCCESS && !hashes && health.isClean()) { // This fast path is short enough to inline.
+            failures.sample(health.failing, false);
+            rejections.sample(health.rejecting, false);
+            return false;
+        }
+        return score(plan, candidate, request, health, outcome, hashes);
+    }
+
+    private boolean score(Plan plan, TrackedCandidate candidate, RequestContext request, InstanceScores health, Outcome outcome, boolean hashes) {
+        double overlap = candidate.stats().inFlight() > 1 ? OVERLAP_NANOS : 0;
+        if (outcome.isFailure() || outcome.isSuccess()) {
+            String key = hashes ? plan.keyOf(request) : null;
+            if (key == null || !health.isRepeatedFailure(key, outcome.isFailure(), clock.nanoTime())) {
+                boolean noResponse = outcome != Outcome.SERVER_ERROR && outcome != Outcome.GATEWAY_ERROR;
+                failures.note(health.failing, outcome.isFailure(), noResponse, overlap);
+            }
+        }
+        boolean wasRejecting = health.rejecting.halvings() > 0;
+        if (outcome.isSuccess() && !hashes) {
+            rejections.noteRun(health.rejecting, outcome == Outcome.REJECTED, overlap);
+        }
+        return halvings(health, hashes) > health.halvings || (wasRejecting && outcome == Outcome.SUCCESS);
+    }
+
+    /** Records the time to the response headers of a first attempt. Call this method before {@link #note}. */
+    public void noteLatency(Plan plan, CandidateStats stats, Outcome outcome, long nanos, long now) {
+        InstanceScores health = stats.health();
+        boolean succeeded = outcome == Outcome.SUCCESS;
+        if (health.halvings == 0 && (succeeded || outcome == Outcome.OVERLOADED || outcome == Outcome.TIMEOUT)) {
+            backpressure.note(nanos, outcome == Outcome.OVERLOADED);
+        } else if (succeeded) {
+            backpressure.noteSuspect(nanos);
+        }
+        double expected = health.expectedNanos;
+        double limit = SLOW * expected + SLOW_MARGIN_NANOS;
+        boolean slow = nanos > limit;
+        if (!succeeded && !(outcome == Outcome.CANCELLED && slow && expected > 0)) {
+            return; // A failed or cancelled call gives only a lower bound for the latency.
+        }
+        health.noteLatency(nanos, now);
+        if (expected == 0 || !plan.avoidsSlowInstances()) {
+            return;
+        }
+        if (slow && now - health.respondedQuicklyAt < nanos - limit) {
+            slowness.sample(health.slow, true);
+        } else {
+            slowness.note(health.slow, slow, false, stats.inFlight() > 1 ? Math.max(OVERLAP_NANOS, nanos) : 0);
+        }
+        if (!slow) {
+            health.respondedQuicklyAt = now;
+        }
+    }
+
+    /** Decays the scores and applies them. Returns true if the plan must be recompiled. */
+    public boolean tick(PlanInputs inputs, long now) {
+        double seconds = (now - tickedAt) / 1e9;
+        tickedAt = now;
+        List<TrackedCandidate> all = inputs.all();
+        long ended = 0;
+        double lost = 0;
+        int serving = 0;
+        double servable = 0;
+        for (TrackedCandidate candidate : all) {
+            InstanceScores health = candidate.stats().health();
+            ended += candidate.stats().ended();
+            serving += candidate.takesTraffic() ? 1 : 0;
+            awaitTrial(candidate.stats());
+            if (health.halvings > 0 && candidate.takesTraffic()) {
+                double part = 1 - Math.scalb(1.0, -health.halvings);
+                boolean serves = health.rejecting.halvings() == 0
+                        && (health.failing.halvings() == 0 || health.failing.isPartial());
+                lost += part;
+                servable += serves ? part : 0;
+            }
+        }
+        double calls = (double) Math.max(0, ended - endedBefore) / Math.max(1, serving);
+        endedBefore = ended;
+        callsPerInstance += (calls - callsPerInstance * seconds) / Math.max(5, seconds);
+        backpressure.tick(lost > MANY * serving, servable > lost / 2, expectLatencies(all, now) / 1e9, seconds);
+        return apply(inputs, seconds, now);
+    }
+
+    /**
+     * Ejects a returned instance again if its first trial call has been pending for a whole tick. Routes, preferences
+     * and hash keys ignore a reduced share, so they would otherwise keep sending calls until the first timeout. A
+     * successful response ends the ejection.
+     */
+    private static void awaitTrial(CandidateStats stats) {
+        InstanceScores health = stats.health();
+        boolean hasTrial = stats.inFlight() > health.inFlightAtReturn;
+        if (hasTrial && health.hadTrial) {
+            health.failing.restoreRun();
+            health.inFlightAtReturn = Integer.MAX_VALUE;
+        }
+        health.hadTrial = hasTrial;
+    }
+
+    /** Updates the expected latency of each instance. Returns the median latency of the healthy instances, or 0. */
+    private double expectLatencies(List<TrackedCandidate> all, long now) {
+        double[] sample = new double[2 * MAX_SAMPLE];
+        int size = 0;
+        for (int i = 0; i < all.size(); i += Math.max(1, all.size() / MAX_SAMPLE)) {
+            InstanceScores health = all.get(i).stats().health();
+            if (health.samples > 0 && health.halvings == 0 && now - health.sampledAt < LATENCY_VALID_NANOS) {
+                sample[size++] = health.typicalNanos();
+            }
+        }
+        if (size == 0) {
+            return 0;
+        }
+        Arrays.sort(sample, 0, size);
+        double median = sample[(size - 1) / 2];
+        double fast = sample[(size - 1) / 4];
+        for (TrackedCandidate candidate : all) {
+            InstanceScores health = candidate.stats().health();
+            double expected = health.expectedNanos;
+            if (expected > fast) {
+                health.expectedNanos = Math.max(fast, Math.min(expected, health.typicalNanos()));
+            } else if (expected > 0) {
+                health.expectedNanos = fast;
+            } else if (health.samples > 0 && isWarm(candidate, median, now)) {
+                health.expectedNanos = median;
+            }
+        }
+        return median;
+    }
+
+    /** Returns whether a new instance has matched the latency of its peers for long enough to count as warm. */
+    private static boolean isWarm(TrackedCandidate candidate, double median, long now) {
+        InstanceScores health = candidate.stats().health();
+        if (health.typicalNanos() > 1.5 * median) {
+            health.warmSince = now;
+        }
+        return now - health.warmSince >= WARM_NANOS || !candidate.stats().startedWithin(MAX_WARM_UP_NANOS, now);
+    }
+
+    /**
+     * Decays the scores by {@code seconds}, updates the shares, and starts or ends ejections. Returns true if the plan
+     * must be recompiled.
+     */
+    public boolean apply(PlanInputs inputs, double seconds, long now) {
+        OutlierDetection detection = inputs.policy().outlierDetection();
+        boolean hashes = inputs.policy().strategy().hashesKeys();
+        double decayPerSecond = Math.max(
+                Math.min(MAX_DECAY, DECAY_PER_CALL * callsPerInstance),
+                (Score.MAX - Score.RETURNS) * 1e9 / detection.maxEjection().toNanos());
+        double decay = decayPerSecond * seconds;
+        List<TrackedCandidate> scored = new ArrayList<>();
+        int clean = 0;
+        for (TrackedCandidate candidate : inputs.all()) {
+            if (candidate.isEjected() || !candidate.stats().health().isClean()) {
+                scored.add(candidate);
+            } else if (candidate.takesTraffic()) {
+                clean++;
+            }
+        }
+        List<TrackedCandidate> serving =
+                TrackedCandidate.filter(scored, c -> c.takesTraffic() && (!c.isEjected() || isEjectedForFailing(c)));
+        // An instance that fails its calls is never slow, so exclude it from the latency comparison.
+        List<TrackedCandidate> responding =
+                TrackedCandidate.filter(serving, c -> errorHalvings(c.stats().health()) == 0);
+        failures.decay(scored, serving, clean, detection.isOn() ? decay : Score.MAX);
+        rejections.decay(scored, serving, clean, detection.isOn() && !hashes ? decay / 4 : Score.MAX);
+        slowness.decay(scored, responding, clean, Plan.avoidsSlowInstances(inputs.policy()) ? decay : Score.MAX);
+        long room = Math.max(1, (int) ((serving.size() + clean) * detection.maxEjected()))
+                - serving.stream().filter(TrackedCandidate::isEjected).count();
+        boolean changed = false;
+        for (TrackedCandidate candidate : scored) {
+            CandidateStats stats = candidate.stats();
+            Ejection ejection = stats.ejection();
+            double bits = stats.health().failing.bits();
+            if (ejection == null && bits >= Score.EJECTED && room > 0) {
+                long nanos = (long) ((bits - Score.RETURNS) / decayPerSecond * 1e9);
+                eject(candidate, Cause.FAILING, failures.describe(stats.health()), nanos, now);
+                room--;
+            } else if (isEjectedForFailing(candidate) && (bits < Score.RETURNS || room < 0)) {
+                returns(candidate);
+                room++;
+            } else if (ejection != null && ejection.cause() == Cause.CLIENT && ejection.isDue(now)) {
+                returns(candidate);
+            }
+            changed |= setShare(candidate, hashes) || candidate.isEjected() != (ejection != null);
+        }
+        return changed;
+    }
+
+    private static boolean isEjectedForFailing(TrackedCandidate candidate) {
+        Ejection ejection = candidate.stats().ejection();
+        return ejection != null && ejection.cause() == Cause.FAILING;
+    }
+
+    private boolean setShare(TrackedCandidate candidate, boolean hashes) {
+        InstanceScores health = candidate.stats().health();
+        int halvings = halvings(health, hashes);
+        if (halvings == 0 && health.halvings == 0) {
+            return false;
+        }
+        double minShare = backpressure.minShare();
+        double share = Math.max(minShare, Math.scalb(1.0, -halvings));
+        boolean needed = minShare > 0 && halvings > 0;
+        boolean changed = share != health.share || needed != health.needed;
+        health.halvings = halvings;
+        health.share = share;
+        health.reliability = hashes ? share : Math.max(minShare, Math.scalb(1.0, -errorHalvings(health)));
+        health.needed = needed;
+        health.reason = () -> describe(health);
+        if (health.degraded ? halvings == 0 : halvings >= DEGRADED_HALVINGS) {
+            health.degraded = !health.degraded;
+            events.healthChanged(
+                    candidate.instance(), health.degraded, health.degraded ? describe(health) : "recovered");
+        }
+        return changed;
+    }
+
+    private static int halvings(InstanceScores health, boolean hashes) {
+        if (hashes) {
+            return health.failing.bits() >= (health.halvings > 0 ? Score.RETURNS : Score.EJECTED)
+                    ? Score.MAX_HALVINGS
+                    : 0;
+        }
+        int slow = health.slow.halvings();
+        if (slow > 0) { // A slightly slow instance keeps enough calls to fill its caches.
+            double times = health.typicalNanos() / health.expectedNanos;
+            slow = Math.min(slow, (int) Math.ceil(3 * Math.log(times) / Math.log(2)));
+        }
+        return Math.max(errorHalvings(health), slow);
+    }
+
+    private static int errorHalvings(InstanceScores health) {
+        return Math.max(health.failing.halvings(), health.rejecting.halvings());
+    }
+
+    /** Ejects an instance at the client's request, unless no other instance is usable. Returns true on ejection. */
+    public boolean ejectForClient(TrackedCandidate candidate, String reason, PlanInputs inputs, long now) {
+        boolean hasPeer = inputs.all().stream()
+                .anyMatch(
+                        other -> other.stats() != candidate.stats() && other.takesTraffic() && !other.isUnreachable());
+        if (candidate.isEjected() || !inputs.has(candidate) || !hasPeer) {
+            return false;
+        }
+        long max = inputs.policy().outlierDetection().maxEjection().toNanos();
+        eject(candidate, Cause.CLIENT, reason, Math.min(CLIENT_EJECTION_NANOS, max), now);
+        return true;
+    }
+
+    private void eject(TrackedCandidate candidate, Cause cause, String reason, long nanos, long now) {
+        candidate.stats().eject(new Ejection(cause, reason, now + nanos, 0));
+        events.ejected(candidate.instance(), reason, nanos);
+    }
+
+    private void returns(TrackedCandidate candidate) {
+        candidate.stats().returned();
+        candidate.stats().health().inFlightAtReturn = candidate.stats().inFlight();
+        events.returned(candidate.instance());
+    }
+
+    /** Returns why the instance is degraded, or an empty string if it is healthy. */
+    private String describe(InstanceScores health) {
+        StringJoiner reasons = new StringJoiner("; ");
+        for (Symptom symptom : List.of(failures, slowness, rejections)) {
+            if (symptom.applies(health)) {
+                reasons.add(symptom.describe(health));
+            }
+        }
+        return reasons + (health.needed ? "; the other instances are overloaded" : "");
+    }
+}

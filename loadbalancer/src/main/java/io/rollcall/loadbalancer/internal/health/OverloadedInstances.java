@@ -1,0 +1,108 @@
+package io.rollcall.loadbalancer.internal.health;
+
+import io.rollcall.loadbalancer.internal.candidate.RefusedCalls;
+import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
+
+import io.rollcall.loadbalancer.internal.candidate.CandidateStats.Window;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Reduces the share of instances that reject calls because they are overloaded. The share is the instance's recent
+ * acceptance rate divided by the acceptance rate of the other instances. If all instances reject equally, for example
+ * because the client has exceeded a quota, all keep their full share. An instance that rejects nearly every call still
+ * receives a few calls, to detect its recovery. If that instance sent {@code Retry-After}, it receives no calls during
+ * that time.
+ *
+ * <p><em>Concurrency:</em> any thread may record rejections. Shares are adjusted under the balancer's lock.
+ */
+public final class OverloadedInstances {
+    /** A difference in rejection rates is significant if its likelihood ratio is at least 1,000. */
+    private static final double CERTAIN = Math.log(1e3);
+    /** Shares change in steps of this size, to avoid needless recompilation of the plan. */
+    private static final double STEP = 0.05;
+    /** Below this relative acceptance rate, an instance receives only the minimum share. */
+    private static final double NEARLY_NOTHING = 0.1;
+    /** The minimum number of recent calls before {@code Retry-After} can stop all traffic to an instance. */
+    private static final int MIN_CALLS = 10;
+
+    private static final Duration MAX_WAIT = Duration.ofMinutes(5);
+    private static final long FADE_NANOS = Duration.ofSeconds(2).toNanos();
+
+    private final AtomicInteger refusals = new AtomicInteger();
+    private volatile boolean refusing;
+    private long fadedAt;
+
+    public OverloadedInstances(long now) {
+        this.fadedAt = now;
+    }
+
+    /**
+     * Records a rejected call. Returns true if the shares should be {@linkplain #adjust adjusted} before the next tick,
+     * which happens whenever the number of rejections since the last tick reaches a power of two.
+     */
+    public boolean note(RefusedCalls calls) {
+        refusing = true;
+        calls.refused();
+        return Integer.bitCount(refusals.incrementAndGet()) == 1;
+    }
+
+    
+
+    /** Decays old rejections and adjusts the shares. */
+    public void tick(List<TrackedCandidate> all, long now) {
+        refusals.set(0);
+        if (!refusing) {
+            fadedAt = now;
+            return;
+        }
+        adjust(all, now);
+        if (now - fadedAt >= FADE_NANOS) {
+            fadedAt = now;
+            refusing = false; // A concurrent rejection sets the flag again.
+            for (TrackedCandidate candidate : all) {
+                if (candidate.stats().refusals().fade()) {
+                    refusing = true;
+                }
+            }
+        }
+    }
+
+    /** Records a {@code Retry-After} delay, capped at five minutes. */
+    public void wait(RefusedCalls calls, Duration wait, long now) {
+        calls.wait(wait.compareTo(MAX_WAIT) < 0 ? wait.toNanos() : MAX_WAIT.toNanos(), now);
+    }
+
+    /** Adjusts the share of each instance. Returns true if any share changed. */
+    public boolean adjust(List<TrackedCandidate> all, long now) {
+        Window total = Window.NONE;
+        for (TrackedCandidate candidate : all) {
+            total = total.with(
+                    candidate.stats().refusals().update(candidate.stats().ended()));
+        }
+        boolean changed = false;
+        for (TrackedCandidate candidate : all) {
+            RefusedCalls refusals = candidate.stats().refusals();
+            double share = share(refusals, total, now);
+            if (Math.abs(share - refusals.share()) > STEP * 3 / 4) {
+                refusals.share(Math.rint(share / STEP) * STEP);
+                changed = true;
+            }
+        }
+        return changed;
+    }
+
+    private static double share(RefusedCalls refusals, Window total, long now) {
+        Window own = refusals.latest();
+        Window others = total.without(own);
+        if (own.evidenceAgainst(others) < CERTAIN) {
+            return 1;
+        }
+        double share = (1 - own.failureShare()) / (1 - others.failureShare());
+        if (share >= NEARLY_NOTHING) {
+            return share;
+        }
+        return own.calls() >= MIN_CALLS && refusals.remainingWait(now) > 0 ? 0 : STEP;
+    }
+}

@@ -1,0 +1,96 @@
+package io.rollcall.loadbalancer.internal.health;
+
+import io.rollcall.loadbalancer.internal.candidate.CandidateStats;
+import io.rollcall.loadbalancer.internal.plan.PlanInputs;
+import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
+
+import io.rollcall.loadbalancer.internal.candidate.CandidateStats.Ejection;
+import io.rollcall.random.Randomness;
+import io.rollcall.time.Backoff;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Ejects unreachable instances, and restores them when a probe connects. A refused connection is conclusive, and the
+ * call can safely go to another instance. One refused connection is therefore enough, and the number of ejected
+ * instances is not limited.
+ *
+ * <p>If no instance is reachable, the client's network has probably failed. In that case, all instances are used, and
+ * all are restored as soon as one probe connects.
+ *
+ * <p><em>Concurrency:</em> every method runs under the balancer's lock.
+ */
+public record UnreachableInstances(EjectionEvents events, Randomness randomness, Set<CandidateStats> connected) {
+    /** The backoff between probes. It finds a restarted process within seconds and sends little to a dead host. */
+    private static final Backoff WAIT = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(5));
+    /** If a probe reports no result within this time, the instance is probed again. */
+    private static final long PROBE_TIMEOUT_NANOS = Duration.ofMinutes(5).toNanos();
+
+    /** Ejects {@code candidate} as unreachable. Returns false if the candidate was not ejected. */
+    public boolean add(TrackedCandidate candidate, String reason, PlanInputs inputs, long now) {
+        boolean isOn = inputs.policy().outlierDetection().isOn();
+        if (!isOn || inputs.all().size() < 2 || candidate.isUnreachable() || !inputs.has(candidate)) {
+            return false;
+        }
+        long wait = WAIT.equalJitterNanos(1, randomness);
+        if (!candidate.isEjected()) {
+            events.ejected(candidate.instance(), reason, wait);
+        }
+        candidate.stats().eject(new Ejection(Ejection.Cause.UNREACHABLE, reason, now + wait, 1));
+        return true;
+    }
+
+    /** Returns the instances that are due for a probe. The caller must pass each result to {@link #probed}. */
+    public List<TrackedCandidate> toProbe(List<TrackedCandidate> all, long now) {
+        List<TrackedCandidate> due = new ArrayList<>(0);
+        for (TrackedCandidate candidate : all) {
+            Ejection ejection = candidate.stats().ejection();
+            if (ejection != null && candidate.isUnreachable() && ejection.isDue(now)) {
+                candidate.stats().postpone(ejection, now + PROBE_TIMEOUT_NANOS);
+                due.add(candidate);
+            }
+        }
+        return due;
+    }
+
+    /** Applies the result of a probe. A large fleet restores instances in a batch on the next tick. */
+    public PlanInputs probed(TrackedCandidate candidate, boolean connects, PlanInputs inputs, long now) {
+        Ejection ejection = candidate.stats().ejection();
+        if (ejection == null || !candidate.isUnreachable() || !inputs.has(candidate)) {
+            return inputs;
+        }
+        if (!connects) {
+            candidate.stats().postpone(ejection, now + WAIT.equalJitterNanos(ejection.probes(), randomness));
+            return inputs;
+        }
+        connected.add(candidate.stats());
+        return inputs.isSmall() ? returned(inputs, now) : inputs;
+    }
+
+    /** Restores the instances to which a probe has connected. */
+    public PlanInputs returned(PlanInputs inputs, long now) {
+        List<TrackedCandidate> all = inputs.all();
+        boolean wasInDoubt = all.stream().allMatch(other -> other.isUnreachable() || !other.takesTraffic());
+        List<TrackedCandidate> after = all.stream()
+                .map(other -> other.isUnreachable() && (wasInDoubt || connected.contains(other.stats()))
+                        ? returned(other, now)
+                        : other)
+                .toList();
+        connected.clear();
+        return inputs.with(after);
+    }
+
+    /** Restores all unreachable instances, because outlier detection was disabled. */
+    public PlanInputs allReturned(PlanInputs inputs, long now) {
+        inputs.all().forEach(candidate -> connected.add(candidate.stats()));
+        return returned(inputs, now);
+    }
+
+    /** Restores an instance with empty statistics, because a different process may now listen at its address. */
+    private TrackedCandidate returned(TrackedCandidate candidate, long now) {
+        events.returned(candidate.instance());
+        return TrackedCandidate.joining(candidate.instance(), false, now);
+    }
+}

@@ -1,0 +1,48 @@
+package io.rollcall.loadbalancer.internal.plan;
+
+import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
+
+import io.rollcall.loadbalancer.strategy.Candidate;
+import io.rollcall.loadbalancer.strategy.Candidates;
+import io.rollcall.model.RequestContext;
+import io.rollcall.random.Randomness;
+import io.rollcall.time.TimeSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The candidates of one pool, as passed to the strategy.
+ *
+ * @param owner the key under which the strategy's state is kept across updates
+ */
+record CandidateList(
+        Object owner,
+        List<TrackedCandidate> tracked,
+        @Nullable String hashKey,
+        CarriedState carried,
+        Randomness randomness,
+        TimeSource time)
+        implements Candidates {
+
+    @Override
+    public List<Candidate> list() {
+        return Collections.unmodifiableList(tracked);
+    }
+
+    @Override
+    public @Nullable String key(RequestContext request) {
+        return key(hashKey, request);
+    }
+
+    public static @Nullable String key(@Nullable String hashKey, RequestContext request) {
+        String value = hashKey == null ? null : request.attribute(hashKey);
+        return value != null ? value : request.key();
+    }
+
+    @Override
+    public <T> T keep(Class<T> type, Supplier<T> initial) {
+        return carried.keep(owner, type, initial);
+    }
+}

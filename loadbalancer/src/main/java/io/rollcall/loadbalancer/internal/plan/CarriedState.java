@@ -1,0 +1,46 @@
+package io.rollcall.loadbalancer.internal.plan;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/**
+ * Holds state that is carried from one plan to the next, such as round-robin positions. Each plan starts with a
+ * {@linkplain #successor() successor}, which retains only the entries that are requested again. Unused entries must be
+ * evicted because some keys are derived from instance metadata.
+ *
+ * <p><em>Concurrency:</em> this class is used only during plan compilation, under the balancer's lock. The stored
+ * objects are thread-safe.
+ */
+public final class CarriedState {
+    private final Map<List<Object>, Object> kept = new HashMap<>();
+    private final Map<List<Object>, Object> before;
+
+    public CarriedState() {
+        this(Map.of());
+    }
+
+    private CarriedState(Map<List<Object>, Object> before) {
+        this.before = before;
+    }
+
+    /**
+     * Returns the state of the given type for {@code owner}, and creates the state if necessary.
+     *
+     * @param owner the key of a pool or route, or a list for a nested owner such as one zone of a pool
+     */
+    <T> T keep(Object owner, Class<T> type, Supplier<T> initial) {
+        List<Object> key = List.of(owner, type);
+        Object known = kept.getOrDefault(key, before.get(key));
+        T state = type.cast(Objects.requireNonNullElseGet(known, initial));
+        kept.put(key, state);
+        return state;
+    }
+
+    /** Returns the state for the next plan, which retains only the entries that are requested again. */
+    public CarriedState successor() {
+        return new CarriedState(kept);
+    }
+}

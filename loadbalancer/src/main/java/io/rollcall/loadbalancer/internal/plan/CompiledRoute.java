@@ -1,0 +1,51 @@
+package io.rollcall.loadbalancer.internal.plan;
+
+import io.rollcall.loadbalancer.internal.candidate.PoolKey;
+
+import io.rollcall.loadbalancer.route.RequestMatch;
+import io.rollcall.loadbalancer.route.Route;
+import io.rollcall.model.RequestContext;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A route whose destinations are resolved to pools. This record is immutable.
+ *
+ * @param number the position of the route in the policy, starting at 1
+ * @param target selects the pool for each request
+ * @param destinations the pools of the destinations that have a usable instance
+ * @param fallbacks the pools of the fallbacks that have a usable instance, in order
+ */
+public record CompiledRoute(int number, Route route, RouteTarget target, List<Pool> destinations, List<Pool> fallbacks)
+        implements RouteChoice {
+    public CompiledRoute {
+        destinations = List.copyOf(destinations);
+        fallbacks = List.copyOf(fallbacks);
+    }
+
+    @Override
+    public @Nullable CompiledRoute routeFor(RequestContext request) {
+        RequestMatch condition = route.condition();
+        return condition == null || condition.matches(request) ? this : null;
+    }
+
+    /**
+     * Adds the pools that a retry may use. On a strict route, a retry stays within its original destination and the
+     * fallbacks, even if that destination has lost all its instances.
+     */
+    void addPoolsForRetry(PoolKey destination, List<Pool> pools) {
+        Stream.concat(destinations.stream(), fallbacks.stream())
+                .filter(pool -> pool.key().equals(destination))
+                .forEach(pools::add);
+        if (!route.isStrict() || !isOfThis(destination)) {
+            pools.addAll(destinations);
+        }
+        pools.addAll(fallbacks);
+    }
+
+    private boolean isOfThis(PoolKey key) {
+        return route.destinations().stream().anyMatch(to -> key.equals(PoolKey.destination(number, to.subset())))
+                || route.fallbacks().stream().anyMatch(subset -> key.equals(PoolKey.fallback(number, subset)));
+    }
+}

@@ -1,0 +1,321 @@
+package io.rollcall.loadbalancer.internal.plan;
+
+import io.rollcall.loadbalancer.internal.candidate.PoolKey;
+import io.rollcall.loadbalancer.internal.candidate.RefusedCalls;
+import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
+
+import static java.util.Comparator.comparingDouble;
+
+import io.rollcall.loadbalancer.internal.candidate.CandidateStats.Ejection;
+import io.rollcall.loadbalancer.policy.InstancesPerCaller;
+import io.rollcall.loadbalancer.policy.Locality;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.loadbalancer.route.Route;
+import io.rollcall.loadbalancer.route.Subset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Narrows all instances down to the candidates of one destination. The stages apply required subsets, the route,
+ * instance status, ejections, zero shares and preferred subsets, in that order.
+ */
+public final class Pipeline {
+    /** A weight below this fraction of the largest weight is treated as zero. */
+    private static final double NOTHING = 1e-9;
+    /** If all weights are below this value, the shares are rescaled. */
+    private static final double BARELY_SHARING = 1e-3;
+
+    /** The maximum number of instances that an explanation names in one list. */
+    public static final int MAX_NAMED = 3;
+
+    private final PlanInputs inputs;
+    private final long now;
+    private final @Nullable CarriedState carried;
+    private final boolean allServe;
+    private final Scope all;
+    private final Map<Integer, Scope> lenient = new HashMap<>();
+    /** Maps a subset to the instances that can match it. For a subset without an entry, all instances are searched. */
+    private final Map<Subset, List<TrackedCandidate>> among = new HashMap<>();
+
+    /**
+     * Creates a pipeline for the given inputs.
+     *
+     * @param carried caches subset members for the next plan, or null to compute them without the balancer's lock
+     */
+    public Pipeline(PlanInputs inputs, long now, @Nullable CarriedState carried) {
+        this.inputs = inputs;
+        this.now = now;
+        this.carried = carried;
+        this.allServe = allServe(inputs.all());
+        this.all = scope(List.of(Subset.all()));
+    }
+
+    /** Returns the scope of a non-strict route. Route number 0 stands for requests that match no route. */
+    public Scope lenient(int route) {
+        return lenient.computeIfAbsent(route, this::from);
+    }
+
+    /** Returns the scope of route {@code first} and all later routes, up to the first strict catch-all route. */
+    private Scope from(int first) {
+        List<Route> routes = inputs.routes();
+        List<Subset> reached = new ArrayList<>();
+        for (int i = first; i > 0 && i <= routes.size(); i++) {
+            Route route = routes.get(i - 1);
+            if (route.comparison() != null) {
+                return all;
+            }
+            route.destinations().forEach(to -> reached.add(to.subset()));
+            reached.addAll(route.fallbacks());
+            if (route.isStrict() && route.condition() == null) {
+                return scope(reached);
+            }
+        }
+        return all;
+    }
+
+    /** Returns whether all instances are up, not ejected and have a usable weight, so health filters can be skipped. */
+    private static boolean allServe(List<TrackedCandidate> all) {
+        double least = Double.MAX_VALUE;
+        double greatest = 0;
+        for (TrackedCandidate candidate : all) {
+            if (!candidate.takesTraffic() || candidate.isEjected()) {
+                return false;
+            }
+            least = Math.min(least, candidate.weight());
+            greatest = Math.max(greatest, candidate.weight());
+        }
+        return least >= BARELY_SHARING && least > NOTHING * greatest;
+    }
+
+    /**
+     * Binds {@code subset} to the attribute value {@code value}. Only the instances in {@code having} are searched for
+     * its members, so the total cost does not grow with the number of distinct values.
+     */
+    public Subset bound(Subset subset, Subset.Comparison comparison, String value, List<TrackedCandidate> having) {
+        Subset bound = subset.bound(comparison, value);
+        if (!bound.equals(subset)) {
+            among.put(bound, having);
+        }
+        return bound;
+    }
+
+    /** Returns the scope of a destination whose requests may reach the {@code allowed} subsets. */
+    public Scope scope(List<Subset> allowed) {
+        ServicePolicy policy = inputs.policy();
+        CandidateFilter members = new CandidateFilter(inputs.all(), false);
+        policy.required().forEach(required -> members.keep("", required));
+        if (!allowed.contains(Subset.all())) {
+            members.keep("", c -> isInAny(allowed, c), c -> "");
+        }
+        int size = members.left().size();
+        return allServe ? Scope.ofServing(size) : Scope.of(members.left(), policy.drainingAsLastResort());
+    }
+
+    private static boolean isInAny(List<Subset> subsets, TrackedCandidate candidate) {
+        for (Subset subset : subsets) {
+            if (subset.contains(candidate.instance())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Runs all filter stages for one destination.
+     *
+     * @param stage the name of the destination in explanations, or null to record no stages
+     */
+    public CandidateFilter narrow(PoolKey key, Scope scope, @Nullable String stage) {
+        boolean explaining = stage != null;
+        ServicePolicy policy = inputs.policy();
+        CandidateFilter narrowing = new CandidateFilter(among.getOrDefault(key.subset(), inputs.all()), explaining);
+        policy.required().forEach(required -> narrowing.keep(required + " required", required));
+        if (!key.equals(PoolKey.ANY)) {
+            keepMembers(narrowing, key, stage);
+        }
+        if (explaining || !allServe) {
+            keepServing(narrowing, scope);
+        }
+        policy.preferred().forEach(narrowing::prefer);
+        return narrowing;
+    }
+
+    /** Excludes the instances that currently accept no calls. */
+    private void keepServing(CandidateFilter narrowing, Scope scope) {
+        if (!scope.unreachable() && narrowing.left().stream().anyMatch(TrackedCandidate::isUnreachable)) {
+            narrowing.keep("can be reached", c -> !c.isUnreachable(), Pipeline::whyUnreachable);
+        }
+        narrowing.keep(
+                scope.draining() ? "no instance is up: draining, weight > 0" : "eligible: up, weight > 0",
+                scope::isEligible,
+                Pipeline::whyNoTraffic);
+        keepHealthy(narrowing, scope);
+        keepSharing(narrowing);
+    }
+
+    private void keepMembers(CandidateFilter narrowing, PoolKey key, @Nullable String stage) {
+        if (carried == null || stage != null) {
+            narrowing.keep(String.valueOf(stage), key.subset());
+        } else {
+            narrowing.keep(carried.keep(key, SubsetCache.class, () -> new SubsetCache(key.subset())));
+        }
+    }
+
+    /** Adds the zone, weight and subsetting stages to an explanation. */
+    public void describe(CandidateFilter narrowing) {
+        Locality locality = inputs.policy().locality();
+        if (zonesMatter(narrowing.left())) {
+            narrowing.note(
+                    "zones for " + locality.zone() + ": " + Zones.of(locality, narrowing.left(), inputs.callers()));
+        }
+        List<TrackedCandidate> less =
+                TrackedCandidate.filter(narrowing.left(), c -> c.isOverloaded() || c.isSuspect() || startShare(c) < 1);
+        less.stream().limit(MAX_NAMED).map(this::whyLess).forEach(narrowing::note);
+        if (less.size() > MAX_NAMED) {
+            narrowing.note(less.size() - MAX_NAMED + " more get less, because they are suspect, new or refuse calls");
+        }
+        if (inputs.policy().loadWeights().isOn()) {
+            narrowing.note("weights " + inputs.policy().loadWeights() + ": " + byLoad(narrowing.left()));
+        }
+        InstancesPerCaller instancesPerCaller = inputs.policy().instancesPerCaller();
+        if (instancesPerCaller.isOn() && !zonesMatter(narrowing.left())) {
+            List<TrackedCandidate> subset = inputs.callers().subset(narrowing.left(), instancesPerCaller);
+            narrowing.keep(
+                    "subset of " + instancesPerCaller.size() + " for " + instancesPerCaller.caller(),
+                    subset::contains,
+                    c -> "other callers'");
+        }
+    }
+
+    boolean zonesMatter(List<TrackedCandidate> candidates) {
+        Locality locality = inputs.policy().locality();
+        return locality.isOn() && !candidates.isEmpty() && candidates.size() >= locality.minInstances();
+    }
+
+    static int healthy(List<TrackedCandidate> candidates) {
+        int healthy = 0;
+        for (TrackedCandidate candidate : candidates) {
+            healthy += candidate.isEjected() ? 0 : 1;
+        }
+        return healthy;
+    }
+
+    /** Excludes ejected instances, unless the healthy instances are overloaded or the scope has none. */
+    private void keepHealthy(CandidateFilter narrowing, Scope scope) {
+        int healthy = healthy(narrowing.left());
+        if (healthy == narrowing.left().size()) {
+            return;
+        }
+        if (scope.unreachable()) {
+            narrowing.note("no instance can be reached, all are used");
+        } else if (scope.healthy() == 0) {
+            narrowing.note("panic: all instances that the route allows are ejected, and are used");
+        } else {
+            narrowing.keep(
+                    "not ejected",
+                    c -> !c.isEjected() || (healthy > 0 && c.stats().health().needed),
+                    this::whyEjected);
+        }
+    }
+
+    /** Excludes instances whose share is currently zero, unless no other instances remain. */
+    private void keepSharing(CandidateFilter narrowing) {
+        double most = greatest(narrowing.left());
+        if (!narrowing.left().isEmpty() && most < BARELY_SHARING) {
+            double share = narrowing.left().stream()
+                    .mapToDouble(TrackedCandidate::share)
+                    .max()
+                    .orElse(0);
+            narrowing.replace("all get a small part of their weight, and share by it", c -> c.relativeTo(share));
+        }
+        double least = NOTHING * greatest(narrowing.left());
+        for (TrackedCandidate candidate : narrowing.left()) {
+            if (candidate.weight() <= least) {
+                narrowing.keep("a share above 0", c -> c.weight() > least, this::whyNoShare);
+                return;
+            }
+        }
+    }
+
+    private static double greatest(List<TrackedCandidate> candidates) {
+        double greatest = 0;
+        for (TrackedCandidate candidate : candidates) {
+            greatest = Math.max(greatest, candidate.weight());
+        }
+        return greatest;
+    }
+
+    private static String whyUnreachable(TrackedCandidate candidate) {
+        Ejection ejection = candidate.stats().ejection();
+        return ejection == null ? "returned just now" : "not reachable (" + ejection.reason() + ")";
+    }
+
+    private String whyEjected(TrackedCandidate candidate) {
+        Ejection ejection = candidate.stats().ejection();
+        return ejection == null
+                ? "returned just now"
+                : String.format(
+                        Locale.ROOT,
+                        "ejected for %.0f s (%s)",
+                        Math.max(0, ejection.untilNanos() - now) / 1e9,
+                        ejection.reason());
+    }
+
+    private String whyNoShare(TrackedCandidate candidate) {
+        RefusedCalls refusals = candidate.stats().refusals();
+        return refusals.share() > 0
+                ? "has just started"
+                : String.format(
+                        Locale.ROOT, "%s, and wants none for %.0f s", refusals, refusals.remainingWait(now) / 1e9);
+    }
+
+    private String whyLess(TrackedCandidate candidate) {
+        RefusedCalls refusals = candidate.stats().refusals();
+        double started = startShare(candidate);
+        List<String> reasons = new ArrayList<>();
+        if (candidate.isSuspect()) {
+            reasons.add(candidate.stats().health().reason.get());
+        }
+        if (refusals.share() < 1) {
+            reasons.add(refusals.toString());
+        }
+        if (started < 1) {
+            reasons.add(
+                    inputs.policy().slowStart().isEarned()
+                            ? "new, and gets more while it responds as fast as the others"
+                            : "new, and gets more with time");
+        }
+        String id = candidate.instance().id();
+        double share = 100 * started * refusals.share() * candidate.stats().health().share;
+        return String.format(Locale.ROOT, "%s gets %.0f%% of its share: %s", id, share, String.join("; ", reasons));
+    }
+
+    private double startShare(TrackedCandidate candidate) {
+        return candidate.stats().startShare(inputs.policy().slowStart(), now);
+    }
+
+    /** Lists the instances with the lowest load-based weights. */
+    private static String byLoad(List<TrackedCandidate> candidates) {
+        String named = candidates.stream()
+                .sorted(comparingDouble(c -> c.stats().reportedLoad().share()))
+                .limit(MAX_NAMED)
+                .map(c -> String.format(
+                        Locale.ROOT,
+                        "%s %.0f %%",
+                        c.instance().id(),
+                        100 * c.stats().reportedLoad().share()))
+                .collect(Collectors.joining(", "));
+        return candidates.size() > MAX_NAMED ? named + ", …" : named;
+    }
+
+    private static String whyNoTraffic(TrackedCandidate candidate) {
+        return candidate.instance().weight() == 0
+                ? "weight 0"
+                : candidate.instance().status().name();
+    }
+}

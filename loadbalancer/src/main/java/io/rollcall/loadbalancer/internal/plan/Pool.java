@@ -1,0 +1,46 @@
+package io.rollcall.loadbalancer.internal.plan;
+
+import io.rollcall.loadbalancer.internal.candidate.PoolKey;
+import io.rollcall.loadbalancer.internal.candidate.PoolTag;
+import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
+
+import io.rollcall.loadbalancer.strategy.Candidate;
+import io.rollcall.loadbalancer.strategy.Picker;
+import io.rollcall.model.RequestContext;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The candidates of one destination, together with their compiled picker. This record is immutable.
+ *
+ * @param key identifies the destination
+ * @param scope summarizes all instances that the pool's requests may reach
+ * @param candidates the tagged candidates, of which there is at least one
+ * @param tag the tag of this pool
+ * @param picker the picker that the strategy compiled for these candidates
+ */
+public record Pool(PoolKey key, Scope scope, List<TrackedCandidate> candidates, PoolTag tag, Picker picker)
+        implements RouteTarget {
+
+    @Override
+    public Pool poolFor(RequestContext request, boolean takesTurn) {
+        return this;
+    }
+
+    public TrackedCandidate pick(RequestContext request) {
+        return tag.checked(picker.pick(request));
+    }
+
+    /** Returns the candidate that the next {@link #pick} would return. */
+    public TrackedCandidate peek(RequestContext request) {
+        return tag.checked(picker.peek(request));
+    }
+
+    /** Picks another candidate for a retry, or returns null if the strategy leaves the choice to the balancer. */
+    @Nullable
+    TrackedCandidate pickOther(RequestContext request, Predicate<Candidate> tried) {
+        Candidate other = picker.pickOther(request, tried);
+        return other == null ? null : tag.checked(other);
+    }
+}

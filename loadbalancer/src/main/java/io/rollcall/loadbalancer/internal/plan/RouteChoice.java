@@ -1,0 +1,32 @@
+package io.rollcall.loadbalancer.internal.plan;
+
+import io.rollcall.model.RequestContext;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Matches requests against one route. Implementations are immutable, and matching neither locks nor allocates. */
+public interface RouteChoice {
+
+    /** Returns the compiled route for {@code request}, or null if the next route should be tried. */
+    @Nullable
+    CompiledRoute routeFor(RequestContext request);
+
+    /**
+     * A route with a {@code sameAs} condition, compiled once for each distinct metadata value.
+     *
+     * @param attribute the request attribute that is compared with the metadata
+     * @param others the route for requests with an unknown or missing value, or null to try the next route
+     */
+    record ByValue(
+            String attribute,
+            Map<String, RouteChoice> values,
+            @Nullable RouteChoice others) implements RouteChoice {
+        @Override
+        public @Nullable CompiledRoute routeFor(RequestContext request) {
+            String value = request.attribute(attribute);
+            RouteChoice same = value == null ? null : values.get(value);
+            CompiledRoute found = same == null ? null : same.routeFor(request);
+            return found != null || others == null ? found : others.routeFor(request);
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package io.rollcall.loadbalancer.internal.plan;
+
+import io.rollcall.loadbalancer.route.Destination;
+import io.rollcall.loadbalancer.route.Route;
+import io.rollcall.loadbalancer.route.Subset;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Computes the scopes of one route's destinations, for plan compilation and for explanations. */
+public record RouteScopes(int number, Route route, Pipeline pipeline) {
+
+    /** Returns the destinations that have a positive weight. */
+    public List<Destination> destinations() {
+        return route.destinations().stream().filter(to -> to.weight() > 0).toList();
+    }
+
+    public Scope of(Destination destination) {
+        return confined(List.of(destination.subset()));
+    }
+
+    Scope ofFallbacks() {
+        return confined(destinations().stream().map(Destination::subset).toList());
+    }
+
+    private Scope confined(List<Subset> destinations) {
+        if (!route.isStrict()) {
+            return pipeline.lenient(number);
+        }
+        List<Subset> allowed = new ArrayList<>(destinations);
+        allowed.addAll(route.fallbacks());
+        return pipeline.scope(allowed);
+    }
+}

@@ -1,0 +1,88 @@
+package io.rollcall.loadbalancer.internal.plan;
+
+import io.rollcall.loadbalancer.internal.algorithm.Hash;
+import io.rollcall.loadbalancer.internal.algorithm.Schedule;
+import io.rollcall.loadbalancer.internal.algorithm.Sequence;
+import io.rollcall.model.RequestContext;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Splits traffic across several pools by weight. A round-robin split is exact over each full round of its schedule. If
+ * the sum of the weights divides 1,000, the split is exact for any 1,000 consecutive requests. A split by key is exact
+ * only on average, but always sends the same key to the same pool.
+ */
+final class Split {
+    private static final long SALT = 0xd1b54a32d192ed03L;
+    private static final long OTHER_SALT = 0x8cb92ba72f3d8dd7L;
+
+    private Split() {}
+
+    /** A destination's weight and pool. The pool is null if the destination has no usable instance. */
+    record Share(int weight, @Nullable Pool pool) {}
+
+    static RouteTarget byTurns(List<Share> shares, Sequence sequence) {
+        int[] round = Schedule.of(shares.stream().mapToDouble(Share::weight).toArray());
+        @Nullable Pool[] turns = new @Nullable Pool[round.length];
+        for (int i = 0; i < round.length; i++) {
+            turns[i] = shares.get(round[i]).pool();
+        }
+        return (request, takesTurn) -> turns[takesTurn ? sequence.next(turns.length) : sequence.peek(turns.length)];
+    }
+
+    /**
+     * Returns a target that splits requests by key. Each destination owns a contiguous range of hashes, so a
+     * destination whose weight grows takes keys only from its neighbors. The keys of an unavailable destination are
+     * spread over the available destinations, and no other key moves.
+     *
+     * @param shares all destinations
+     * @param served the available destinations
+     * @param keyless the target for requests without a key
+     */
+    static RouteTarget byKey(List<Share> shares, List<Share> served, String attribute, RouteTarget keyless) {
+        ByWeight all = ByWeight.of(shares);
+        ByWeight others = ByWeight.of(served);
+        boolean[] isServed = new boolean[shares.size()];
+        for (int i = 0; i < isServed.length; i++) {
+            isServed[i] = served.contains(shares.get(i));
+        }
+        return (request, takesTurn) -> {
+            String key = key(request, attribute);
+            if (key == null) {
+                return keyless.poolFor(request, takesTurn);
+            }
+            int i = all.indexOf(Hash.ofKey(key, SALT));
+            return isServed[i] ? all.pools[i] : others.pools[others.indexOf(Hash.ofKey(key, OTHER_SALT))];
+        };
+    }
+
+    /** The pools and their cumulative weights. */
+    private record ByWeight(int[] ends, @Nullable Pool[] pools) {
+
+        static ByWeight of(List<Share> shares) {
+            int[] ends = new int[shares.size()];
+            @Nullable Pool[] pools = new @Nullable Pool[ends.length];
+            int end = 0;
+            for (int i = 0; i < ends.length; i++) {
+                end += shares.get(i).weight();
+                ends[i] = end;
+                pools[i] = shares.get(i).pool();
+            }
+            return new ByWeight(ends, pools);
+        }
+
+        int indexOf(long hash) {
+            int position = Hash.below(hash, ends[ends.length - 1]);
+            int i = 0;
+            while (position >= ends[i]) {
+                i++;
+            }
+            return i;
+        }
+    }
+
+    private static @Nullable String key(RequestContext request, String attribute) {
+        String value = request.attribute(attribute);
+        return value != null ? value : request.key();
+    }
+}

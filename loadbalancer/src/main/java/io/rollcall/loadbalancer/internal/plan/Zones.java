@@ -1,0 +1,109 @@
+package io.rollcall.loadbalancer.internal.plan;
+
+import io.rollcall.loadbalancer.internal.candidate.InstanceScores;
+import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
+
+import io.rollcall.loadbalancer.internal.algorithm.AliasTable;
+import io.rollcall.loadbalancer.policy.Locality;
+import io.rollcall.loadbalancer.strategy.Candidate;
+import io.rollcall.loadbalancer.strategy.Picker;
+import io.rollcall.model.RequestContext;
+import io.rollcall.random.Randomness;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The candidates of a pool grouped by zone, and each zone's share of this client's traffic. */
+record Zones(Map<String, List<TrackedCandidate>> candidates, Map<String, Double> shares) {
+    private static final int DRAW_BITS = 53;
+
+    public static Zones of(Locality locality, List<TrackedCandidate> candidates, CallerFleet callers) {
+        Map<String, List<TrackedCandidate>> byZone = candidates.stream()
+                .collect(Collectors.groupingBy(
+                        c -> c.instance().zone() == null
+                                ? ""
+                                : String.valueOf(c.instance().zone()),
+                        TreeMap::new,
+                        Collectors.toList()));
+        Map<String, Double> capacity = new TreeMap<>();
+        byZone.forEach((zone, members) ->
+                capacity.put(zone, members.stream().mapToDouble(Zones::capacity).sum()));
+        return new Zones(byZone, ZoneSpill.shares(locality, capacity, callers.zoneShares()));
+    }
+
+    /** Returns the candidate's weight without its latency penalty, because a remote zone is always slower. */
+    private static double capacity(TrackedCandidate candidate) {
+        InstanceScores health = candidate.stats().health();
+        return candidate.weight() * health.reliability / health.share;
+    }
+
+    /** Returns a picker that selects a random zone by share, and then delegates to that zone's picker. */
+    Picker picker(Randomness randomness, BiFunction<String, List<TrackedCandidate>, Picker> compile) {
+        List<String> names = shares.keySet().stream().sorted().toList();
+        Picker[] pickers = names.stream()
+                .map(zone -> compile.apply(zone, candidates.getOrDefault(zone, List.of())))
+                .toArray(Picker[]::new);
+        if (pickers.length == 1) {
+            return pickers[0];
+        }
+        double[] drawn = names.stream()
+                .mapToDouble(zone -> shares.getOrDefault(zone, 0.0))
+                .toArray();
+        int most = IntStream.range(0, drawn.length)
+                .boxed()
+                .max(Comparator.comparingDouble(zone -> drawn[zone]))
+                .orElseThrow();
+        return mostly(pickers[most], drawn[most], pickers, AliasTable.of(without(most, drawn)), randomness);
+    }
+
+    /** Returns a picker that tests the largest zone first, so that the branch is nearly always predicted correctly. */
+    private static Picker mostly(
+            Picker first, double share, Picker[] pickers, AliasTable others, Randomness randomness) {
+        long bound = (long) (share * (1L << DRAW_BITS));
+        return new Picker() {
+            @Override
+            public Candidate pick(RequestContext request) {
+                return randomness.bits() >>> Long.SIZE - DRAW_BITS < bound
+                        ? first.pick(request)
+                        : pickers[others.at(randomness.bits() >>> 32)].pick(request);
+            }
+
+            @Override
+            public Candidate peek(RequestContext request) {
+                return randomness.bits() >>> Long.SIZE - DRAW_BITS < bound
+                        ? first.peek(request)
+                        : pickers[others.at(randomness.bits() >>> 32)].peek(request);
+            }
+
+            @Override
+            public @Nullable Candidate pickOther(RequestContext request, Predicate<Candidate> tried) {
+                Candidate other = first.pickOther(request, tried);
+                for (int i = 0; other == null && i < pickers.length; i++) {
+                    other = pickers[i].pickOther(request, tried);
+                }
+                return other;
+            }
+        };
+    }
+
+    private static double[] without(int left, double[] shares) {
+        double[] others = shares.clone();
+        others[left] = 0;
+        return others;
+    }
+
+    @Override
+    public String toString() {
+        return shares.entrySet().stream()
+                .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
+                .map(e -> String.format(Locale.ROOT, "%s %.0f %%", e.getKey(), 100 * e.getValue()))
+                .collect(Collectors.joining(", "));
+    }
+}

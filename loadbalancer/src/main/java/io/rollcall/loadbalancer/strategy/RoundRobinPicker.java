@@ -1,0 +1,54 @@
+package io.rollcall.loadbalancer.strategy;
+
+import io.rollcall.loadbalancer.internal.algorithm.Sequence;
+import io.rollcall.model.RequestContext;
+import io.rollcall.random.Randomness;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Picks candidates in turn, optionally following a weighted schedule. A retry draws at random and does not advance the
+ * position. Otherwise, with two instances, every call would start at the same failing instance. This class is
+ * thread-safe.
+ */
+final class RoundRobinPicker implements Picker {
+    private final Candidate[] all;
+    private final int @Nullable [] schedule;
+    private final int length;
+    private final Sequence sequence;
+    private final Randomness random;
+
+    /**
+     * Creates a picker that continues at the position of the pool's previous picker, or at a random position.
+     *
+     * @param schedule the candidate index for each turn, or null to pick each candidate once per round
+     */
+    RoundRobinPicker(Candidates candidates, int @Nullable [] schedule) {
+        this.all = candidates.toArray();
+        this.schedule = schedule;
+        this.length = schedule == null ? all.length : schedule.length;
+        this.random = candidates.randomness();
+        this.sequence = candidates.keep(Sequence.class, () -> new Sequence((int) random.bits()));
+    }
+
+    @Override
+    public Candidate pick(RequestContext request) {
+        return at(length == 1 ? 0 : sequence.next(length)); // one candidate needs no counter
+    }
+
+    @Override
+    public Candidate peek(RequestContext request) {
+        return at(sequence.peek(length));
+    }
+
+    @Override
+    public @Nullable Candidate pickOther(RequestContext request, Predicate<Candidate> tried) {
+        RandomPicker drawn = any -> at(random.below(length));
+        return drawn.pickOther(request, tried);
+    }
+
+    private Candidate at(int turn) {
+        int[] scheduled = schedule;
+        return all[scheduled == null ? turn : scheduled[turn]];
+    }
+}

@@ -1,0 +1,52 @@
+package io.rollcall.loadbalancer.strategy;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches the lookup tables for the last two sets of instances. A table is therefore not rebuilt when an instance
+ * returns from an ejection, or when only metadata changes. A table depends only on its arguments and holds no reference
+ * to instances.
+ *
+ * <p><em>Concurrency:</em> all methods are synchronized. The cache is used during compilation, and never by a pick.
+ */
+final class TableCache {
+    private static final int MAX_TABLES = 2;
+
+    private List<Kept> latest = List.of();
+
+    static TableCache of(Candidates candidates) {
+        return candidates.keep(TableCache.class, TableCache::new);
+    }
+
+    /**
+     * Returns the cached table for these instances, and builds the table on a cache miss.
+     *
+     * @param type the class of the table
+     * @param options the strategy options on which the table depends
+     */
+    synchronized <T> T get(Class<T> type, Object options, String[] ids, double[] weights, Supplier<T> build) {
+        Kept kept = latest.stream()
+                .filter(k -> type.isInstance(k.table) && k.isFor(options, ids, weights))
+                .findFirst()
+                .orElseGet(() -> new Kept(options, ids, weights, build.get()));
+        latest = Stream.concat(Stream.of(kept), latest.stream().filter(k -> k != kept))
+                .limit(MAX_TABLES)
+                .toList();
+        return type.cast(kept.table);
+    }
+
+    /** Returns the most recently used table, or null if the cache is empty. */
+    synchronized @Nullable Object latest() {
+        return latest.isEmpty() ? null : latest.get(0).table;
+    }
+
+    private record Kept(Object options, String[] ids, double[] weights, Object table) {
+        boolean isFor(Object otherOptions, String[] otherIds, double[] otherWeights) {
+            return options.equals(otherOptions) && Arrays.equals(weights, otherWeights) && Arrays.equals(ids, otherIds);
+        }
+    }
+}

@@ -1,0 +1,237 @@
+package io.rollcall.wasm;
+
+import com.dylibso.chicory.wasm.WasmModule;
+import com.dylibso.chicory.wasm.WasmWriter;
+import com.dylibso.chicory.wasm.types.AnnotatedInstruction;
+import com.dylibso.chicory.wasm.types.Element;
+import com.dylibso.chicory.wasm.types.FunctionBody;
+import com.dylibso.chicory.wasm.types.Instruction;
+import com.dylibso.chicory.wasm.types.OpCode;
+import com.dylibso.chicory.wasm.types.SectionId;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Instruments a module with an instruction budget, which is stored in an additional global. Loop iterations and
+ * function calls subtract their cost from the budget, and the module traps if the budget becomes negative. An infinite
+ * loop therefore ends without interrupting the calling thread. Short code that runs only once, such as a pick without
+ * loops, is not metered.
+ */
+final class InstructionMetering {
+    /** The extra cost of a function call, which stops recursion before the thread runs out of stack. */
+    private static final int CALL = 200;
+    /** Loops count up to this many instructions in a local before they update the global budget, which is slower. */
+    private static final int CHUNK = 10_000;
+    /** The cost of {@code memory.grow}, in instructions. */
+    private static final int BULK = 10_000;
+
+    /** The cap on any single cost. It exceeds every budget, but is small enough to prevent overflow. */
+    private static final int MAX_COST = 1_000_000_000;
+
+    private static final int I32 = 0x7f;
+
+    private InstructionMetering() {}
+
+    /** Returns the binary of {@code parsed} with metering added. */
+    static byte[] added(ModuleSections sections, WasmModule parsed) throws ModuleException {
+        int budget = parsed.globalSection().globalCount();
+        sections.replace(SectionId.GLOBAL, appended(sections.contents(SectionId.GLOBAL), 1, variable(bytes())));
+        sections.replace(SectionId.CODE, new Bodies(parsed, budget).rewritten(sections.contents(SectionId.CODE)));
+        return sections.toBytes();
+    }
+
+    /** Writes a global with the initial value 1,000,000, which is the budget for the module's start function. */
+    private static ByteArrayOutputStream variable(ByteArrayOutputStream to) {
+        return with(signed(with(to, I32, 1, 0x41), 1_000_000), 0x0b);
+    }
+
+    /** Returns {@code section} with {@code more} entries appended. */
+    private static byte[] appended(byte[] section, int more, ByteArrayOutputStream entries) throws ModuleException {
+        ByteReader reader = new ByteReader(section);
+        ByteArrayOutputStream longer = number(bytes(), (int) reader.number() + more);
+        longer.writeBytes(reader.rest());
+        longer.writeBytes(entries.toByteArray());
+        return longer.toByteArray();
+    }
+
+    private static ByteArrayOutputStream bytes(int... values) {
+        return with(new ByteArrayOutputStream(), values);
+    }
+
+    private static ByteArrayOutputStream with(ByteArrayOutputStream to, int... values) {
+        for (int value : values) {
+            to.write(value);
+        }
+        return to;
+    }
+
+    private static ByteArrayOutputStream number(ByteArrayOutputStream to, int value) {
+        WasmWriter.writeVarUInt32(to, value);
+        return to;
+    }
+
+    /** Writes a non-negative number in signed LEB128 encoding. */
+    private static ByteArrayOutputStream signed(ByteArrayOutputStream to, int value) {
+        int rest = value;
+        for (; rest >= 0x40; rest >>>= 7) {
+            to.write(rest & 0x7f | 0x80);
+        }
+        to.write(rest);
+        return to;
+    }
+
+    private static ByteArrayOutputStream sized(byte[] body) {
+        ByteArrayOutputStream sized = number(bytes(), body.length);
+        sized.writeBytes(body);
+        return sized;
+    }
+
+    /** Inserts metering code into function bodies. */
+    private static final class Bodies {
+        private final WasmModule parsed;
+        private final int budget;
+        private final Set<Integer> called = new HashSet<>();
+
+        Bodies(WasmModule parsed, int budget) {
+            this.parsed = parsed;
+            this.budget = budget;
+            for (int i = 0; i < parsed.codeSection().functionBodyCount(); i++) {
+                note(parsed.codeSection().getFunctionBody(i).instructions());
+            }
+            for (Element element : parsed.elementSection().elements()) {
+                element.initializers().forEach(this::note);
+            }
+        }
+
+        /** Records which functions the module itself calls. Functions that only the host calls cannot recurse. */
+        private void note(List<? extends Instruction> instructions) {
+            for (Instruction instruction : instructions) {
+                if (instruction.opcode() == OpCode.CALL || instruction.opcode() == OpCode.REF_FUNC) {
+                    called.add((int) instruction.operand(0));
+                }
+            }
+        }
+
+        byte[] rewritten(byte[] section) throws ModuleException {
+            ByteReader reader = new ByteReader(section);
+            int functions = reader.length();
+            ByteArrayOutputStream all = number(bytes(), functions);
+            for (int i = 0; i < functions; i++) {
+                int length = reader.length();
+                int begin = reader.position();
+                reader.part(length);
+                all.writeBytes(sized(counted(section, begin, begin + length, i)).toByteArray());
+            }
+            return all.toByteArray();
+        }
+
+        private byte[] counted(byte[] section, int begin, int end, int function) throws ModuleException {
+            FunctionBody code = parsed.codeSection().getFunctionBody(function);
+            List<AnnotatedInstruction> instructions = code.instructions();
+            // Chicory's instruction addresses are relative to the whole file, not to this section.
+            int shift = instructions.get(instructions.size() - 1).address() + 1 - end;
+            int first = instructions.get(0).address();
+            TreeMap<Integer, Integer> prices = prices(instructions);
+            int straight = Objects.requireNonNull(prices.remove(first));
+            int once = prices.isEmpty() ? straight : straight + CHUNK / 10; // prepays for short loops
+            int counter = parsed.functionSection()
+                            .getFunctionType(function, parsed.typeSection())
+                            .params()
+                            .size()
+                    + code.localTypes().size();
+
+            TreeMap<Integer, ByteArrayOutputStream> additions = new TreeMap<>();
+            prices.forEach((loop, price) -> additions.put(loop, count(price, counter)));
+            for (AnnotatedInstruction instruction : instructions) {
+                if (isBulk(instruction.opcode())) {
+                    payForBulk(
+                            instruction.opcode(),
+                            counter + 1,
+                            additions.computeIfAbsent(instruction.address(), address -> bytes()));
+                }
+            }
+
+            ByteArrayOutputStream body = bytes();
+            int copied = first - shift;
+            ByteReader locals = new ByteReader(Arrays.copyOfRange(section, begin, copied));
+            number(body, (int) locals.number() + 1).writeBytes(locals.rest());
+            with(body, 2, I32);
+            if (called.contains(function) || straight > BULK) {
+                payFor(signed(with(bytes(), 0x41), once), body);
+            }
+            for (var addition : additions.entrySet()) {
+                int at = addition.getKey() - shift;
+                body.write(section, copied, at - copied);
+                copied = at;
+                body.writeBytes(addition.getValue().toByteArray());
+            }
+            body.write(section, copied, end - copied);
+            return body.toByteArray();
+        }
+
+        /** Returns the cost of the function body and of each loop, keyed by the address of the first instruction. */
+        private static TreeMap<Integer, Integer> prices(List<AnnotatedInstruction> body) {
+            TreeMap<Integer, Integer> prices = new TreeMap<>();
+            Deque<Integer> blocks = new ArrayDeque<>();
+            int part = body.get(0).address();
+            prices.put(part, CALL);
+            for (int i = 0; i < body.size(); i++) {
+                OpCode opcode = body.get(i).opcode();
+                prices.merge(part, 1, (sum, more) -> Math.min(MAX_COST, sum + more));
+                switch (opcode) {
+                    case BLOCK, IF -> blocks.push(part);
+                    case LOOP -> {
+                        blocks.push(part);
+                        part = body.get(i + 1).address();
+                    }
+                    case END -> part = blocks.isEmpty() ? part : blocks.pop();
+                    default -> {}
+                }
+            }
+            return prices;
+        }
+
+        private static boolean isBulk(OpCode opcode) {
+            return switch (opcode) {
+                case MEMORY_GROW, MEMORY_FILL, MEMORY_COPY, MEMORY_INIT -> true;
+                default -> false;
+            };
+        }
+
+        /** Charges a bulk memory instruction one unit per 8 bytes. The byte count is on top of the stack. */
+        private void payForBulk(OpCode opcode, int length, ByteArrayOutputStream body) {
+            if (opcode == OpCode.MEMORY_GROW) {
+                payFor(signed(bytes(0x41), BULK), body);
+            } else {
+                number(with(body, 0x22), length);
+                payFor(with(number(bytes(0x20), length), 0x41, 3, 0x76), body);
+            }
+        }
+
+        /** Emits {@code if ((counter += price) > CHUNK) { budget -= counter; counter = 0 }}, with a budget check. */
+        private ByteArrayOutputStream count(int price, int counter) {
+            ByteArrayOutputStream body = number(bytes(0x20), counter);
+            signed(with(body, 0x41), price).write(0x6a);
+            number(with(body, 0x22), counter);
+            with(signed(with(body, 0x41), CHUNK), 0x4a, 0x04, 0x40);
+            payFor(number(bytes(0x20), counter), body);
+            number(with(body, 0x41, 0, 0x21), counter).write(0x0b);
+            return body;
+        }
+
+        /** Emits {@code if ((budget -= amount) < 0) unreachable}. */
+        private void payFor(ByteArrayOutputStream amount, ByteArrayOutputStream body) {
+            number(with(body, 0x23), budget).writeBytes(amount.toByteArray());
+            number(with(body, 0x6b, 0x24), budget);
+            number(with(body, 0x23), budget);
+            with(body, 0x41, 0, 0x48, 0x04, 0x40, 0x00, 0x0b);
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package io.rollcall.wasm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import io.rollcall.loadbalancer.LoadBalancer;
+import io.rollcall.loadbalancer.Selection;
+import io.rollcall.loadbalancer.strategy.Candidate;
+import io.rollcall.model.RequestContext;
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.random.Randomness;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class GuestPoolTest {
+    private static final int PICKS = 10_000;
+
+    private final Randomness random = Randomness.seeded(7);
+
+    @Test
+    void manyThreadsShareOneGuestForEachProcessor() throws Exception {
+        GuestPool guests = new GuestPool(4);
+        GuestPool.Task task = task();
+        CountDownLatch begin = new CountDownLatch(1);
+        List<Thread> threads = IntStream.range(0, 1_000)
+                .mapToObj(i -> new Thread(() -> {
+                    await(begin);
+                    for (int pick = 0; pick < 10; pick++) {
+                        assertThat(guests.pick(task, random.bits(), 0)).isBetween(-1, 9);
+                    }
+                }))
+                .toList();
+
+        threads.forEach(Thread::start);
+        begin.countDown();
+        for (Thread thread : threads) {
+            thread.join();
+        }
+
+        assertThat(guests.count()).isBetween(1, 4);
+        assertThat(task.module().failure()).isNull();
+    }
+
+    @Test
+    void aCallerWhoseStackIsNearlyFullCostsNoGuest() throws Exception {
+        for (int run = 0; run < 50; run++) {
+            GuestPool guests = new GuestPool(1);
+            GuestPool.Task task = task();
+
+            deeper(guests, task);
+
+            assertThat(guests.pick(task, random.bits(), 0)).isBetween(0, 9);
+            assertThat(task.module().failure()).isNull();
+        }
+    }
+
+    /** Picks at every depth that a stack has. */
+    @SuppressWarnings("InfiniteRecursion") // until the stack is full
+    private void deeper(GuestPool guests, GuestPool.Task task) {
+        try {
+            guests.pick(task, random.bits(), 0);
+            deeper(guests, task);
+        } catch (StackOverflowError e) {
+            // what the caller gets anyway
+        }
+    }
+
+    @Test
+    void aRetryTakesNoTurnOfAModuleThatCounts() {
+        LoadBalancer balancer = Fleets.balancer(Modules.strategy("turns"), Fleets.of(2));
+        List<String> firsts = new ArrayList<>();
+        for (int i = 0; i < 40; i++) {
+            Selection first = balancer.select(RequestContext.empty());
+            firsts.add(first.instance().id());
+            first.next().orElseThrow().succeeded();
+            first.succeeded();
+        }
+
+        assertThat(firsts).filteredOn("u-0"::equals).hasSize(20);
+    }
+
+    @Test
+    void aPickAllocatesNothing() {
+        LoadBalancer balancer = Fleets.balancer(Modules.strategy("../../../samples/p2c"), Fleets.of(10));
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        choose(balancer);
+
+        long before = threads.getCurrentThreadAllocatedBytes();
+        choose(balancer);
+        long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+
+        assertThat(allocated).as("bytes of %d picks", PICKS).isLessThan(PICKS);
+    }
+
+    private static void choose(LoadBalancer balancer) {
+        for (int i = 0; i < PICKS; i++) {
+            balancer.choose();
+        }
+    }
+
+    private static GuestPool.Task task() throws Exception {
+        StrategyModule module = StrategyModule.compiled(Files.readAllBytes(Path.of("samples/p2c.wasm")));
+        List<Candidate> candidates =
+                Fleets.of(10).stream().<Candidate>map(Idle::new).toList();
+        ServiceInstance caller = ServiceInstance.named("caller").port(1).build();
+        return new GuestPool.Task(module, new CandidateTable(Set.of(), candidates, caller));
+    }
+
+    private static void await(CountDownLatch latch) {
+        try {
+            latch.await();
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** A candidate without calls. */
+    private record Idle(ServiceInstance instance) implements Candidate {
+
+        @Override
+        public double weight() {
+            return 100;
+        }
+
+        @Override
+        public int inFlight() {
+            return 0;
+        }
+
+        @Override
+        public <T> T memory(Class<T> type, Supplier<T> initial) {
+            return initial.get();
+        }
+    }
+}
