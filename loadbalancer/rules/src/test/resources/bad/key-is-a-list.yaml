@@ -1,4 +1,4 @@
 services:
   [a, b]: {}
-#! 2:3: a key that is a list or a mapping (expected: a text)
+#! 2:3: a key that is a list or a mapping (expected: a string)
 #~ no document

@@ -3,4 +3,4 @@ services:
     routes:
       - when: {x-user: [a, a]}
         to: any
-#! 4:28: services.user-service.routes[0].when.x-user[1]: "a" (expected: each text once)
+#! 4:28: services.user-service.routes[0].when.x-user[1]: "a" (expected: no duplicate values)

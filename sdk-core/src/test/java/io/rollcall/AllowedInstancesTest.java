@@ -91,7 +91,7 @@ class AllowedInstancesTest {
             DiscoveredService users = caller.service("users");
             assertThatExceptionOfType(NoInstanceException.class)
                     .isThrownBy(users::choose)
-                    .withMessageContaining("register one that passes all of these stages")
+                    .withMessageContaining("register an instance that passes all of these stages")
                     .withMessageContaining("a host: \"169.254.169.254\" (expected: no link-local address, unless"
                             + " allowedNetworks names its network)");
             assertThat(refused).contains(new EntriesRefusedEvent("users", 1));

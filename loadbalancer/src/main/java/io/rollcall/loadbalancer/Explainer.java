@@ -70,7 +70,7 @@ final class Explainer {
         Explanation why = explanation(plan, new Explainer(plan, request, now).stages(null), List.of(), null);
         String advice = why.instances() == 0 && plan.snapshot().refused().isEmpty()
                 ? "no instance is registered: start one, or check the name and the registry"
-                : "register one that passes all of these stages, or change the policy";
+                : "register an instance that passes all of these stages, or change the policy";
         return "no instance of " + why.service() + " may take this request; " + advice + System.lineSeparator() + why;
     }
 
@@ -116,7 +116,7 @@ final class Explainer {
                 .toList();
         if (!refused.isEmpty()) {
             int instances = plan.inputs().all().size();
-            stages.add(new Stage("legal, allowed and counted once", instances + refused.size(), instances, refused));
+            stages.add(new Stage("valid, allowed and not duplicate", instances + refused.size(), instances, refused));
         }
     }
 
@@ -157,7 +157,7 @@ final class Explainer {
             if (!used) {
                 CandidateFilter narrowing = pipeline.narrow(key, scopes.of(to), key.toString());
                 int instances = plan.inputs().all().size();
-                stages.add(new Stage(key + ": none to use" + reasons(narrowing), instances, instances, List.of()));
+                stages.add(new Stage(key + ": no usable instance" + reasons(narrowing), instances, instances, List.of()));
             }
         }
     }

@@ -31,9 +31,9 @@ final class ExplanationText {
                 why.source().equals("poll") ? "polled, since the registry does not push" : why.source(),
                 why.age().toMillis() / 1e3));
         UnconfirmedInstances unconfirmed = why.unconfirmed();
-        addOnTrust(text, "retained", unconfirmed.retained(), "left without explanation, still called");
-        addOnTrust(text, "suspect", unconfirmed.suspects(), "listed, but not heard from");
-        addOnTrust(text, "dropped", unconfirmed.dropped(), "not heard from, and refused a connection");
+        addOnTrust(text, "retained", unconfirmed.retained(), "missing from the registry, still called");
+        addOnTrust(text, "suspect", unconfirmed.suspects(), "listed with an overdue lease");
+        addOnTrust(text, "dropped", unconfirmed.dropped(), "unconfirmed and refusing connections");
         for (Stage stage : why.stages()) {
             text.append(String.format(
                             Locale.ROOT,

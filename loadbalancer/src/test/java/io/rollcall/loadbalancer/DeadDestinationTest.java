@@ -242,7 +242,7 @@ class DeadDestinationTest {
         eject(balancer, "v2");
 
         assertThat(balancer.explain(RequestContext.empty()).toString())
-                .contains("route 1 → version 2.x: none to use (v2 ejected for 30 s (it is dead))")
+                .contains("route 1 → version 2.x: no usable instance (v2 ejected for 30 s (it is dead))")
                 .contains("route 1 → version 2.x, or else version 1.x, here version 1.x");
     }
 
@@ -254,7 +254,7 @@ class DeadDestinationTest {
 
         assertThat(balancer.choose().version()).isEqualTo("1.0.0");
         assertThat(balancer.explain(RequestContext.empty()).toString())
-                .contains("route 1 → version 2.x: none to use (v2 ejected for 30 s (it is dead))");
+                .contains("route 1 → version 2.x: no usable instance (v2 ejected for 30 s (it is dead))");
     }
 
     @Test

@@ -28,7 +28,7 @@ class EarnedShareTest {
         assertThat(call(60, instance -> isNewcomer(instance) ? 5 * USUAL : USUAL))
                 .isLessThan(1 / 400.0);
         assertThat(balancer.explain(RequestContext.empty()).toString())
-                .contains("i10 gets 2% of its share: new, and gets more while it responds as fast as the others");
+                .contains("i10 gets 2% of its share: in slow start, which advances while its latency is normal");
 
         call(60, instance -> USUAL);
         assertThat(call(10, instance -> USUAL)).isBetween(0.09, 0.092);

@@ -125,9 +125,9 @@ class ExplainTest {
         assertThat(why.unconfirmed()).isEqualTo(unconfirmed);
         assertThat(why.toString().lines().skip(1).limit(3))
                 .containsExactly(
-                        "  retained: 4 instances left without explanation, still called (u-1, u-2, u-3 and 1 more)",
-                        "  suspect: 1 instance listed, but not heard from (u-5)",
-                        "  dropped: 1 instance not heard from, and refused a connection (u-7)");
+                        "  retained: 4 instances missing from the registry, still called (u-1, u-2, u-3 and 1 more)",
+                        "  suspect: 1 instance listed with an overdue lease (u-5)",
+                        "  dropped: 1 instance unconfirmed and refusing connections (u-7)");
         assertThat(why.toJson())
                 .contains(
                         "\"retained\":[\"u-1\",\"u-2\",\"u-3\",\"u-4\"],\"suspects\":[\"u-5\"],\"dropped\":[\"u-7\"]");

@@ -76,7 +76,7 @@ class LanesTest {
 
         assertThat(reached(balancer, PREVIEW)).containsExactlyInAnyOrder("old", "canary");
         assertThat(balancer.explain(PREVIEW).toString())
-                .contains("lane pr-1: none to use (lane not reachable (no connection could be made))");
+                .contains("lane pr-1: no usable instance (lane not reachable (no connection could be made))");
     }
 
     @Test

@@ -71,7 +71,7 @@ class UnreachableInstancesTest {
 
         assertThat(Balancers.shares(balancer, 40)).hasSize(4).containsEntry("i0", 10);
         assertThat(balancer.explain(RequestContext.empty()).toString())
-                .contains("no instance can be reached, all are used");
+                .contains("no instance is reachable, so all instances are used");
     }
 
     @Test
@@ -182,7 +182,7 @@ class UnreachableInstancesTest {
         assertThat(succeeded(balancer, 10)).isEqualTo(10);
         assertThat(refusals).containsOnly(Map.entry("i0", 1));
         assertThat(balancer.explain(RequestContext.empty()).toString())
-                .contains("route 1 → version 2.x: none to use (i0 not reachable (connection refused))");
+                .contains("route 1 → version 2.x: no usable instance (i0 not reachable (connection refused))");
     }
 
     @Test

@@ -84,7 +84,7 @@ class StandstillTest {
 
             assertThat(users.snapshot().unconfirmed())
                     .isEqualTo(new UnconfirmedInstances(others(), Set.of(), Set.of(DEAD)));
-            assertThat(users.explain().toString()).contains("dropped: 1 instance not heard from, and refused");
+            assertThat(users.explain().toString()).contains("dropped: 1 instance unconfirmed and refusing");
             network.heal();
         }
     }

@@ -9,7 +9,7 @@ record IstioDestinationRule(IstioHosts hosts, BiFunction<String, Value, IstioSer
     private static final int MAX_LABELS = 50;
 
     void read(Fields spec) {
-        spec.refuse("workloadSelector", "rules hold for every caller that loads them; remove it");
+        spec.refuse("workloadSelector", "rules apply to every caller that loads them; remove it");
         spec.read("exportTo", IstioDestinationRule::everywhere);
         boolean[] known = {false};
         spec.need(
@@ -44,7 +44,7 @@ record IstioDestinationRule(IstioHosts hosts, BiFunction<String, Value, IstioSer
                     Value labels = fields.get("labels");
                     Subset subset = labels == null ? Subset.all() : labelled(labels);
                     if (service.subsets().putIfAbsent(text, subset) != null) {
-                        name.expected("a name of its own for each subset");
+                        name.expected("a unique name for each subset");
                     }
                 }));
         fields.get("labels");
@@ -54,7 +54,7 @@ record IstioDestinationRule(IstioHosts hosts, BiFunction<String, Value, IstioSer
     static void everywhere(Value exportTo) {
         exportTo.items(100, namespace -> {
             if (!namespace.isText("*")) {
-                namespace.expected("*; rules hold for every caller that loads them");
+                namespace.expected("*; rules apply to every caller that loads them");
             }
         });
     }

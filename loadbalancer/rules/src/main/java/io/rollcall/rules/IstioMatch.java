@@ -37,7 +37,7 @@ final class IstioMatch {
                         "ignoreUriCase",
                         v -> v.flag(flag -> {
                             if (flag) {
-                                v.expected("false; paths are compared with their case. (?i) in a regex does it");
+                                v.expected("false; paths are case-sensitive, so use a regex with (?i) instead");
                             }
                         }))
                 .read("uri", v -> text(RequestMatch.path(), v, consumer))

@@ -17,7 +17,7 @@ final class IstioStrategy {
 
     static void read(Fields loadBalancer, ServicePolicy.Builder to) {
         if (loadBalancer.has("simple") && loadBalancer.has("consistentHash")) {
-            loadBalancer.problemAt("simple", "is next to consistentHash (expected: one of them)");
+            loadBalancer.problemAt("simple", "conflicts with consistentHash (expected: one of them)");
         }
         loadBalancer
                 .read("simple", value -> value.text(name -> simple(value, name, to)))
@@ -40,10 +40,10 @@ final class IstioStrategy {
         }
         hash.read("httpHeaderName", v -> v.text(to::hashKey))
                 .read("httpQueryParameterName", v -> v.text(name -> to.hashKey(RequestContext.QUERY_PREFIX + name)))
-                .refuse("httpCookie", "cookies are not made here; use httpHeaderName")
-                .refuse("useSourceIp", "a client is its own source; use httpHeaderName");
+                .refuse("httpCookie", "Rollcall does not set cookies; use httpHeaderName")
+                .refuse("useSourceIp", "all calls from a client have the same source IP; use httpHeaderName");
         if (hash.has("maglev")) {
-            hash.refuse("ringHash", "maglev is next to it; remove one");
+            hash.refuse("ringHash", "ringHash conflicts with maglev; remove one of them");
             maglev(hash, to);
         } else {
             ringHash(hash, to);

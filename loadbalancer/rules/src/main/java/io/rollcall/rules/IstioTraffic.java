@@ -15,7 +15,7 @@ record IstioTraffic(CallerIdentity caller) {
     private static final List<String> THRESHOLDS =
             List.of("consecutive5xxErrors", "consecutiveGatewayErrors", "consecutiveLocalOriginFailures");
     private static final String SCORE = "the health score decides when instances are ejected and return";
-    private static final String CONNECTIONS = "connections are the HTTP client's; set them there and remove it";
+    private static final String CONNECTIONS = "configure connections on the HTTP client, and remove this key";
 
     void read(Fields policy, ServicePolicy.Builder to) {
         policy.read("loadBalancer", value -> value.fields(fields -> loadBalancer(fields, to)))
@@ -24,8 +24,8 @@ record IstioTraffic(CallerIdentity caller) {
                 .refuse("tls", CONNECTIONS)
                 .refuse("tunnel", CONNECTIONS)
                 .refuse("proxyProtocol", CONNECTIONS)
-                .refuse("retryBudget", "its concurrency has no equal here; use retry.budget of Rollcall's own format")
-                .refuse("portLevelSettings", "a service has one policy, whatever the port; move them up");
+                .refuse("retryBudget", "use retry.budget in Rollcall's rule format instead")
+                .refuse("portLevelSettings", "a service has one policy for all ports; move the settings to trafficPolicy");
     }
 
     private void loadBalancer(Fields fields, ServicePolicy.Builder to) {
@@ -46,7 +46,7 @@ record IstioTraffic(CallerIdentity caller) {
     private void locality(Fields setting, ServicePolicy.Builder to) {
         boolean[] enabled = {true};
         List<String> order = new ArrayList<>();
-        setting.refuse("distribute", "shares of zones follow from their capacity; remove it")
+        setting.refuse("distribute", "zone shares are computed from capacity; remove it")
                 .read("enabled", v -> v.flag(flag -> enabled[0] = flag))
                 .read("failover", v -> v.items(100, rule -> rule.fields(fields -> failover(fields, order))))
                 .read("failoverPriority", v -> v.items(100, IstioTraffic::onlyZones));

@@ -23,7 +23,7 @@ record IstioVirtualService(IstioHosts hosts, BiFunction<String, Value, IstioServ
     private static final int MAX_ROUTES = 200;
     private static final int MAX_DESTINATIONS = 100;
     private static final int MAX_RETRIES = 100;
-    private static final String UNSUPPORTED_RETRIES = "only attempts, perTryTimeout and backoff are; remove it";
+    private static final String UNSUPPORTED_RETRIES = "use only attempts, perTryTimeout and backoff";
     /** This route fails unmatched requests, for which Istio would respond with 404. */
     private static final Route NO_INSTANCE =
             Route.to(Subset.metadata("route").in()).strict();
@@ -42,8 +42,8 @@ record IstioVirtualService(IstioHosts hosts, BiFunction<String, Value, IstioServ
             "headers");
 
     void read(Fields spec) {
-        spec.refuse("tcp", "routes are for requests; remove it")
-                .refuse("tls", "routes are for requests; remove it")
+        spec.refuse("tcp", "Rollcall supports only HTTP routes; remove it")
+                .refuse("tls", "Rollcall supports only HTTP routes; remove it")
                 .read("exportTo", IstioDestinationRule::everywhere)
                 .read("gateways", value -> value.items(100, IstioVirtualService::onlyMesh));
         Set<String> names = new TreeSet<>();
@@ -173,7 +173,7 @@ record IstioVirtualService(IstioHosts hosts, BiFunction<String, Value, IstioServ
                 "retries",
                 value -> value.fields(retries -> retries.refuse("retryOn", UNSUPPORTED_RETRIES)
                         .refuse("retryRemoteLocalities", UNSUPPORTED_RETRIES)
-                        .refuse("retryIgnorePreviousHosts", "it is always so; remove it")
+                        .refuse("retryIgnorePreviousHosts", "retries always avoid previously tried instances; remove it")
                         .need("attempts", v -> v.integer(0, MAX_RETRIES, n -> retry.attempts(n + 1)))
                         .read("perTryTimeout", v -> v.duration(checked::attemptTimeout))
                         .read(

@@ -39,7 +39,7 @@ final class MatchReader {
             tests(attribute, test, consumer);
         } else {
             test.textOrEmpty(
-                    "a text, a list of texts, or a mapping of is, prefix, regex, in, notIn, present or absent",
+                    "a string, a list of strings, or a mapping of is, prefix, regex, in, notIn, present or absent",
                     text -> consumer.accept(attribute.is(text)));
         }
     }
@@ -73,7 +73,7 @@ final class MatchReader {
                 1_000,
                 item -> item.textOrEmpty(text -> {
                     if (texts.contains(text)) {
-                        item.expected("each text once");
+                        item.expected("no duplicate values");
                     } else {
                         texts.add(text);
                     }
@@ -86,7 +86,7 @@ final class MatchReader {
             if (flag) {
                 then.run();
             } else {
-                value.expected("true, or nothing at all");
+                value.expected("true, or omit the key");
             }
         });
     }

@@ -115,7 +115,7 @@ public final class RuleWatcher implements AutoCloseable {
         try {
             readOnce();
         } catch (RuntimeException | Error e) {
-            LOG.log(Level.ERROR, "reading " + file + " failed; the previous rules stay in force", e);
+            LOG.log(Level.ERROR, "reading " + file + " failed; keeping the previous rules", e);
         }
     }
 
@@ -177,7 +177,7 @@ public final class RuleWatcher implements AutoCloseable {
         private @Nullable ScheduledExecutorService scheduler;
         private Consumer<RuleDocument> rules = document -> {};
         private Consumer<RuleException> refused = e ->
-                LOG.log(Level.WARNING, "new rules were refused, the previous rules stay in force: {0}", e.getMessage());
+                LOG.log(Level.WARNING, "Rejected the new rules and kept the previous rules: {0}", e.getMessage());
 
         private Builder(Path file) {
             this.file = Objects.requireNonNull(file);

@@ -35,13 +35,13 @@ final class SubsetReader {
             tests(entry, test);
         } else if (key.equals(Metadata.VERSION)) {
             test.text(
-                    "a SemVer range such as 2.x, or {is: …} for a version that is none",
+                    "a SemVer range such as 2.x, or {is: …} for a version that is not SemVer",
                     range -> and(Subset.version(range)));
         } else if (test.isList()) {
             and(entry.in(MatchReader.texts(test)));
         } else {
             test.text(
-                    "a text, a list of texts, or a mapping of is, in, sameAs, present or absent",
+                    "a string, a list of strings, or a mapping of is, in, sameAs, present or absent",
                     text -> and(entry.is(text)));
         }
     }

@@ -123,7 +123,7 @@ final class TreeReader {
             if (key instanceof Scalar name) {
                 entries.add(new Entry(name, value));
             } else {
-                problems.add(key.place(), "", "a key that is a list or a mapping (expected: a text)");
+                problems.add(key.place(), "", "a key that is a list or a mapping (expected: a string)");
             }
         }
         return new Mapping(List.copyOf(entries), place);
@@ -134,7 +134,7 @@ final class TreeReader {
         Anchored anchored = anchors.get(alias.getAlias());
         if (anchored == null) {
             throw new ReadAbortedException(
-                    place, "*" + alias.getAlias().getValue() + " (expected: an anchor that is complete before)");
+                    place, "*" + alias.getAlias().getValue() + " (expected: a previously defined anchor)");
         }
         count(anchored.values, place);
         return anchored.tree;

@@ -59,7 +59,7 @@ record Value(Tree tree, String path, Problems problems) {
 
     /** Reads a non-empty string exactly as written, so that {@code 1.10} does not become {@code 1.1}. */
     void text(Consumer<String> consumer) {
-        text("a text", consumer);
+        text("a string", consumer);
     }
 
     void text(String rule, Consumer<String> consumer) {
@@ -74,7 +74,7 @@ record Value(Tree tree, String path, Problems problems) {
 
     /** Reads a string that may be empty, such as the value of a query parameter. */
     void textOrEmpty(Consumer<String> consumer) {
-        textOrEmpty("a text", consumer);
+        textOrEmpty("a string", consumer);
     }
 
     void textOrEmpty(String rule, Consumer<String> consumer) {

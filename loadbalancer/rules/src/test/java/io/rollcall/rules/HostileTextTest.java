@@ -28,7 +28,7 @@ class HostileTextTest {
     @Test
     void anAliasCannotHoldItself() {
         assertThat(refusal("services: &a {b: *a}"))
-                .contains("x:1:18: *a (expected: an anchor that is complete before)");
+                .contains("x:1:18: *a (expected: a previously defined anchor)");
     }
 
     @Test

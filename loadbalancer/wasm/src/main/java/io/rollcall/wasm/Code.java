@@ -61,7 +61,7 @@ abstract class Code {
     /** Returns an error message for the exception from the last call. */
     final String fault(RuntimeException thrown) {
         return budget() < 0
-                ? "too many instructions (expected: an end after " + allowed + "). Next: look for an endless loop"
+                ? "too many instructions (expected: at most " + allowed + "). Next: look for an endless loop"
                 : "trap: " + thrown.getMessage() + ". Next: ./rollcall wasm check FILE";
     }
 }

@@ -78,12 +78,12 @@ final class ModuleFile {
         StrategyModule now = module;
         String aside = now == null ? null : now.failure();
         if (aside != null) {
-            return "is set aside: " + aside + "; least-request picks instead";
+            return "is disabled: " + aside + "; least-request picks instead";
         }
         String refused = refusal;
         return refused == null
                 ? null
-                : "is refused: " + refused + "; " + (now == null ? "least-request" : "the module before")
+                : "is refused: " + refused + "; " + (now == null ? "least-request" : "the previous module")
                         + " picks instead";
     }
 

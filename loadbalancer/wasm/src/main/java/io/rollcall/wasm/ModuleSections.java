@@ -115,7 +115,7 @@ final class ModuleSections {
         for (int types = declare(section.length()); types > 0; types--) {
             if (section.next() != 0x60) {
                 throw new ModuleException(
-                        "module: a type that is no function's (expected: WebAssembly 2.0). Next: build "
+                        "module: a type that is not a function type (expected: WebAssembly 2.0). Next: build "
                                 + "without --enable gc");
             }
             section.part(atMost(MAX_PARAMETERS, section.length(), "parameters of a function"));
@@ -127,7 +127,7 @@ final class ModuleSections {
         List<String> problems = new ArrayList<>();
         for (int imports = section.length(); imports > 0 && problems.size() < MAX_PROBLEMS; imports--) {
             String name = section.text() + "." + section.text();
-            problems.add("import: " + name + " (expected: none: a strategy has no access to anything). Next: "
+            problems.add("import: " + name + " (expected: no imports, because strategies are sandboxed). Next: "
                     + instead(name));
             int kind = section.next();
             if (kind == 0) {
@@ -154,7 +154,7 @@ final class ModuleSections {
         if (name.startsWith("wasi_")) {
             return "build without WASI: clang --target=wasm32 -nostdlib, rustc --target wasm32-unknown-unknown";
         }
-        return "remove what uses it, or define it in the module";
+        return "remove the code that uses this import, or define it in the module";
     }
 
     private void checkTables(ByteReader section) throws ModuleException {
@@ -169,7 +169,7 @@ final class ModuleSections {
 
     private static void checkMemories(ByteReader section) throws ModuleException {
         if (atMost(1, section.length(), "memories") == 1) {
-            atMost(ModuleAbi.MAX_PAGES, leastSize(section), "pages of 64 KiB that the memory begins with");
+            atMost(ModuleAbi.MAX_PAGES, leastSize(section), "initial memory pages of 64 KiB");
         }
     }
 

@@ -62,7 +62,7 @@ final class StrategyModule {
 
     private static void checkSize(byte[] file) throws ModuleException {
         if (file.length > MAX_BYTES) {
-            throw new ModuleException("module: more than " + MAX_BYTES + " bytes (expected: at most so many). Next: "
+            throw new ModuleException("module: more than " + MAX_BYTES + " bytes (expected: at most 1 MiB). Next: "
                     + "build with optimisation, and without debug information");
         }
     }

@@ -23,17 +23,17 @@ class BrokenModulesTest {
                 "imports | is refused: import: env.abort (expected: none",
                 "short   | is refused: rc_pick: (i64) -> i32 (expected: (i64, i64) -> i32)",
                 "old     | is refused: rc_abi_version: 0 (expected: 1)",
-                "large   | is refused: pages of 64 KiB that the memory begins with: 65 (expected: at most 64)",
+                "large   | is refused: initial memory pages of 64 KiB: 65 (expected: at most 64)",
                 "deep    | is refused: module: its calls nest too deeply while it starts",
                 "vectors | is refused: function 2: V128_CONST (expected: instructions of WebAssembly 2.0",
                 "absent  | is not there (expected: a WebAssembly module)",
-                "trap    | is set aside: rc_pick: trap: Trapped on unreachable instruction",
-                "outside | is set aside: rc_pick: trap: ",
-                "index   | is set aside: rc_pick: 1000 (expected: a row from 0 to 4, or -1 to abstain)",
-                "endless | is set aside: rc_pick: too many instructions",
-                "greedy  | is set aside: rc_pick: too many instructions",
-                "recursive | is set aside: rc_pick: too many instructions",
-                "stalls  | is set aside: rc_filter: too many instructions"
+                "trap    | is disabled: rc_pick: trap: Trapped on unreachable instruction",
+                "outside | is disabled: rc_pick: trap: ",
+                "index   | is disabled: rc_pick: 1000 (expected: a row from 0 to 4, or -1 to abstain)",
+                "endless | is disabled: rc_pick: too many instructions",
+                "greedy  | is disabled: rc_pick: too many instructions",
+                "recursive | is disabled: rc_pick: too many instructions",
+                "stalls  | is disabled: rc_filter: too many instructions"
             })
     void leastRequestPicksInstead(String module, String reason) {
         Strategy strategy = Modules.strategy(module);

@@ -66,7 +66,7 @@ class ModuleFileTest {
         swap(file, "short");
 
         assertThat(balancer.choose().id()).isEqualTo("u-0");
-        assertThat(file.failure()).startsWith("is refused: rc_pick").endsWith("the module before picks instead");
+        assertThat(file.failure()).startsWith("is refused: rc_pick").endsWith("the previous module picks instead");
     }
 
     @Test
@@ -86,7 +86,7 @@ class ModuleFileTest {
         LoadBalancer balancer = balancer(file);
         swap(file, "trap");
         balancer.choose();
-        assertThat(file.failure()).startsWith("is set aside");
+        assertThat(file.failure()).startsWith("is disabled");
 
         swap(file, "second");
 

@@ -40,7 +40,7 @@ class ModuleSectionsTest {
         "04 06 01 70 00 MILLION, 'types, functions, variables, segments and table entries: 1000001 (expected: at most 100000)'",
         "04 04 01 70 02 00, kind of a table's or memory's size: 2 (expected: at most 1)",
         "05 05 02 00 01 00 01, memories: 2 (expected: at most 1)",
-        "05 03 01 00 41, pages of 64 KiB that the memory begins with: 65 (expected: at most 64)"
+        "05 03 01 00 41, initial memory pages of 64 KiB: 65 (expected: at most 64)"
     })
     void whatAFewBytesWouldReserveIsRefused(String section, String reason) {
         assertThatExceptionOfType(ModuleException.class)

@@ -162,7 +162,7 @@ class LookCommandsTest {
             assertThat(terminal.lines().get(1)).matches("u-1 +10.0.0.1:8080 +UP \\(suspect\\) .*");
             assertThat(terminal.run("explain", "user-service", "--registry", url))
                     .isZero();
-            assertThat(terminal.out()).contains("suspect: 3 instances listed, but not heard from (u-1, u-2, u-3)");
+            assertThat(terminal.out()).contains("suspect: 3 instances listed with an overdue lease (u-1, u-2, u-3)");
             assertThat(terminal.run("explain", "user-service", "--json", "--registry", url))
                     .isZero();
             assertThat(terminal.lastJson().get("suspects")).hasSize(3);

@@ -25,7 +25,7 @@ class WasmCommandTest {
         assertThat(terminal.lines())
                 .containsExactly(
                         "../../loadbalancer/wasm/src/test/modules/imports.wasm does not work:",
-                        "  import: env.abort (expected: none: a strategy has no access to anything)."
+                        "  import: env.abort (expected: no imports, because strategies are sandboxed)."
                                 + " Next: build with asc's option --use abort=");
     }
 

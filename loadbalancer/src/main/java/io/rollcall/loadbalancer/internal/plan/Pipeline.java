@@ -177,7 +177,7 @@ public final class Pipeline {
                 TrackedCandidate.filter(narrowing.left(), c -> c.isOverloaded() || c.isSuspect() || startShare(c) < 1);
         less.stream().limit(MAX_NAMED).map(this::whyLess).forEach(narrowing::note);
         if (less.size() > MAX_NAMED) {
-            narrowing.note(less.size() - MAX_NAMED + " more get less, because they are suspect, new or refuse calls");
+            narrowing.note(less.size() - MAX_NAMED + " more instances have a reduced share, because they are degraded, new or overloaded");
         }
         if (inputs.policy().loadWeights().isOn()) {
             narrowing.note("weights " + inputs.policy().loadWeights() + ": " + byLoad(narrowing.left()));
@@ -188,7 +188,7 @@ public final class Pipeline {
             narrowing.keep(
                     "subset of " + instancesPerCaller.size() + " for " + instancesPerCaller.caller(),
                     subset::contains,
-                    c -> "other callers'");
+                    c -> "assigned to other callers");
         }
     }
 
@@ -212,9 +212,9 @@ public final class Pipeline {
             return;
         }
         if (scope.unreachable()) {
-            narrowing.note("no instance can be reached, all are used");
+            narrowing.note("no instance is reachable, so all instances are used");
         } else if (scope.healthy() == 0) {
-            narrowing.note("panic: all instances that the route allows are ejected, and are used");
+            narrowing.note("panic: all instances that the route allows are ejected, so they are used anyway");
         } else {
             narrowing.keep(
                     "not ejected",
@@ -231,7 +231,7 @@ public final class Pipeline {
                     .mapToDouble(TrackedCandidate::share)
                     .max()
                     .orElse(0);
-            narrowing.replace("all get a small part of their weight, and share by it", c -> c.relativeTo(share));
+            narrowing.replace("all shares are very small, so they are rescaled", c -> c.relativeTo(share));
         }
         double least = NOTHING * greatest(narrowing.left());
         for (TrackedCandidate candidate : narrowing.left()) {
@@ -271,7 +271,7 @@ public final class Pipeline {
         return refusals.share() > 0
                 ? "has just started"
                 : String.format(
-                        Locale.ROOT, "%s, and wants none for %.0f s", refusals, refusals.remainingWait(now) / 1e9);
+                        Locale.ROOT, "%s, and its Retry-After ends in %.0f s", refusals, refusals.remainingWait(now) / 1e9);
     }
 
     private String whyLess(TrackedCandidate candidate) {
@@ -287,8 +287,8 @@ public final class Pipeline {
         if (started < 1) {
             reasons.add(
                     inputs.policy().slowStart().isEarned()
-                            ? "new, and gets more while it responds as fast as the others"
-                            : "new, and gets more with time");
+                            ? "in slow start, which advances while its latency is normal"
+                            : "in slow start, which advances with time");
         }
         String id = candidate.instance().id();
         double share = 100 * started * refusals.share() * candidate.stats().health().share;
