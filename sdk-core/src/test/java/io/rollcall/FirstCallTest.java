@@ -36,7 +36,7 @@ class FirstCallTest {
                     Caller.class, List.of("-Xlog:class+load"), registry.uri().toString())) {
                 assertThat(caller.awaitExit()).isZero();
                 assertThat(caller.lines())
-                        .anyMatch(line -> line.contains(" io.rollcall.loadbalancer.Plan "))
+                        .anyMatch(line -> line.contains(" io.rollcall.loadbalancer.internal.plan.Plan "))
                         .noneMatch(line -> line.contains(" java.lang.runtime.ObjectMethods "));
             }
         }

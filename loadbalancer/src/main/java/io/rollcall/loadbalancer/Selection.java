@@ -93,7 +93,7 @@ public sealed class Selection implements AutoCloseable {
         if (outcome == Outcome.UNREACHABLE) {
             balancer.feedback().unreachable(candidate, "no connection could be made");
         }
-        if (isOver()) {
+        if (state == ENDED) {
             return;
         }
         Object known = STATE.getAndSet(this, ENDED);
@@ -212,9 +212,7 @@ public sealed class Selection implements AutoCloseable {
         return candidate;
     }
 
-    private boolean isOver() {
-        return state == ENDED;
-    }
+    
 
     boolean tried(String instanceId) {
         for (Selection s = this; s != null; s = s.before) {

@@ -5,7 +5,7 @@ package io.rollcall.loadbalancer.event;
  * none.
  *
  * @param service the name of the service
- * @param destination the name of the destination, as shown by {@code explain()}
+ * @param destination the name of the destination in the output of {@code explain()}
  * @param healthy the number of instances that are not ejected
  * @param instances the total number of instances in the destination
  * @since 0.1

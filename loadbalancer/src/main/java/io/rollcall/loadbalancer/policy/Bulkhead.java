@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * ServicePolicy.builder().bulkhead(Bulkhead.defaults().withMaxConcurrentCalls(50).withMaxQueuedCalls(100))
  * }</pre>
  *
- * <p>Immutable and threadsafe. Start from {@link #defaults()}; the constructor may change.
+ * <p>This record is immutable and thread-safe. Start from {@link #defaults()}, because the constructor may change.
  *
  * @param maxConcurrentCalls the maximum number of running calls, or null for the default
  * @param maxQueuedCalls the maximum number of waiting calls, or null for the default

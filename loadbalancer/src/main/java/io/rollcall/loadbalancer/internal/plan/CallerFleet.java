@@ -59,7 +59,7 @@ public record CallerFleet(List<String> ids, Map<String, Double> zoneShares) {
         long seed = Hash.of(caller);
         return candidates.stream()
                 .sorted(Comparator.comparingLong((TrackedCandidate c) ->
-                                affinity(seed, c.instance().id()))
+                                Hash.mix(seed ^ Hash.of(c.instance().id())))
                         .reversed())
                 .limit(size)
                 .toList();
@@ -120,7 +120,5 @@ public record CallerFleet(List<String> ids, Map<String, Double> zoneShares) {
         return Math.min(filled + 1, best.length);
     }
 
-    private static long affinity(long seed, String instance) {
-        return Hash.mix(seed ^ Hash.of(instance));
-    }
+    
 }

@@ -3,7 +3,7 @@ package io.rollcall.loadbalancer.internal.plan;
 import io.rollcall.loadbalancer.internal.algorithm.Hash;
 import io.rollcall.loadbalancer.internal.algorithm.Schedule;
 import io.rollcall.loadbalancer.internal.algorithm.Sequence;
-import io.rollcall.model.RequestContext;
+
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +47,7 @@ final class Split {
             isServed[i] = served.contains(shares.get(i));
         }
         return (request, takesTurn) -> {
-            String key = key(request, attribute);
+            String key = CandidateList.key(attribute, request);
             if (key == null) {
                 return keyless.poolFor(request, takesTurn);
             }
@@ -81,8 +81,5 @@ final class Split {
         }
     }
 
-    private static @Nullable String key(RequestContext request, String attribute) {
-        String value = request.attribute(attribute);
-        return value != null ? value : request.key();
-    }
+    
 }

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
@@ -27,9 +28,7 @@ record Zones(Map<String, List<TrackedCandidate>> candidates, Map<String, Double>
     public static Zones of(Locality locality, List<TrackedCandidate> candidates, CallerFleet callers) {
         Map<String, List<TrackedCandidate>> byZone = candidates.stream()
                 .collect(Collectors.groupingBy(
-                        c -> c.instance().zone() == null
-                                ? ""
-                                : String.valueOf(c.instance().zone()),
+                        c -> Objects.toString(c.instance().zone(), ""),
                         TreeMap::new,
                         Collectors.toList()));
         Map<String, Double> capacity = new TreeMap<>();
