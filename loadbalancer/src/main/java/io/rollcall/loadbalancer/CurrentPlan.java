@@ -1,15 +1,14 @@
 package io.rollcall.loadbalancer;
 
-import io.rollcall.loadbalancer.internal.plan.CarriedState;
+import io.rollcall.loadbalancer.event.LoadBalancerListener;
+import io.rollcall.loadbalancer.event.StrategyFailureEvent;
+import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
 import io.rollcall.loadbalancer.internal.health.EjectionEvents;
 import io.rollcall.loadbalancer.internal.health.NewInstances;
+import io.rollcall.loadbalancer.internal.plan.CarriedState;
 import io.rollcall.loadbalancer.internal.plan.Plan;
 import io.rollcall.loadbalancer.internal.plan.PlanCompiler;
 import io.rollcall.loadbalancer.internal.plan.PlanInputs;
-import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
-
-import io.rollcall.loadbalancer.event.LoadBalancerListener;
-import io.rollcall.loadbalancer.event.StrategyFailureEvent;
 import io.rollcall.loadbalancer.policy.SlowStart;
 import io.rollcall.model.ServiceSnapshot;
 import io.rollcall.random.Randomness;
@@ -30,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class CurrentPlan {
     private static final Logger LOG = System.getLogger(CurrentPlan.class.getName());
-
-    
 
     private final NewInstances newInstances;
     private final EjectionEvents ejections;

@@ -1,16 +1,15 @@
 package io.rollcall.loadbalancer;
 
+import io.rollcall.loadbalancer.Explanation.Figure;
+import io.rollcall.loadbalancer.Explanation.LeftOut;
+import io.rollcall.loadbalancer.Explanation.Stage;
+import io.rollcall.loadbalancer.internal.candidate.PoolKey;
 import io.rollcall.loadbalancer.internal.plan.CandidateFilter;
 import io.rollcall.loadbalancer.internal.plan.CompiledRoute;
 import io.rollcall.loadbalancer.internal.plan.Pipeline;
 import io.rollcall.loadbalancer.internal.plan.Plan;
 import io.rollcall.loadbalancer.internal.plan.Pool;
-import io.rollcall.loadbalancer.internal.candidate.PoolKey;
 import io.rollcall.loadbalancer.internal.plan.RouteScopes;
-
-import io.rollcall.loadbalancer.Explanation.Figure;
-import io.rollcall.loadbalancer.Explanation.LeftOut;
-import io.rollcall.loadbalancer.Explanation.Stage;
 import io.rollcall.loadbalancer.route.Destination;
 import io.rollcall.loadbalancer.route.Route;
 import io.rollcall.loadbalancer.route.Subset;
@@ -103,11 +102,15 @@ final class Explainer {
     }
 
     private static List<Stage> stagesOf(CandidateFilter filter) {
-        return filter.stages().stream().map(step -> new Stage(step.name(), step.in(), step.out(), leftOut(step))).toList();
+        return filter.stages().stream()
+                .map(step -> new Stage(step.name(), step.in(), step.out(), leftOut(step)))
+                .toList();
     }
 
     private static List<LeftOut> leftOut(CandidateFilter.Step step) {
-        return step.leftOut().stream().map(e -> new LeftOut(e.getKey(), e.getValue())).toList();
+        return step.leftOut().stream()
+                .map(e -> new LeftOut(e.getKey(), e.getValue()))
+                .toList();
     }
 
     private void noteRefusedEntries() {
@@ -157,7 +160,8 @@ final class Explainer {
             if (!used) {
                 CandidateFilter narrowing = pipeline.narrow(key, scopes.of(to), key.toString());
                 int instances = plan.inputs().all().size();
-                stages.add(new Stage(key + ": no usable instance" + reasons(narrowing), instances, instances, List.of()));
+                stages.add(
+                        new Stage(key + ": no usable instance" + reasons(narrowing), instances, instances, List.of()));
             }
         }
     }

@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
 
 /** Formats an explanation as human-readable text. */
 final class ExplanationText {
-    
 
     private ExplanationText() {}
 

@@ -1,18 +1,17 @@
 package io.rollcall.loadbalancer;
 
+import io.rollcall.loadbalancer.event.LoadBalancerListener;
 import io.rollcall.loadbalancer.internal.candidate.CandidateStats;
+import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
 import io.rollcall.loadbalancer.internal.health.EjectionEvents;
 import io.rollcall.loadbalancer.internal.health.FailingRequests;
 import io.rollcall.loadbalancer.internal.health.HealthScores;
 import io.rollcall.loadbalancer.internal.health.NewInstances;
 import io.rollcall.loadbalancer.internal.health.OverloadedInstances;
+import io.rollcall.loadbalancer.internal.health.ReportedLoads;
+import io.rollcall.loadbalancer.internal.health.UnreachableInstances;
 import io.rollcall.loadbalancer.internal.plan.Plan;
 import io.rollcall.loadbalancer.internal.plan.PlanInputs;
-import io.rollcall.loadbalancer.internal.health.ReportedLoads;
-import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
-import io.rollcall.loadbalancer.internal.health.UnreachableInstances;
-
-import io.rollcall.loadbalancer.event.LoadBalancerListener;
 import io.rollcall.loadbalancer.policy.SlowStart;
 import io.rollcall.model.LoadReport;
 import io.rollcall.model.Outcome;
@@ -166,7 +165,9 @@ final class Feedback {
         if (outcome.isFailure()) {
             tickIfOverdue(clock.nanoTime()); // Ticks compare the failure rates of the instances.
         }
-        if (outcome == Outcome.OVERLOADED && !isFailingEverywhere(selection.request()) && overloaded.note(selection.candidate().stats().refusals())) {
+        if (outcome == Outcome.OVERLOADED
+                && !isFailingEverywhere(selection.request())
+                && overloaded.note(selection.candidate().stats().refusals())) {
             compileIf(inputs -> overloaded.adjust(inputs.all(), clock.nanoTime()));
         }
     }

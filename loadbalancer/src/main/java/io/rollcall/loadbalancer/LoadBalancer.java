@@ -1,15 +1,14 @@
 package io.rollcall.loadbalancer;
 
-import io.rollcall.loadbalancer.internal.plan.CallerFleet;
+import io.rollcall.loadbalancer.event.LoadBalancerListener;
+import io.rollcall.loadbalancer.internal.candidate.PoolKey;
+import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
 import io.rollcall.loadbalancer.internal.health.EjectionEvents;
 import io.rollcall.loadbalancer.internal.health.NewInstances;
+import io.rollcall.loadbalancer.internal.plan.CallerFleet;
 import io.rollcall.loadbalancer.internal.plan.Plan;
 import io.rollcall.loadbalancer.internal.plan.PlanInputs;
-import io.rollcall.loadbalancer.internal.candidate.PoolKey;
 import io.rollcall.loadbalancer.internal.plan.RetryPicker;
-import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
-
-import io.rollcall.loadbalancer.event.LoadBalancerListener;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.Metadata;
 import io.rollcall.model.Outcome;
@@ -273,7 +272,11 @@ public final class LoadBalancer {
 
     Optional<Selection> selectNext(Selection last) {
         Plan now = plan.get();
-        TrackedCandidate other = retryPicker.after(last.candidate(), now, last.request(), c -> last.tried(c.instance().id()));
+        TrackedCandidate other = retryPicker.after(
+                last.candidate(),
+                now,
+                last.request(),
+                c -> last.tried(c.instance().id()));
         return other == null
                 ? Optional.empty()
                 : Optional.of(feedback.retryStarted(begin(now, other, last.request(), last)));
@@ -300,7 +303,9 @@ public final class LoadBalancer {
     private TrackedCandidate avoidLeaving(Plan now, TrackedCandidate picked, RequestContext request) {
         feedback.tickIfOverdue(clock.nanoTime());
         TrackedCandidate other = picked.stats().isLeaving() ? now.pick(request) : picked;
-        if (other != null && other.stats().isLeaving()) { // Many instances are leaving, or the hash key maps to a leaving instance.
+        if (other != null
+                && other.stats()
+                        .isLeaving()) { // Many instances are leaving, or the hash key maps to a leaving instance.
             plan.change(true, inputs -> inputs);
             other = plan.get().pick(request);
         }
@@ -373,8 +378,8 @@ public final class LoadBalancer {
         /**
          * Sets a callback for {@linkplain io.rollcall.model.UnconfirmedInstances unconfirmed} instances that
          * {@linkplain Outcome#CONNECTION_REFUSED refuse} a connection. The callback runs on the executor, possibly
-         * several times for one instance. It should remove the instance from the next {@linkplain
-         * LoadBalancer#update(ServiceSnapshot) snapshot}. The default callback does nothing.
+         * several times for one instance. It should remove the instance from the next
+         * {@linkplain LoadBalancer#update(ServiceSnapshot) snapshot}. The default callback does nothing.
          */
         public Builder refusals(Consumer<ServiceInstance> refusals) {
             this.refusals = refusals;

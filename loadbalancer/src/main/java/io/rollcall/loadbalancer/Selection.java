@@ -1,7 +1,6 @@
 package io.rollcall.loadbalancer;
 
 import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
-
 import io.rollcall.loadbalancer.strategy.FinishedCall;
 import io.rollcall.model.LoadReport;
 import io.rollcall.model.Outcome;
@@ -86,8 +85,8 @@ public sealed class Selection implements AutoCloseable {
 
     /**
      * Reports the outcome and completes the call. After a successful {@linkplain #responded response}, only a failure
-     * can change the outcome, for example if the body was truncated. If the call is already complete, only {@link
-     * Outcome#UNREACHABLE} has an effect. It ejects the instance, so a later probe can still report its result.
+     * can change the outcome, for example if the body was truncated. If the call is already complete, only
+     * {@link Outcome#UNREACHABLE} has an effect. It ejects the instance, so a later probe can still report its result.
      */
     public void complete(Outcome outcome) {
         if (outcome == Outcome.UNREACHABLE) {
@@ -115,8 +114,8 @@ public sealed class Selection implements AutoCloseable {
     }
 
     /**
-     * Reports the bytes that the call has sent or received since the last report. The count is passed to {@link
-     * io.rollcall.loadbalancer.event.LoadBalancerListener#onTransferred} and does not affect load balancing.
+     * Reports the bytes that the call has sent or received since the last report. The count is passed to
+     * {@link io.rollcall.loadbalancer.event.LoadBalancerListener#onTransferred} and does not affect load balancing.
      */
     public void transferred(long bytes) {
         if (bytes > 0) {
@@ -143,9 +142,9 @@ public sealed class Selection implements AutoCloseable {
     }
 
     /**
-     * Records the {@code Retry-After} delay that the instance sent. Call this method before you report {@link
-     * Outcome#OVERLOADED}. If the instance rejects nearly all calls while other instances do not, it receives no calls
-     * during the delay. The delay is capped at five minutes.
+     * Records the {@code Retry-After} delay that the instance sent. Call this method before you report
+     * {@link Outcome#OVERLOADED}. If the instance rejects nearly all calls while other instances do not, it receives no
+     * calls during the delay. The delay is capped at five minutes.
      *
      * @throws IllegalArgumentException if {@code wait} is negative
      */
@@ -186,8 +185,8 @@ public sealed class Selection implements AutoCloseable {
     }
 
     /**
-     * Returns client-defined state for the instance, such as a circuit breaker. If no state of this type exists, {@code
-     * initial} creates it. The state is discarded when the instance leaves.
+     * Returns client-defined state for the instance, such as a circuit breaker. If no state of this type exists,
+     * {@code initial} creates it. The state is discarded when the instance leaves.
      */
     public <T> T memory(Class<T> type, Supplier<T> initial) {
         return candidate.stats().ofClient(type, initial);
@@ -211,8 +210,6 @@ public sealed class Selection implements AutoCloseable {
     TrackedCandidate candidate() {
         return candidate;
     }
-
-    
 
     boolean tried(String instanceId) {
         for (Selection s = this; s != null; s = s.before) {

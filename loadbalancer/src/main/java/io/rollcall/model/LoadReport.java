@@ -4,8 +4,8 @@ import java.util.Map;
 
 /**
  * The load that an instance reports, in the Open Request Cost Aggregation (ORCA) format. The standard metrics are
- * {@code application_utilization}, {@code cpu_utilization}, {@code rps_fractional} (requests per second) and {@code
- * eps} (errors per second). Custom metrics have the prefix {@code named_metrics.}. This record is immutable and
+ * {@code application_utilization}, {@code cpu_utilization}, {@code rps_fractional} (requests per second) and
+ * {@code eps} (errors per second). Custom metrics have the prefix {@code named_metrics.}. This record is immutable and
  * thread-safe.
  *
  * @param metrics the metric values by name

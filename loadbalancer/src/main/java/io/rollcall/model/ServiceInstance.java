@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * ServiceInstance.named("order-service").port(8080).version("1.4.0").env("prod").zone("eu-1a").weight(100).build()
  * }</pre>
  *
- * <p>An instance is identified by its {@linkplain #service() service} and {@linkplain #id() id}. However, {@link
- * #equals(Object)} compares all fields, including the metadata. This class is immutable and thread-safe.
+ * <p>An instance is identified by its {@linkplain #service() service} and {@linkplain #id() id}. However,
+ * {@link #equals(Object)} compares all fields, including the metadata. This class is immutable and thread-safe.
  *
  * @since 0.1
  */

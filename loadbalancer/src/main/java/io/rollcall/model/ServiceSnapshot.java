@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The known instances of a service at one point in time. Every change creates a new snapshot with a higher {@link
- * #revision()}. This class is immutable and thread-safe.
+ * The known instances of a service at one point in time. Every change creates a new snapshot with a higher
+ * {@link #revision()}. This class is immutable and thread-safe.
  *
  * @since 0.1
  */

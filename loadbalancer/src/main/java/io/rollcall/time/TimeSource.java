@@ -1,8 +1,8 @@
 package io.rollcall.time;
 
 /**
- * The clock that Rollcall uses. Leases, delays and latencies use the monotonic {@link #nanoTime()}. {@link
- * #currentTimeMillis()} is used only for timestamps that people or other machines read.
+ * The clock that Rollcall uses. Leases, delays and latencies use the monotonic {@link #nanoTime()}.
+ * {@link #currentTimeMillis()} is used only for timestamps that people or other machines read.
  *
  * <p>Implementations must be thread-safe.
  *

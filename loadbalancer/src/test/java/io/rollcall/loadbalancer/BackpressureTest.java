@@ -1,10 +1,9 @@
 package io.rollcall.loadbalancer;
 
-import io.rollcall.loadbalancer.internal.health.Backpressure;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.rollcall.loadbalancer.internal.health.Backpressure;
 import java.util.function.DoubleUnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

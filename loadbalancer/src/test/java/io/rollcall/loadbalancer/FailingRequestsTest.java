@@ -1,10 +1,9 @@
 package io.rollcall.loadbalancer;
 
-import io.rollcall.loadbalancer.internal.health.FailingRequests;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.Fleet;
+import io.rollcall.loadbalancer.internal.health.FailingRequests;
 import io.rollcall.loadbalancer.policy.OutlierDetection;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.Outcome;

@@ -1,12 +1,11 @@
 package io.rollcall.loadbalancer;
 
-import io.rollcall.loadbalancer.internal.plan.ZoneSpill;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 import static org.assertj.core.api.Assertions.within;
 
 import io.rollcall.Fleet;
+import io.rollcall.loadbalancer.internal.plan.ZoneSpill;
 import io.rollcall.loadbalancer.policy.Locality;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.RequestContext;

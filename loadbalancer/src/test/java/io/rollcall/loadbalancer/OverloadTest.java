@@ -100,7 +100,8 @@ class OverloadTest {
 
         assertThat(received.getOrDefault("i0", 0)).isLessThan(20);
         assertThat(balancer.explain(RequestContext.empty()).toString())
-                .containsPattern("left out: i0 refused 100% of its latest \\d+ calls, and its Retry-After ends in 3\\d s");
+                .containsPattern(
+                        "left out: i0 refused 100% of its latest \\d+ calls, and its Retry-After ends in 3\\d s");
         time.advance(Duration.ofSeconds(60));
         balancer.tick();
         assertThat(Balancers.shares(balancer, 100)).containsKey("i0");

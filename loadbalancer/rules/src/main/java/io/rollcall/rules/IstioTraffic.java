@@ -25,7 +25,9 @@ record IstioTraffic(CallerIdentity caller) {
                 .refuse("tunnel", CONNECTIONS)
                 .refuse("proxyProtocol", CONNECTIONS)
                 .refuse("retryBudget", "use retry.budget in Rollcall's rule format instead")
-                .refuse("portLevelSettings", "a service has one policy for all ports; move the settings to trafficPolicy");
+                .refuse(
+                        "portLevelSettings",
+                        "a service has one policy for all ports; move the settings to trafficPolicy");
     }
 
     private void loadBalancer(Fields fields, ServicePolicy.Builder to) {

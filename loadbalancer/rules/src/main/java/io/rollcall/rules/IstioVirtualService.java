@@ -173,7 +173,9 @@ record IstioVirtualService(IstioHosts hosts, BiFunction<String, Value, IstioServ
                 "retries",
                 value -> value.fields(retries -> retries.refuse("retryOn", UNSUPPORTED_RETRIES)
                         .refuse("retryRemoteLocalities", UNSUPPORTED_RETRIES)
-                        .refuse("retryIgnorePreviousHosts", "retries always avoid previously tried instances; remove it")
+                        .refuse(
+                                "retryIgnorePreviousHosts",
+                                "retries always avoid previously tried instances; remove it")
                         .need("attempts", v -> v.integer(0, MAX_RETRIES, n -> retry.attempts(n + 1)))
                         .read("perTryTimeout", v -> v.duration(checked::attemptTimeout))
                         .read(

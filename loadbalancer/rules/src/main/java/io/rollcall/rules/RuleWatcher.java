@@ -176,8 +176,8 @@ public final class RuleWatcher implements AutoCloseable {
         private Duration interval = Duration.ofSeconds(1);
         private @Nullable ScheduledExecutorService scheduler;
         private Consumer<RuleDocument> rules = document -> {};
-        private Consumer<RuleException> refused = e ->
-                LOG.log(Level.WARNING, "Rejected the new rules and kept the previous rules: {0}", e.getMessage());
+        private Consumer<RuleException> refused =
+                e -> LOG.log(Level.WARNING, "Rejected the new rules and kept the previous rules: {0}", e.getMessage());
 
         private Builder(Path file) {
             this.file = Objects.requireNonNull(file);

@@ -24,7 +24,8 @@ final class StrategyReader {
                         withOptions(fields, text, consumer);
                     })));
         } else {
-            value.text("the name of a strategy, or a mapping with name and options", name -> named(value, name, consumer));
+            value.text(
+                    "the name of a strategy, or a mapping with name and options", name -> named(value, name, consumer));
         }
     }
 
@@ -41,7 +42,8 @@ final class StrategyReader {
     private static void withOptions(Fields fields, String name, Consumer<Strategy> consumer) {
         switch (name) {
             case "least-request" ->
-                fields.read("choices", v -> v.integer(2, MAX_CHOICES, n -> consumer.accept(Strategies.leastRequest(n))));
+                fields.read(
+                        "choices", v -> v.integer(2, MAX_CHOICES, n -> consumer.accept(Strategies.leastRequest(n))));
             case "peak-ewma" -> consumer.accept(Strategies.peakEwma(options -> peakEwma(fields, options)));
             case "ring-hash" -> consumer.accept(Strategies.ringHash(options -> ringHash(fields, options)));
             case "maglev" -> consumer.accept(Strategies.maglev(options -> maglev(fields, options)));

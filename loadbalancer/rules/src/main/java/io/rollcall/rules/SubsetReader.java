@@ -5,8 +5,8 @@ import io.rollcall.model.Metadata;
 import java.util.function.Consumer;
 
 /**
- * Reads a subset, which is either {@code any} or a mapping of metadata conditions that must all match. A plain {@code
- * version} value is parsed as a SemVer range.
+ * Reads a subset, which is either {@code any} or a mapping of metadata conditions that must all match. A plain
+ * {@code version} value is parsed as a SemVer range.
  */
 final class SubsetReader {
     private static final int MAX_ENTRIES = 50;

@@ -25,7 +25,8 @@ class DocumentationTest {
     @ParameterizedTest
     @MethodSource("examples")
     void everyExampleIsReadAndKeepsToTheSchema(String example) {
-        assertThat(RuleDocument.parse(example, "docs/reference/rule-files.md").policies()).isNotEmpty();
+        assertThat(RuleDocument.parse(example, "docs/reference/rule-files.md").policies())
+                .isNotEmpty();
         assertThat(Schema.errors(example)).isEmpty();
     }
 }

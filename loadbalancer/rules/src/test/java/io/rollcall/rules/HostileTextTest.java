@@ -27,8 +27,7 @@ class HostileTextTest {
 
     @Test
     void anAliasCannotHoldItself() {
-        assertThat(refusal("services: &a {b: *a}"))
-                .contains("x:1:18: *a (expected: a previously defined anchor)");
+        assertThat(refusal("services: &a {b: *a}")).contains("x:1:18: *a (expected: a previously defined anchor)");
     }
 
     @Test

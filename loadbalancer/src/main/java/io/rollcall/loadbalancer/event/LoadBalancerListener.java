@@ -26,8 +26,9 @@ public interface LoadBalancerListener {
     default void onNoInstance(String service) {}
 
     /**
-     * Called after {@link #onSelected} when a call asks for a {@linkplain
-     * io.rollcall.loadbalancer.policy.ServicePolicy.Builder#laneHeader lane} but goes to an instance outside that lane.
+     * Called after {@link #onSelected} when a call asks for a
+     * {@linkplain io.rollcall.loadbalancer.policy.ServicePolicy.Builder#laneHeader lane} but goes to an instance
+     * outside that lane.
      *
      * @param hasInstances true if the lane has instances, but all of them are ejected, draining or down
      */

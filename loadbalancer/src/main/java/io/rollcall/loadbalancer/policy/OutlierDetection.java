@@ -8,8 +8,8 @@ import java.time.Duration;
  * share of the traffic, and an instance that keeps failing is ejected. The best instance always keeps its full share.
  * If the healthy instances become overloaded, traffic returns to the degraded instances.
  *
- * <p>An instance that refuses connections receives no calls until a probe connects. {@code maxEjection} and {@code
- * maxEjected} do not apply to such an instance.
+ * <p>An instance that refuses connections receives no calls until a probe connects. {@code maxEjection} and
+ * {@code maxEjected} do not apply to such an instance.
  *
  * <p>Outlier detection is enabled by default and needs no tuning. Use {@link #off()} if another layer, such as a
  * service mesh, already ejects instances. This record is immutable and thread-safe. Use {@link #builder}, because the

@@ -14,8 +14,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Configures routing, load balancing, timeouts and retries for calls to one service. Create a policy if the {@linkplain
- * #defaults() defaults} do not fit. The {@code rollcall-rules} module can also read policies from YAML or JSON.
+ * Configures routing, load balancing, timeouts and retries for calls to one service. Create a policy if the
+ * {@linkplain #defaults() defaults} do not fit. The {@code rollcall-rules} module can also read policies from YAML or
+ * JSON.
  *
  * <pre>{@code
  * ServicePolicy policy = ServicePolicy.builder()
@@ -30,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>For nested settings such as the {@link RetryPolicy}, the builder has one method that replaces the value and one
- * that modifies it. Two policies are equal if all their values are equal, so a custom strategy must implement {@code
- * equals}. This record is immutable and thread-safe. Use the builder, because the constructor may change between
+ * that modifies it. Two policies are equal if all their values are equal, so a custom strategy must implement
+ * {@code equals}. This record is immutable and thread-safe. Use the builder, because the constructor may change between
  * versions.
  *
  * @param strategy the load balancing strategy

@@ -116,8 +116,8 @@ public final class RequestMatch {
     }
 
     /**
-     * Builds a condition on one request attribute. If a request lacks the attribute, only {@link #notIn} and {@link
-     * #absent} match.
+     * Builds a condition on one request attribute. If a request lacks the attribute, only {@link #notIn} and
+     * {@link #absent} match.
      *
      * @since 0.1
      */

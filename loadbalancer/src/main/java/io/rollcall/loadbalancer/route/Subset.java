@@ -41,8 +41,8 @@ public final class Subset {
      * Selects the instances whose version is in a SemVer 2.0 range. A pre-release matches if its version numbers are in
      * the range.
      *
-     * @param range a range in npm syntax, such as {@code 2.x}, {@code >=1.4 <2}, {@code ~1.4.2}, {@code ^1.4}, {@code
-     *     1.2 - 1.4} or {@code 1.x || 3.x}
+     * @param range a range in npm syntax, such as {@code 2.x}, {@code >=1.4 <2}, {@code ~1.4.2}, {@code ^1.4},
+     *     {@code 1.2 - 1.4} or {@code 1.x || 3.x}
      * @throws IllegalArgumentException if {@code range} is invalid
      */
     public static Subset version(String range) {

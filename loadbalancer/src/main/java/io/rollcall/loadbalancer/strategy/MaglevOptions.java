@@ -30,8 +30,8 @@ public final class MaglevOptions {
         if (slots <= SIZE_LOWER_BOUND
                 || slots > MAX_TABLE_SIZE
                 || !BigInteger.valueOf(slots).isProbablePrime(50)) {
-            throw new IllegalArgumentException(
-                    "tableSize: " + slots + " (expected: a prime > " + SIZE_LOWER_BOUND + ", at most " + MAX_TABLE_SIZE + ")");
+            throw new IllegalArgumentException("tableSize: " + slots + " (expected: a prime > " + SIZE_LOWER_BOUND
+                    + ", at most " + MAX_TABLE_SIZE + ")");
         }
         this.tableSize = slots;
         return this;

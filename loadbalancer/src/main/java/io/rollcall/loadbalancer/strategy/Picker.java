@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 public interface Picker {
 
     /**
-     * Picks a candidate for {@code request}. The result must be one of the objects that were passed to {@link
-     * Strategy#compile}. Any other result fails the call with an {@link IllegalStateException}.
+     * Picks a candidate for {@code request}. The result must be one of the objects that were passed to
+     * {@link Strategy#compile}. Any other result fails the call with an {@link IllegalStateException}.
      */
     Candidate pick(RequestContext request);
 

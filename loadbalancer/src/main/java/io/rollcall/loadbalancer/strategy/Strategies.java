@@ -108,9 +108,9 @@ public final class Strategies {
     }
 
     /**
-     * Returns the {@code maglev} strategy, which sends equal keys to the same instance. Compared with {@link
-     * #ringHash()}, shares are more even and picks are faster. However, about twice as many keys move when an instance
-     * leaves. Use it for caches or sessions in a fleet that rarely changes.
+     * Returns the {@code maglev} strategy, which sends equal keys to the same instance. Compared with
+     * {@link #ringHash()}, shares are more even and picks are faster. However, about twice as many keys move when an
+     * instance leaves. Use it for caches or sessions in a fleet that rarely changes.
      */
     public static Strategy maglev() {
         return maglev(options -> {});

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * the state together with its instance or pool.
  *
  * <p>You can pass a strategy to a policy as an object, or refer to it by {@link #name()}. For lookup by name, register
- * the class with {@link java.util.ServiceLoader}. List it in {@code
- * META-INF/services/io.rollcall.loadbalancer.strategy.Strategy}, or in a {@code provides} clause of its module.
+ * the class with {@link java.util.ServiceLoader}. List it in
+ * {@code META-INF/services/io.rollcall.loadbalancer.strategy.Strategy}, or in a {@code provides} clause of its module.
  *
  * @since 0.1
  */

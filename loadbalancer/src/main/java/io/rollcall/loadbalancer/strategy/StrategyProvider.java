@@ -4,9 +4,9 @@ package io.rollcall.loadbalancer.strategy;
  * Creates strategies whose names start with a scheme, such as {@code wasm:/etc/rollcall/p2c.wasm}. The rest of the name
  * locates or configures the strategy. A strategy with a fixed name needs no provider.
  *
- * <p>Providers are loaded with {@link java.util.ServiceLoader}. List the class in {@code
- * META-INF/services/io.rollcall.loadbalancer.strategy.StrategyProvider}, or in a {@code provides} clause of its module.
- * Implementations must be thread-safe.
+ * <p>Providers are loaded with {@link java.util.ServiceLoader}. List the class in
+ * {@code META-INF/services/io.rollcall.loadbalancer.strategy.StrategyProvider}, or in a {@code provides} clause of its
+ * module. Implementations must be thread-safe.
  *
  * @since 0.1
  */

@@ -65,7 +65,9 @@ interface TableStrategy<T extends Placement> extends Strategy {
         @Override
         public @Nullable Candidate pickOther(RequestContext request, Predicate<Candidate> tried) {
             String key = candidates.key(request);
-            return key == null ? RandomPicker.super.pickOther(request, tried) : next(Hash.ofKey(key, Placement.SALT), tried);
+            return key == null
+                    ? RandomPicker.super.pickOther(request, tried)
+                    : next(Hash.ofKey(key, Placement.SALT), tried);
         }
 
         @Nullable

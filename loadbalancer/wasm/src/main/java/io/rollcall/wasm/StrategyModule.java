@@ -33,7 +33,9 @@ final class StrategyModule {
         try {
             return linked(ParsedModule.of(file).compiled());
         } catch (RuntimeException | ReflectiveOperationException | LinkageError e) {
-            throw new ModuleException("module: " + e.getMessage() + " (expected: functions within the JVM's size limit, and Chicory " + ModuleCompiler.CHICORY_VERSION + ")");
+            throw new ModuleException(
+                    "module: " + e.getMessage() + " (expected: functions within the JVM's size limit, and Chicory "
+                            + ModuleCompiler.CHICORY_VERSION + ")");
         }
     }
 

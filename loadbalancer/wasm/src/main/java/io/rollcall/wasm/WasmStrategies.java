@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Provides strategies that are implemented by WebAssembly modules, with names such as {@code
- * wasm:/etc/rollcall/p2c.wasm}. {@link java.util.ServiceLoader} loads this class, so applications do not use it
+ * Provides strategies that are implemented by WebAssembly modules, with names such as
+ * {@code wasm:/etc/rollcall/p2c.wasm}. {@link java.util.ServiceLoader} loads this class, so applications do not use it
  * directly.
  *
  * @since 0.1

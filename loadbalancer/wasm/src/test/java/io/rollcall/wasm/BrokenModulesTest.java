@@ -20,7 +20,7 @@ class BrokenModulesTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "imports | is refused: import: env.abort (expected: none",
+                "imports | is refused: import: env.abort (expected: no imports",
                 "short   | is refused: rc_pick: (i64) -> i32 (expected: (i64, i64) -> i32)",
                 "old     | is refused: rc_abi_version: 0 (expected: 1)",
                 "large   | is refused: initial memory pages of 64 KiB: 65 (expected: at most 64)",

@@ -1,14 +1,13 @@
 package io.rollcall.loadbalancer.internal.health;
 
 import io.rollcall.loadbalancer.internal.candidate.CandidateStats;
-import io.rollcall.loadbalancer.internal.candidate.InstanceScores;
-import io.rollcall.loadbalancer.internal.plan.Plan;
-import io.rollcall.loadbalancer.internal.plan.PlanInputs;
-import io.rollcall.loadbalancer.internal.candidate.Score;
-import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
-
 import io.rollcall.loadbalancer.internal.candidate.CandidateStats.Ejection;
 import io.rollcall.loadbalancer.internal.candidate.CandidateStats.Ejection.Cause;
+import io.rollcall.loadbalancer.internal.candidate.InstanceScores;
+import io.rollcall.loadbalancer.internal.candidate.Score;
+import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
+import io.rollcall.loadbalancer.internal.plan.Plan;
+import io.rollcall.loadbalancer.internal.plan.PlanInputs;
 import io.rollcall.loadbalancer.policy.OutlierDetection;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.RequestContext;
@@ -106,7 +105,13 @@ public final class HealthScores {
         return score(plan, candidate, request, health, outcome, hashes);
     }
 
-    private boolean score(Plan plan, TrackedCandidate candidate, RequestContext request, InstanceScores health, Outcome outcome, boolean hashes) {
+    private boolean score(
+            Plan plan,
+            TrackedCandidate candidate,
+            RequestContext request,
+            InstanceScores health,
+            Outcome outcome,
+            boolean hashes) {
         double overlap = candidate.stats().inFlight() > 1 ? OVERLAP_NANOS : 0;
         if (outcome.isFailure() || outcome.isSuccess()) {
             String key = hashes ? plan.keyOf(request) : null;

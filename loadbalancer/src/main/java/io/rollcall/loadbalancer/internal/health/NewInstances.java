@@ -3,7 +3,6 @@ package io.rollcall.loadbalancer.internal.health;
 import io.rollcall.loadbalancer.internal.candidate.CandidateStats;
 import io.rollcall.loadbalancer.internal.candidate.EarnedShare;
 import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
-
 import io.rollcall.model.Outcome;
 import java.time.Duration;
 import java.util.List;

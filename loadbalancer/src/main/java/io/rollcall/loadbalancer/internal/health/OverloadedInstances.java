@@ -1,9 +1,8 @@
 package io.rollcall.loadbalancer.internal.health;
 
+import io.rollcall.loadbalancer.internal.candidate.CandidateStats.Window;
 import io.rollcall.loadbalancer.internal.candidate.RefusedCalls;
 import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
-
-import io.rollcall.loadbalancer.internal.candidate.CandidateStats.Window;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -47,8 +46,6 @@ public final class OverloadedInstances {
         calls.refused();
         return Integer.bitCount(refusals.incrementAndGet()) == 1;
     }
-
-    
 
     /** Decays old rejections and adjusts the shares. */
     public void tick(List<TrackedCandidate> all, long now) {

@@ -2,7 +2,6 @@ package io.rollcall.loadbalancer.internal.health;
 
 import io.rollcall.loadbalancer.internal.candidate.ReportedLoad;
 import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
-
 import io.rollcall.loadbalancer.policy.LoadWeights;
 import java.time.Duration;
 import java.util.Arrays;

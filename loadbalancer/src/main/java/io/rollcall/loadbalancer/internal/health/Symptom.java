@@ -3,7 +3,6 @@ package io.rollcall.loadbalancer.internal.health;
 import io.rollcall.loadbalancer.internal.candidate.InstanceScores;
 import io.rollcall.loadbalancer.internal.candidate.Score;
 import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
-
 import io.rollcall.time.TimeSource;
 import java.util.Arrays;
 import java.util.List;
@@ -12,8 +11,8 @@ import java.util.function.Function;
 
 /**
  * Tracks one kind of bad call, such as a failure, and its rate among the peers. The peers are the better-performing
- * instances of the service. This class converts each call into evidence for a {@link Score}, as described in {@link
- * HealthScores}.
+ * instances of the service. This class converts each call into evidence for a {@link Score}, as described in
+ * {@link HealthScores}.
  *
  * <p><em>Concurrency:</em> any thread may record calls, and the rates are updated without a lock. A race loses only one
  * sample. Nothing is written while all calls are good. {@link #decay} runs under the balancer's lock.

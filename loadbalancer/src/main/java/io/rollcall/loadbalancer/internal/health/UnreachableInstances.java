@@ -1,10 +1,9 @@
 package io.rollcall.loadbalancer.internal.health;
 
 import io.rollcall.loadbalancer.internal.candidate.CandidateStats;
-import io.rollcall.loadbalancer.internal.plan.PlanInputs;
-import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
-
 import io.rollcall.loadbalancer.internal.candidate.CandidateStats.Ejection;
+import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
+import io.rollcall.loadbalancer.internal.plan.PlanInputs;
 import io.rollcall.random.Randomness;
 import io.rollcall.time.Backoff;
 import java.time.Duration;

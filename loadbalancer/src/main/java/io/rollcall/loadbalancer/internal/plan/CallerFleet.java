@@ -1,8 +1,7 @@
 package io.rollcall.loadbalancer.internal.plan;
 
-import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
-
 import io.rollcall.loadbalancer.internal.algorithm.Hash;
+import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
 import io.rollcall.loadbalancer.policy.InstancesPerCaller;
 import io.rollcall.model.ServiceInstance;
 import java.util.Arrays;
@@ -119,6 +118,4 @@ public record CallerFleet(List<String> ids, Map<String, Double> zoneShares) {
         chosen[at] = index;
         return Math.min(filled + 1, best.length);
     }
-
-    
 }

@@ -1,9 +1,6 @@
 package io.rollcall.loadbalancer.internal.plan;
 
 import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
-
-
-
 import io.rollcall.loadbalancer.route.Subset;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.rollcall.loadbalancer.internal.plan;
 
 import io.rollcall.loadbalancer.internal.candidate.PoolKey;
-
 import io.rollcall.loadbalancer.route.RequestMatch;
 import io.rollcall.loadbalancer.route.Route;
 import io.rollcall.model.RequestContext;

@@ -1,12 +1,11 @@
 package io.rollcall.loadbalancer.internal.plan;
 
-import io.rollcall.loadbalancer.internal.candidate.PoolKey;
-import io.rollcall.loadbalancer.internal.candidate.RefusedCalls;
-import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
-
 import static java.util.Comparator.comparingDouble;
 
 import io.rollcall.loadbalancer.internal.candidate.CandidateStats.Ejection;
+import io.rollcall.loadbalancer.internal.candidate.PoolKey;
+import io.rollcall.loadbalancer.internal.candidate.RefusedCalls;
+import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
 import io.rollcall.loadbalancer.policy.InstancesPerCaller;
 import io.rollcall.loadbalancer.policy.Locality;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
@@ -177,7 +176,8 @@ public final class Pipeline {
                 TrackedCandidate.filter(narrowing.left(), c -> c.isOverloaded() || c.isSuspect() || startShare(c) < 1);
         less.stream().limit(MAX_NAMED).map(this::whyLess).forEach(narrowing::note);
         if (less.size() > MAX_NAMED) {
-            narrowing.note(less.size() - MAX_NAMED + " more instances have a reduced share, because they are degraded, new or overloaded");
+            narrowing.note(less.size() - MAX_NAMED
+                    + " more instances have a reduced share, because they are degraded, new or overloaded");
         }
         if (inputs.policy().loadWeights().isOn()) {
             narrowing.note("weights " + inputs.policy().loadWeights() + ": " + byLoad(narrowing.left()));
@@ -271,7 +271,10 @@ public final class Pipeline {
         return refusals.share() > 0
                 ? "has just started"
                 : String.format(
-                        Locale.ROOT, "%s, and its Retry-After ends in %.0f s", refusals, refusals.remainingWait(now) / 1e9);
+                        Locale.ROOT,
+                        "%s, and its Retry-After ends in %.0f s",
+                        refusals,
+                        refusals.remainingWait(now) / 1e9);
     }
 
     private String whyLess(TrackedCandidate candidate) {

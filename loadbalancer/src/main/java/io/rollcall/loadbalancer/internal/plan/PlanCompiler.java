@@ -1,14 +1,13 @@
 package io.rollcall.loadbalancer.internal.plan;
 
-import io.rollcall.loadbalancer.internal.candidate.PoolKey;
-import io.rollcall.loadbalancer.internal.candidate.PoolTag;
-import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
-
-import io.rollcall.loadbalancer.internal.plan.Split.Share;
 import io.rollcall.loadbalancer.event.LoadBalancerListener;
 import io.rollcall.loadbalancer.event.PanicEvent;
 import io.rollcall.loadbalancer.event.PlanCompiledEvent;
 import io.rollcall.loadbalancer.internal.algorithm.Sequence;
+import io.rollcall.loadbalancer.internal.candidate.PoolKey;
+import io.rollcall.loadbalancer.internal.candidate.PoolTag;
+import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
+import io.rollcall.loadbalancer.internal.plan.Split.Share;
 import io.rollcall.loadbalancer.route.Destination;
 import io.rollcall.loadbalancer.route.Route;
 import io.rollcall.loadbalancer.route.Subset;
@@ -172,8 +171,8 @@ public final class PlanCompiler {
         PoolCache kept = carried.keep(owner, PoolCache.class, PoolCache::new);
         Picker picker = kept.picker(candidates, inputs);
         if (picker == null) {
-            PoolTag tag =
-                    new PoolTag(key, inputs.snapshot().service(), inputs.policy().strategy());
+            PoolTag tag = new PoolTag(
+                    key, inputs.snapshot().service(), inputs.policy().strategy());
             picker = picker(owner, kept.tagged(candidates, tag));
             if (failure == null) {
                 kept.keep(picker, inputs);

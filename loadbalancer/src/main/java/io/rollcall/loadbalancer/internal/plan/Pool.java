@@ -3,7 +3,6 @@ package io.rollcall.loadbalancer.internal.plan;
 import io.rollcall.loadbalancer.internal.candidate.PoolKey;
 import io.rollcall.loadbalancer.internal.candidate.PoolTag;
 import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
-
 import io.rollcall.loadbalancer.strategy.Candidate;
 import io.rollcall.loadbalancer.strategy.Picker;
 import io.rollcall.model.RequestContext;

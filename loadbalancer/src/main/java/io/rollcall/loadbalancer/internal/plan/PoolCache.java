@@ -2,7 +2,6 @@ package io.rollcall.loadbalancer.internal.plan;
 
 import io.rollcall.loadbalancer.internal.candidate.PoolTag;
 import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
-
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.strategy.Picker;
 import java.util.ArrayList;

@@ -3,7 +3,6 @@ package io.rollcall.loadbalancer.internal.plan;
 import io.rollcall.loadbalancer.internal.candidate.PoolKey;
 import io.rollcall.loadbalancer.internal.candidate.PoolTag;
 import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
-
 import io.rollcall.loadbalancer.strategy.Candidate;
 import io.rollcall.model.RequestContext;
 import io.rollcall.random.Randomness;
@@ -14,19 +13,18 @@ import org.jspecify.annotations.Nullable;
 /** Picks an instance that has not yet been tried for a request. This record is thread-safe. */
 public record RetryPicker(Randomness randomness) {
 
-    public @Nullable TrackedCandidate after(TrackedCandidate last, Plan plan, RequestContext request, Predicate<Candidate> tried) {
+    public @Nullable TrackedCandidate after(
+            TrackedCandidate last, Plan plan, RequestContext request, Predicate<Candidate> tried) {
         PoolTag tag = last.tag();
-        return choose(
-                plan,
-                tag == null ? PoolKey.ANY : tag.destination(),
-                request, tried);
+        return choose(plan, tag == null ? PoolKey.ANY : tag.destination(), request, tried);
     }
 
     /**
      * Searches the pool of the previous attempt, and then the route's fallbacks. Ejected instances are only in a pool
      * in panic mode, and they are tried last. Returns null if all instances were tried.
      */
-    public @Nullable TrackedCandidate choose(Plan plan, PoolKey destination, RequestContext request, Predicate<Candidate> tried) {
+    public @Nullable TrackedCandidate choose(
+            Plan plan, PoolKey destination, RequestContext request, Predicate<Candidate> tried) {
         List<Pool> pools = plan.poolsForRetry(request, destination);
         TrackedCandidate other = inAny(pools, request, c -> isEjected(c) || tried.test(c));
         return other != null ? other : inAny(pools, request, tried);

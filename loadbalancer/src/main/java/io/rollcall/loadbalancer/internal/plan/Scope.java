@@ -1,7 +1,6 @@
 package io.rollcall.loadbalancer.internal.plan;
 
 import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
-
 import java.util.List;
 
 /**

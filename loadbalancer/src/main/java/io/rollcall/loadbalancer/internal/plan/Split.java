@@ -3,7 +3,6 @@ package io.rollcall.loadbalancer.internal.plan;
 import io.rollcall.loadbalancer.internal.algorithm.Hash;
 import io.rollcall.loadbalancer.internal.algorithm.Schedule;
 import io.rollcall.loadbalancer.internal.algorithm.Sequence;
-
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +79,4 @@ final class Split {
             return i;
         }
     }
-
-    
 }

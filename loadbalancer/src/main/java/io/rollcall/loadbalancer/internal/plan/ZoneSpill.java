@@ -28,7 +28,8 @@ public final class ZoneSpill {
      * @param capacity the total weight in each zone. The sum must be positive.
      * @param callers the fraction of callers in each zone, or an empty map to assume an even distribution
      */
-    public static Map<String, Double> shares(Locality locality, Map<String, Double> capacity, Map<String, Double> callers) {
+    public static Map<String, Double> shares(
+            Locality locality, Map<String, Double> capacity, Map<String, Double> callers) {
         String own = Objects.requireNonNull(locality.zone());
         double all = capacity.values().stream().mapToDouble(Double::doubleValue).sum();
         Map<String, Double> demand = callers.isEmpty() ? evenly(own, capacity) : callers;

@@ -1,9 +1,8 @@
 package io.rollcall.loadbalancer.internal.plan;
 
+import io.rollcall.loadbalancer.internal.algorithm.AliasTable;
 import io.rollcall.loadbalancer.internal.candidate.InstanceScores;
 import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
-
-import io.rollcall.loadbalancer.internal.algorithm.AliasTable;
 import io.rollcall.loadbalancer.policy.Locality;
 import io.rollcall.loadbalancer.strategy.Candidate;
 import io.rollcall.loadbalancer.strategy.Picker;
@@ -28,9 +27,7 @@ record Zones(Map<String, List<TrackedCandidate>> candidates, Map<String, Double>
     public static Zones of(Locality locality, List<TrackedCandidate> candidates, CallerFleet callers) {
         Map<String, List<TrackedCandidate>> byZone = candidates.stream()
                 .collect(Collectors.groupingBy(
-                        c -> Objects.toString(c.instance().zone(), ""),
-                        TreeMap::new,
-                        Collectors.toList()));
+                        c -> Objects.toString(c.instance().zone(), ""), TreeMap::new, Collectors.toList()));
         Map<String, Double> capacity = new TreeMap<>();
         byZone.forEach((zone, members) ->
                 capacity.put(zone, members.stream().mapToDouble(Zones::capacity).sum()));
