@@ -41,7 +41,8 @@ final class AclToken implements Interceptor {
     public Response intercept(Chain chain) throws IOException {
         Response response = chain.proceed(chain.request());
         if (response.code() < 400
-                || !ConsulErrors.isTokenRejected(response.code(), response.peekBody(MAX_REFUSAL).string())) {
+                || !ConsulErrors.isTokenRejected(
+                        response.code(), response.peekBody(MAX_REFUSAL).string())) {
             return response;
         }
         Request renewed = renewed(chain.request());

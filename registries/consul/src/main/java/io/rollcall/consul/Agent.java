@@ -161,7 +161,9 @@ final class Agent extends EndpointClient {
         if (ConsulErrors.isUnknownCheck(text)) {
             return Kind.NOT_FOUND;
         }
-        return ConsulErrors.isTokenRejected(status, text) ? Kind.UNAUTHORIZED : RegistryFailures.kindOf(status, missing);
+        return ConsulErrors.isTokenRejected(status, text)
+                ? Kind.UNAUTHORIZED
+                : RegistryFailures.kindOf(status, missing);
     }
 
     /** Returns the current ACL token, or null if there is no token. */

@@ -66,8 +66,8 @@ final class AgentRegistrations {
     Lease renew(ServiceInstance instance) {
         String operation = "renewing " + named(instance);
         Optional<AgentService> before = existing(operation, instance);
-        AgentService registered = before.orElseThrow(
-                () -> agent.failures().failed(Kind.NOT_FOUND, operation, "the instance is not registered at the agent"));
+        AgentService registered = before.orElseThrow(() ->
+                agent.failures().failed(Kind.NOT_FOUND, operation, "the instance is not registered at the agent"));
         requireNotNewer(operation, instance, registered);
         if (registered.generation() < instance.generation()) {
             throw agent.failures().failed(Kind.NOT_FOUND, operation, "an older generation is registered");

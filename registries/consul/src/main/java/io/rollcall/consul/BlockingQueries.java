@@ -22,16 +22,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Consul cannot query several services together, and each blocking query needs a thread and a connection. The number
  * of blocking queries is therefore {@linkplain QueryLimit limited}. If there are more services than the limit, the
- * services in use get the blocking queries. The remaining services in use are polled, and idle services are {@linkplain
- * WatchListener#paused paused}. This assignment is updated every second.
+ * services in use get the blocking queries. The remaining services in use are polled, and idle services are
+ * {@linkplain WatchListener#paused paused}. This assignment is updated every second.
  *
  * <p>The watch ends when the agent fails, and does not reconnect. No change is lost, because a new watch starts with
  * complete lists. An invalid or rejected response for one service affects only that service, and the query is retried
  * later.
  *
  * <p><b>Concurrency.</b> A query is repeated only after its response has been handled, so the state of a query needs no
- * lock. This object's monitor guards the set of queries, and is acquired before the monitor of {@code events}. {@link
- * #close()} does not acquire this object's monitor, because the listener may call that method.
+ * lock. This object's monitor guards the set of queries, and is acquired before the monitor of {@code events}.
+ * {@link #close()} does not acquire this object's monitor, because the listener may call that method.
  */
 final class BlockingQueries implements Watch {
     private static final Duration POLL_SPACING = Duration.ofMillis(20);

@@ -2,8 +2,8 @@ package io.rollcall.consul;
 
 /**
  * Recognizes Consul errors by their message. Consul sends errors as plain text, and the status code depends on the
- * version. All matched messages are in this class. {@code ConsulErrorsTest} checks the token and check
- * errors against a real agent.
+ * version. All matched messages are in this class. {@code ConsulErrorsTest} checks the token and check errors against a
+ * real agent.
  */
 final class ConsulErrors {
     private ConsulErrors() {}

@@ -5,7 +5,6 @@ import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.Capability;
 import io.rollcall.registry.Lease;
 import io.rollcall.registry.RegistryBackend;
-import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
 import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.Watch;

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * A parsed Consul URL, with the agent's address and the options.
  *
  * <pre>consul://10.0.0.5:8500?dc=dc1&amp;consistency=stale&amp;tag=blue&amp;ttl=30s&amp;token=…</pre>
+ *
  * The token never appears in messages or in {@code toString()}.
  *
  * @param datacenter the datacenter to discover services in, or an empty string for the agent's datacenter

@@ -79,7 +79,9 @@ class ConsulAclTest {
         try (Rollcall rollcall = Connected.to(agent.uri("token=" + token)).build()) {
             rollcall.register(orders(8080)).awaitUp(AWAIT_TIMEOUT);
 
-            assertThat(rollcall.service("orders").awaitInstances(1, AWAIT_TIMEOUT).instances())
+            assertThat(rollcall.service("orders")
+                            .awaitInstances(1, AWAIT_TIMEOUT)
+                            .instances())
                     .hasSize(1);
             assertThat(rollcall.services()).contains("orders");
         }

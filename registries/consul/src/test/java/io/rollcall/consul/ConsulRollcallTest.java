@@ -54,7 +54,8 @@ class ConsulRollcallTest {
 
             registration.update(change -> change.version("1.5.0").weight(0));
 
-            await().atMost(AWAIT_TIMEOUT).until(() -> "1.5.0".equals(only(rollcall).version()));
+            await().atMost(AWAIT_TIMEOUT)
+                    .until(() -> "1.5.0".equals(only(rollcall).version()));
             assertThat(only(rollcall).weight()).isZero();
             assertThat(criticalChecks())
                     .as("Consul's own readers send it nothing")

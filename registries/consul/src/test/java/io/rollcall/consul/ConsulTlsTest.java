@@ -69,7 +69,9 @@ class ConsulTlsTest {
         try (Rollcall rollcall = Connected.to(agent.secureUri("")).tls(tls).build()) {
             rollcall.register(orders(8080)).awaitUp(AWAIT_TIMEOUT);
 
-            assertThat(rollcall.service("orders").awaitInstances(1, AWAIT_TIMEOUT).instances())
+            assertThat(rollcall.service("orders")
+                            .awaitInstances(1, AWAIT_TIMEOUT)
+                            .instances())
                     .hasSize(1);
             assertThat(agent.get("/v1/health/service/orders?passing")).hasSize(1);
         }

@@ -19,8 +19,7 @@ final class HostAddresses {
     private final Map<Name, List<InetAddress>> last = new RecentlyUsed<>();
 
     CompletableFuture<DnsAnswer> ask(NameServers.LookupQueries queries, Name host) {
-        return queries
-                .ask(host, Type.A)
+        return queries.ask(host, Type.A)
                 .thenCompose(four -> four.records().isEmpty()
                         ? queries.ask(host, Type.AAAA)
                         : CompletableFuture.completedFuture(four));

@@ -29,8 +29,8 @@ import org.xbill.DNS.TextParseException;
 import org.xbill.DNS.Type;
 
 /**
- * Sends DNS queries to the configured name server or to the system's name servers. Every failure is a {@link
- * RegistryException}. A nonexistent name is not a failure.
+ * Sends DNS queries to the configured name server or to the system's name servers. Every failure is a
+ * {@link RegistryException}. A nonexistent name is not a failure.
  *
  * <p>This class is thread-safe. Futures complete on dnsjava's I/O thread, which must not be blocked.
  */
@@ -69,7 +69,8 @@ final class NameServers {
         List<Resolver> each = new ArrayList<>();
         for (InetSocketAddress address : addresses) {
             if (address.isUnresolved()) {
-                throw failures.failed(Kind.UNAVAILABLE, "looking up the name server", "its host name cannot be resolved");
+                throw failures.failed(
+                        Kind.UNAVAILABLE, "looking up the name server", "its host name cannot be resolved");
             }
             SimpleResolver one = new NameServer(address);
             one.setTCP(url.isTcp());
@@ -108,7 +109,11 @@ final class NameServers {
             return names;
         } catch (TextParseException | NameTooLongException e) {
             throw failures.failed(
-                    Kind.INVALID, "fetching " + service, "the name is not a valid DNS name", "Check the service's name.", e);
+                    Kind.INVALID,
+                    "fetching " + service,
+                    "the name is not a valid DNS name",
+                    "Check the service's name.",
+                    e);
         }
     }
 

@@ -78,8 +78,7 @@ final class ServiceLookup {
     }
 
     private CompletableFuture<Found> at(NameServers.LookupQueries queries, Name name) {
-        return queries
-                .ask(name, Type.SRV)
+        return queries.ask(name, Type.SRV)
                 .thenCompose(srv ->
                         srv.records().isEmpty() && port > 0 ? addressesOf(queries, name) : targetsOf(queries, srv));
     }

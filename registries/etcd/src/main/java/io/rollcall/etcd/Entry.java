@@ -19,6 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
  * resolver can find the instance. {@code Metadata} holds all fields of the instance in Rollcall's wire format:
  *
  * <pre>{"Op":0,"Addr":"10.0.0.1:8443","Metadata":{"serviceName":"order-service","instanceId":"o-1",…}}</pre>
+ *
  * Third-party entries may use this format with any metadata, or may be a plain {@code host:port} string.
  */
 final class Entry {
@@ -53,7 +54,8 @@ final class Entry {
         if (metadata.path("serviceName").isString()
                 && metadata.path("instanceId").isString()) {
             if (!metadata.path("instanceId").stringValue().equals(id)) {
-                throw new IllegalArgumentException("instanceId: differs from the key (expected: the last segment of the key)");
+                throw new IllegalArgumentException(
+                        "instanceId: differs from the key (expected: the last segment of the key)");
             }
             return InstanceJson.read(service, metadata);
         }

@@ -5,23 +5,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.BackendContext;
+import io.rollcall.registry.RegistryException;
+import io.rollcall.registry.RegistryException.Kind;
 import io.rollcall.registry.Watch;
 import io.rollcall.registry.internal.json.Json;
+import io.rollcall.registry.internal.json.Untrusted;
 import io.rollcall.registry.security.Credentials;
 import io.rollcall.registry.test.RecordingListener;
 import io.rollcall.time.TimeSource;
-import io.rollcall.registry.RegistryException;
-import io.rollcall.registry.RegistryException.Kind;
-import io.rollcall.registry.internal.json.Untrusted;
 import java.io.IOException;
-import okhttp3.Response;
-import tools.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Set;
+import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Tests authentication changes while clients are running, using a real etcd that issues JWTs. */
 @Tag("process")
@@ -102,13 +102,17 @@ class EtcdAuthenticationTest {
             assertThatThrownBy(() -> gateway.call("reading", "kv/range", range))
                     .isInstanceOfSatisfying(
                             RegistryException.class, e -> assertThat(e.kind()).isEqualTo(Kind.UNAUTHORIZED));
-            assertThat(server.logins()).as("logins, since a new token cannot help").isOne();
+            assertThat(server.logins())
+                    .as("logins, since a new token cannot help")
+                    .isOne();
 
             try (Response stream = gateway.stream("watching", "watch", watch, call -> {})) {
                 String reason = Json.object(Untrusted.nextLine(stream.body().source()))
                         .at("/result/cancel_reason")
                         .asString("");
-                assertThat(GatewayError.ofCanceledWatch(reason).kind()).as(reason).isEqualTo(Kind.UNAUTHORIZED);
+                assertThat(GatewayError.ofCanceledWatch(reason).kind())
+                        .as(reason)
+                        .isEqualTo(Kind.UNAUTHORIZED);
             }
         }
     }

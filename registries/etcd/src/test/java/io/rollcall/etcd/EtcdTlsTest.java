@@ -71,7 +71,9 @@ class EtcdTlsTest {
                 .build()) {
             rollcall.register(ORDERS).awaitUp(AWAIT_TIMEOUT);
 
-            assertThat(rollcall.service("orders").awaitInstances(1, AWAIT_TIMEOUT).instances())
+            assertThat(rollcall.service("orders")
+                            .awaitInstances(1, AWAIT_TIMEOUT)
+                            .instances())
                     .hasSize(1);
         }
     }

@@ -21,8 +21,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The HTTP client for one Eureka server. It limits response sizes, and converts every failure to a {@link
- * RegistryException}.
+ * The HTTP client for one Eureka server. It limits response sizes, and converts every failure to a
+ * {@link RegistryException}.
  */
 final class EurekaServer extends EndpointClient {
     private static final MediaType JSON = MediaType.get("application/json");

@@ -3,13 +3,13 @@ package io.rollcall.gossip;
 import io.rollcall.gossip.Messages.Accusation;
 import io.rollcall.gossip.Messages.Ack;
 import io.rollcall.gossip.Messages.Alive;
+import io.rollcall.gossip.Messages.ErrorResponse;
 import io.rollcall.gossip.Messages.IndirectPing;
 import io.rollcall.gossip.Messages.Message;
 import io.rollcall.gossip.Messages.Nack;
+import io.rollcall.gossip.Messages.PacketMessage;
 import io.rollcall.gossip.Messages.Ping;
 import io.rollcall.gossip.Messages.PushPull;
-import io.rollcall.gossip.Messages.ErrorResponse;
-import io.rollcall.gossip.Messages.PacketMessage;
 import io.rollcall.gossip.Messages.User;
 import io.rollcall.random.Randomness;
 import java.net.InetSocketAddress;
@@ -178,8 +178,8 @@ final class Gossip {
     }
 
     /**
-     * Sets the metadata of this member and gossips it immediately. The metadata may be at most {@link
-     * Messages#MAX_META} bytes.
+     * Sets the metadata of this member and gossips it immediately. The metadata may be at most
+     * {@link Messages#MAX_META} bytes.
      */
     void say(byte[] meta) {
         members.say(meta);

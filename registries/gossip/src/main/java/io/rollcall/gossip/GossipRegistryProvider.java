@@ -7,8 +7,8 @@ import java.net.URI;
 import java.util.Set;
 
 /**
- * The backend provider for {@code gossip://host:7946}. The SDK loads this class through {@link
- * java.util.ServiceLoader}, so applications only configure the URL. This class is thread-safe.
+ * The backend provider for {@code gossip://host:7946}. The SDK loads this class through
+ * {@link java.util.ServiceLoader}, so applications only configure the URL. This class is thread-safe.
  *
  * @since 0.1
  */

@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The member that represents this process. It owns the sockets and the local instances, and joins the cluster.
  *
- * <p><b>Concurrency.</b> All state is confined to the {@link Sockets} thread. Any thread may call {@link #call}, {@link
- * #joined} and {@link #leave}.
+ * <p><b>Concurrency.</b> All state is confined to the {@link Sockets} thread. Any thread may call {@link #call},
+ * {@link #joined} and {@link #leave}.
  */
 final class LocalMember {
     private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);

@@ -189,7 +189,8 @@ final class Membership {
             suspect(member, update);
         } else {
             Status status = update.from().equals(update.node()) ? Status.LEFT : Status.DEAD;
-            applyAndBroadcast(new Member(member.said().in(update.incarnation()), status, wire.nanoTime(), null), update);
+            applyAndBroadcast(
+                    new Member(member.said().in(update.incarnation()), status, wire.nanoTime(), null), update);
         }
     }
 

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The network sockets of a member. Packets use UDP, and streams use TCP on the same port.
  *
- * <p><b>Concurrency.</b> A single event loop thread serves the sockets and runs all tasks. Any thread may call {@link
- * #execute} and {@link #close}. Only the event loop thread may call the other methods.
+ * <p><b>Concurrency.</b> A single event loop thread serves the sockets and runs all tasks. Any thread may call
+ * {@link #execute} and {@link #close}. Only the event loop thread may call the other methods.
  */
 final class Sockets implements Wire, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Sockets.class);

@@ -2,11 +2,11 @@ package io.rollcall.gossip;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rollcall.gossip.Messages.ErrorResponse;
 import io.rollcall.gossip.Messages.MemberState;
 import io.rollcall.gossip.Messages.Message;
-import io.rollcall.gossip.Messages.PushPull;
-import io.rollcall.gossip.Messages.ErrorResponse;
 import io.rollcall.gossip.Messages.PacketMessage;
+import io.rollcall.gossip.Messages.PushPull;
 import io.rollcall.gossip.Messages.User;
 import io.rollcall.registry.internal.json.Untrusted;
 import java.io.ByteArrayOutputStream;

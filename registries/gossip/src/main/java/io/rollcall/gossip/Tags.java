@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes an instance as the tags of a Serf member, such as {@code service=orders port=8080 version=1.4.0}. Unknown
- * tags are instance metadata. If a process has several instances or one large instance, they are {@linkplain DetailsFetcher
- * fetched over TCP}. The tags then hold only the service names and a revision in the tag {@code details}.
+ * tags are instance metadata. If a process has several instances or one large instance, they are
+ * {@linkplain DetailsFetcher fetched over TCP}. The tags then hold only the service names and a revision in the tag
+ * {@code details}.
  */
 final class Tags {
     static final String SERVICE = "service";

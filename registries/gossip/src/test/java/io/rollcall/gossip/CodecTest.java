@@ -7,13 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.gossip.Messages.Accusation;
 import io.rollcall.gossip.Messages.Ack;
 import io.rollcall.gossip.Messages.Alive;
+import io.rollcall.gossip.Messages.ErrorResponse;
 import io.rollcall.gossip.Messages.IndirectPing;
 import io.rollcall.gossip.Messages.MemberState;
 import io.rollcall.gossip.Messages.Nack;
+import io.rollcall.gossip.Messages.PacketMessage;
 import io.rollcall.gossip.Messages.Ping;
 import io.rollcall.gossip.Messages.PushPull;
-import io.rollcall.gossip.Messages.ErrorResponse;
-import io.rollcall.gossip.Messages.PacketMessage;
 import io.rollcall.gossip.Messages.User;
 import java.net.InetSocketAddress;
 import java.nio.BufferUnderflowException;
@@ -65,7 +65,8 @@ class CodecTest {
         Packets packets = new Packets(keys);
 
         List<PacketMessage> read = read(
-                packets, packets.write(messages().stream().map(PacketMessage::encode).toList()));
+                packets,
+                packets.write(messages().stream().map(PacketMessage::encode).toList()));
 
         assertThat(read).isEqualTo(messages());
     }
@@ -178,12 +179,13 @@ class CodecTest {
         List<byte[]> whole = Stream.concat(
                         messages().stream().map(PacketMessage::encode),
                         Stream.of(
-                                packets.write(
-                                        messages().stream().map(PacketMessage::encode).toList()),
+                                packets.write(messages().stream()
+                                        .map(PacketMessage::encode)
+                                        .toList()),
                                 alive(1).encode(),
                                 new User(new byte[] {1, 2}).encode(),
-                                streams.write(
-                                        new PushPull(false, List.of(new MemberState(alive(2), Status.DEAD)), new byte[3])),
+                                streams.write(new PushPull(
+                                        false, List.of(new MemberState(alive(2), Status.DEAD)), new byte[3])),
                                 Struct.message(9)
                                         .with("Algo", 0)
                                         .with("Buf", Lzw.compress(alive(3).encode()))

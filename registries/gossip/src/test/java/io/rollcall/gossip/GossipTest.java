@@ -6,8 +6,8 @@ import io.rollcall.gossip.Messages.Accusation;
 import io.rollcall.gossip.Messages.Alive;
 import io.rollcall.gossip.Messages.MemberState;
 import io.rollcall.gossip.Messages.Message;
-import io.rollcall.gossip.Messages.PushPull;
 import io.rollcall.gossip.Messages.PacketMessage;
+import io.rollcall.gossip.Messages.PushPull;
 import io.rollcall.gossip.VirtualNetwork.Node;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -214,8 +214,8 @@ class GossipTest {
     void memberKnowsALimitedNumberOfOthers() {
         Node node = network.start("m001");
         List<MemberState> fleet = IntStream.range(0, Membership.MAX_MEMBERS + 10)
-                .mapToObj(i ->
-                        new MemberState(new Alive(1, "other-" + i, node.address, new byte[0], Alive.VERSIONS), Status.ALIVE))
+                .mapToObj(i -> new MemberState(
+                        new Alive(1, "other-" + i, node.address, new byte[0], Alive.VERSIONS), Status.ALIVE))
                 .toList();
         Streams streams = new Streams(new Keyring(List.of()));
 

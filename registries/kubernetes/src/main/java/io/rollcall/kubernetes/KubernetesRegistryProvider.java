@@ -9,8 +9,8 @@ import java.util.Set;
 
 /**
  * The backend provider for Kubernetes. Use {@code kubernetes:} inside a cluster, {@code kubernetes://127.0.0.1:8001}
- * with {@code kubectl proxy}, or {@code kubernetess://host:6443} for TLS. The SDK loads this class through {@link
- * java.util.ServiceLoader}, so applications only configure the URL. This class is thread-safe.
+ * with {@code kubectl proxy}, or {@code kubernetess://host:6443} for TLS. The SDK loads this class through
+ * {@link java.util.ServiceLoader}, so applications only configure the URL. This class is thread-safe.
  *
  * @since 0.1
  */

@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A selection of services in one namespace. The name {@code orders} refers to the default namespace, and {@code
- * orders.billing} refers to the namespace {@code billing}. This class is immutable.
+ * A selection of services in one namespace. The name {@code orders} refers to the default namespace, and
+ * {@code orders.billing} refers to the namespace {@code billing}. This class is immutable.
  *
  * @param label the label that selects the slices
  * @param namespace the namespace suffix of the service names, or an empty string for the default namespace

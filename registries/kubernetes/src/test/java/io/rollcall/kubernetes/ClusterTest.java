@@ -71,7 +71,8 @@ class ClusterTest {
         WholeCluster.deploy("caller", 1, "app: caller", "resources: {limits: {cpu: 150m}}");
         String caller = WholeCluster.run("kubectl get pods -l app=caller -o jsonpath={.items[0].status.podIP}");
 
-        OkHttpClient patient = new OkHttpClient.Builder().readTimeout(AWAIT_TIMEOUT).build();
+        OkHttpClient patient =
+                new OkHttpClient.Builder().readTimeout(AWAIT_TIMEOUT).build();
         Request request = new Request.Builder()
                 .url("http://" + caller + ":8080/first-call")
                 .build();
@@ -87,8 +88,9 @@ class ClusterTest {
         try (Rollcall caller = connect()
                 .defaultPolicy(policy -> policy.locality(Locality.auto("eu-1b")))
                 .build()) {
-            Map<String, String> podByZone = caller.service("catalog").awaitInstances(2, AWAIT_TIMEOUT).instances().stream()
-                    .collect(Collectors.toMap(i -> String.valueOf(i.zone()), ServiceInstance::id));
+            Map<String, String> podByZone =
+                    caller.service("catalog").awaitInstances(2, AWAIT_TIMEOUT).instances().stream()
+                            .collect(Collectors.toMap(i -> String.valueOf(i.zone()), ServiceInstance::id));
 
             assertThat(podByZone).containsOnlyKeys("eu-1a", "eu-1b");
             assertThat(responding(caller, "catalog")).containsExactly(podByZone.get("eu-1b"));

@@ -77,7 +77,8 @@ record GrpcMessage(String type, byte[] json) {
         boolean compressed = source.readByte() != 0;
         int length = source.readInt();
         if (compressed || length < 0 || length > Untrusted.MAX_BODY) {
-            throw new UnreadableException("a gRPC message is compressed or has an invalid length of " + length + " bytes");
+            throw new UnreadableException(
+                    "a gRPC message is compressed or has an invalid length of " + length + " bytes");
         }
         Buffer message = new Buffer();
         source.readFully(message, length);

@@ -14,8 +14,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * An entry in the Nacos instance list of a service. Nacos identifies an instance by its address. {@link StateEntry} holds
- * the fields that Nacos lacks.
+ * An entry in the Nacos instance list of a service. Nacos identifies an instance by its address. {@link StateEntry}
+ * holds the fields that Nacos lacks.
  *
  * <p>An instance that is not UP is registered as unhealthy, so that native Nacos clients do not call it. The health
  * flag is the only registered value that an operator's edit cannot override. Such an instance also gets the minimum

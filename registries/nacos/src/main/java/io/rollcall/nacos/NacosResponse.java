@@ -13,7 +13,8 @@ import tools.jackson.databind.JsonNode;
 record NacosResponse(Api api, int status, byte[] body) {
 
     static NacosResponse of(Api api, Response response) throws IOException {
-        return new NacosResponse(api, response.code(), Untrusted.bytes(response.body().byteStream(), Untrusted.MAX_BODY));
+        return new NacosResponse(
+                api, response.code(), Untrusted.bytes(response.body().byteStream(), Untrusted.MAX_BODY));
     }
 
     boolean isSuccessful() {

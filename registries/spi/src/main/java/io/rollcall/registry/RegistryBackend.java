@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * A client for one registry endpoint that speaks the registry's native protocol. To support a new kind of registry,
  * implement this interface and {@link RegistryBackendProvider}.
  *
- * <p>Implementations must be thread-safe, because the SDK calls them from any thread. Calls may block for up to {@link
- * BackendContext#requestTimeout()}. The backend must enforce this timeout itself, or an unresponsive registry can block
- * the application. The SDK handles threads, retries, circuit breakers and heartbeat scheduling.
+ * <p>Implementations must be thread-safe, because the SDK calls them from any thread. Calls may block for up to
+ * {@link BackendContext#requestTimeout()}. The backend must enforce this timeout itself, or an unresponsive registry
+ * can block the application. The SDK handles threads, retries, circuit breakers and heartbeat scheduling.
  *
  * <p>Every method may throw {@link RegistryException}. The {@link RegistryException.Kind} of the exception determines
  * how the SDK reacts.
@@ -75,9 +75,9 @@ public interface RegistryBackend extends AutoCloseable {
     }
 
     /**
-     * Registers {@code instance}, replacing any registration with the same id. The SDK calls this method, {@link
-     * #renew} and {@link #deregister} only if the backend has {@link Capability#REGISTRATION}. Other backends do not
-     * need to override these methods.
+     * Registers {@code instance}, replacing any registration with the same id. The SDK calls this method,
+     * {@link #renew} and {@link #deregister} only if the backend has {@link Capability#REGISTRATION}. Other backends do
+     * not need to override these methods.
      *
      * @return the lease that the registry granted
      * @throws RegistryException of kind CONFLICT if a newer generation is registered
@@ -133,8 +133,8 @@ public interface RegistryBackend extends AutoCloseable {
     /**
      * Returns the names of the services whose view in {@code known} is still current. The implementation must query the
      * registry instead of relying on a watch, and should need far fewer requests than fetching each service. The SDK
-     * fetches every service that is missing from the result. The SDK calls this method only if {@link
-     * #supportsBatchCheck()} returns true.
+     * fetches every service that is missing from the result. The SDK calls this method only if
+     * {@link #supportsBatchCheck()} returns true.
      *
      * @param known the last view of each service that the caller received from this registry. Each view has at least
      *     one instance
@@ -147,9 +147,9 @@ public interface RegistryBackend extends AutoCloseable {
     List<String> services();
 
     /**
-     * Starts a watch and returns immediately. The watch notifies {@code listener} of the current state of {@code
-     * services}, and then of every change, until the watch is closed or ends. If the registry cannot push changes, the
-     * backend may poll.
+     * Starts a watch and returns immediately. The watch notifies {@code listener} of the current state of
+     * {@code services}, and then of every change, until the watch is closed or ends. If the registry cannot push
+     * changes, the backend may poll.
      */
     Watch watch(Set<String> services, WatchListener listener);
 

@@ -4,8 +4,8 @@ import java.net.URI;
 import java.util.Set;
 
 /**
- * A factory for the backends of one kind of registry. The SDK discovers implementations through {@link
- * java.util.ServiceLoader}, and selects a provider by the scheme of the registry URL. Implementations must be
+ * A factory for the backends of one kind of registry. The SDK discovers implementations through
+ * {@link java.util.ServiceLoader}, and selects a provider by the scheme of the registry URL. Implementations must be
  * thread-safe.
  *
  * @see RegistryBackend

@@ -142,7 +142,11 @@ final class Registrations {
             }
         }
         throw sessions.failures()
-                .failed(Kind.UNAVAILABLE, operation, "other processes keep changing the node", "Give each instance its own id.");
+                .failed(
+                        Kind.UNAVAILABLE,
+                        operation,
+                        "other processes keep changing the node",
+                        "Give each instance its own id.");
     }
 
     /**

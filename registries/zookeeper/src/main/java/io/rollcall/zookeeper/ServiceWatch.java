@@ -47,8 +47,8 @@ final class ServiceWatch implements StreamWatches.Stream, Watcher {
      *
      * @param root the path of the parent node of all services
      * @param services the services to watch, by name
-     * @param idleTimeout the idle time after which the watch checks the connection. All nodes are listed again after two to
-     *     three such periods
+     * @param idleTimeout the idle time after which the watch checks the connection. All nodes are listed again after
+     *     two to three such periods
      */
     ServiceWatch(
             Sessions sessions,

@@ -3,8 +3,8 @@ package io.rollcall.zookeeper;
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
-import io.rollcall.registry.support.ResponseWaiter;
 import io.rollcall.registry.support.RegistryFailures;
+import io.rollcall.registry.support.ResponseWaiter;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -93,7 +93,11 @@ final class Sessions implements AutoCloseable {
         return switch (code) {
             case CONNECTIONLOSS -> failures.failed(Kind.UNAVAILABLE, operation, "no connection");
             case SESSIONEXPIRED, SESSIONMOVED ->
-                failures.failed(Kind.UNAVAILABLE, operation, "the session has ended", "Retry the request, which opens a new session.");
+                failures.failed(
+                        Kind.UNAVAILABLE,
+                        operation,
+                        "the session has ended",
+                        "Retry the request, which opens a new session.");
             case NOAUTH, AUTHFAILED, SESSIONCLOSEDREQUIRESASLAUTH ->
                 failures.failed(Kind.UNAUTHORIZED, operation, "ZooKeeper rejected the request (" + code + ")");
             case UNIMPLEMENTED, BADARGUMENTS, MARSHALLINGERROR, INVALIDACL, QUOTAEXCEEDED ->

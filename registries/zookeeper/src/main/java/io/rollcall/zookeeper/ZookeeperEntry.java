@@ -19,6 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
  * Cloud also uses.
  *
  * <pre>{"name":"order-service","id":"o-1","address":"10.0.0.1","port":8080,…,"rollcall":{…}}</pre>
+ *
  * The {@code rollcall} field holds the complete instance in Rollcall's wire format, and Curator ignores that field.
  * Entries are parsed as a JSON tree, so the class named in {@code @class} is never loaded.
  */

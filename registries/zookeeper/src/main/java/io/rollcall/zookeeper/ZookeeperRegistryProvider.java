@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * The backend provider for {@code zookeeper://host:2181,host:2181}. The SDK loads this class through {@link
- * java.util.ServiceLoader}, so applications only configure the URL. This class is thread-safe.
+ * The backend provider for {@code zookeeper://host:2181,host:2181}. The SDK loads this class through
+ * {@link java.util.ServiceLoader}, so applications only configure the URL. This class is thread-safe.
  *
  * @since 0.1
  */

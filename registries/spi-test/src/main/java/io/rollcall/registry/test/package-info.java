@@ -1,6 +1,6 @@
 /**
- * Contract test suites for registry backends. The suites depend only on the registry SPI. Start with {@code
- * RegistryBackendContract}, which every backend must pass.
+ * Contract test suites for registry backends. The suites depend only on the registry SPI. Start with
+ * {@code RegistryBackendContract}, which every backend must pass.
  */
 @NullMarked
 package io.rollcall.registry.test;

@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The credentials that this process sends to the registry: a token, a user name and password, or nothing. The
- * credentials are read again for each request, so they can be rotated at runtime. Exception messages and {@link
- * #toString()} never contain a secret.
+ * credentials are read again for each request, so they can be rotated at runtime. Exception messages and
+ * {@link #toString()} never contain a secret.
  *
- * <p>Applications usually configure credentials with the builder methods {@code token}, {@code tokenFile} and {@code
- * basic}. Backends get the credentials from their context and add them to each request:
+ * <p>Applications usually configure credentials with the builder methods {@code token}, {@code tokenFile} and
+ * {@code basic}. Backends get the credentials from their context and add them to each request:
  *
  * <pre>{@code
  * String authorization = context.credentials().authorization();
@@ -161,8 +161,8 @@ public final class Credentials {
 
     /**
      * Returns {@code text} with each secret replaced by an ellipsis. Some registries echo the request in their error
-     * responses. Use this method for messages that are not created by {@link
-     * io.rollcall.registry.support.RegistryFailures}.
+     * responses. Use this method for messages that are not created by
+     * {@link io.rollcall.registry.support.RegistryFailures}.
      */
     public String hiddenIn(String text) {
         return tokens.hiddenIn(password.hiddenIn(text));

@@ -93,7 +93,10 @@ record PemFile(String name, String content) {
         try {
             return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8(publicKey)));
         } catch (GeneralSecurityException e) {
-            throw unusable(name, "the key is malformed or does not use the certificate's algorithm, which is " + algorithm, null);
+            throw unusable(
+                    name,
+                    "the key is malformed or does not use the certificate's algorithm, which is " + algorithm,
+                    null);
         }
     }
 

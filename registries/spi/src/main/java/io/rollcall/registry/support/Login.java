@@ -6,8 +6,8 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user name and password, for registries that exchange them for a token. This class is immutable, and {@link
- * #toString()} omits the password.
+ * A user name and password, for registries that exchange them for a token. This class is immutable, and
+ * {@link #toString()} omits the password.
  *
  * @param user the user name, which contains no colon
  * @param password the password

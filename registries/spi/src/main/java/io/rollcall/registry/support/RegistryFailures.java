@@ -86,8 +86,8 @@ public final class RegistryFailures {
     }
 
     /**
-     * Returns the CONFLICT exception for a request with generation {@code own} when the newer generation {@code
-     * registered} exists.
+     * Returns the CONFLICT exception for a request with generation {@code own} when the newer generation
+     * {@code registered} exists.
      */
     public RegistryException superseded(String operation, long registered, long own) {
         return failed(Kind.CONFLICT, operation, "generation " + registered + " is registered, newer than " + own);

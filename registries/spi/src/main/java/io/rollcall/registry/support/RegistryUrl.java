@@ -130,8 +130,8 @@ public final class RegistryUrl {
     }
 
     /**
-     * Returns whether the URL includes a user name or password. Both are also available from {@link
-     * io.rollcall.registry.BackendContext#credentials}.
+     * Returns whether the URL includes a user name or password. Both are also available from
+     * {@link io.rollcall.registry.BackendContext#credentials}.
      */
     public boolean hasUserInfo() {
         return !url.username().isEmpty() || !url.password().isEmpty();
@@ -143,8 +143,8 @@ public final class RegistryUrl {
     }
 
     /**
-     * Returns the host name or IP address. A host name may contain underscores. The result is undefined if {@link
-     * #hasHost()} is false.
+     * Returns the host name or IP address. A host name may contain underscores. The result is undefined if
+     * {@link #hasHost()} is false.
      */
     public String host() {
         return base.host();

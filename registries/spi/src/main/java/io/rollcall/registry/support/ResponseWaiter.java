@@ -23,8 +23,8 @@ public record ResponseWaiter(RegistryFailures failures, Duration timeout) {
      * Waits for a response and returns it.
      *
      * @param operation a description for error messages, such as {@code registering order-service/o-1}
-     * @param failed a function that converts any failure of {@code response} that is not already a {@link
-     *     RegistryException}
+     * @param failed a function that converts any failure of {@code response} that is not already a
+     *     {@link RegistryException}
      * @throws RegistryException if the request fails or times out, or if the thread is interrupted
      */
     public <T> T await(String operation, Future<T> response, Function<Throwable, RegistryException> failed) {

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Such a registry may lose all instances when it restarts, after which the instances register again gradually. This
  * class assumes a restart if instances are missing after a failed request. The backend must therefore send list
- * requests through {@link #request}. If the backend detects a restart in another way, it must call {@link
- * #restarted()}.
+ * requests through {@link #request}. If the backend detects a restart in another way, it must call
+ * {@link #restarted()}.
  *
  * <p>This class is thread-safe.
  *

@@ -11,8 +11,8 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 
 /**
- * The base class of a backend's HTTP client for one registry endpoint. It converts failures to {@link
- * RegistryException}.
+ * The base class of a backend's HTTP client for one registry endpoint. It converts failures to
+ * {@link RegistryException}.
  *
  * <p><b>Concurrency.</b> This class is thread-safe. {@code closed} is written once. HTTP calls run on the calling
  * thread.
@@ -64,8 +64,10 @@ public abstract class EndpointClient implements AutoCloseable {
      * check.
      */
     protected final Call newLogin(Request request) {
-        OkHttpClient loginClient =
-                client.newBuilder().callTimeout(LOGIN_TIMEOUT).readTimeout(LOGIN_TIMEOUT).build();
+        OkHttpClient loginClient = client.newBuilder()
+                .callTimeout(LOGIN_TIMEOUT)
+                .readTimeout(LOGIN_TIMEOUT)
+                .build();
         return newCall(loginClient, "login", request);
     }
 

@@ -5,9 +5,9 @@ import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
 import io.rollcall.registry.security.Credentials;
-import io.rollcall.registry.support.ResponseWaiter;
 import io.rollcall.registry.support.Login;
 import io.rollcall.registry.support.RegistryFailures;
+import io.rollcall.registry.support.ResponseWaiter;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -83,7 +83,8 @@ public final class LoginToken {
             throw e.getCause() instanceof RegistryException failure ? failure : failures.broken(OPERATION, e);
         } catch (TimeoutException e) {
             String reason = "no response within " + timeout.toMillis() + " ms";
-            throw failures.failed(Kind.TIMEOUT, OPERATION, reason, "Wait for the login to complete; the registry may be busy.");
+            throw failures.failed(
+                    Kind.TIMEOUT, OPERATION, reason, "Wait for the login to complete; the registry may be busy.");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw failures.failed(Kind.TIMEOUT, OPERATION, "interrupted");

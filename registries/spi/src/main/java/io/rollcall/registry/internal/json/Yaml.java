@@ -12,8 +12,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Parses YAML into a JSON tree. All scalars are read as strings, so the version {@code 1.10} does not become {@code
- * 1.1}. The nesting depth and the number of aliases are limited.
+ * Parses YAML into a JSON tree. All scalars are read as strings, so the version {@code 1.10} does not become
+ * {@code 1.1}. The nesting depth and the number of aliases are limited.
  */
 public final class Yaml {
     private static final int MAX_DEPTH = 16;

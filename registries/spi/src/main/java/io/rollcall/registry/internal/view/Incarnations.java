@@ -73,7 +73,8 @@ public final class Incarnations {
      * @param consistent whether the query was a consistent read
      * @return the incarnation, or null if the caller must repeat the query as a consistent read
      */
-    public synchronized @Nullable String incarnation(String service, long index, HighestIndex before, boolean consistent) {
+    public synchronized @Nullable String incarnation(
+            String service, long index, HighestIndex before, boolean consistent) {
         HighestIndex now = of(service);
         boolean fell = index < before.index;
         if (fell && !consistent) {

@@ -28,7 +28,8 @@ public final class WatchEvents {
             publish(view);
         } catch (RuntimeException e) {
             serviceFailed(
-                    view.service(), new RegistryException(Kind.UNAVAILABLE, "Failed to apply the service update: " + e + ".", e));
+                    view.service(),
+                    new RegistryException(Kind.UNAVAILABLE, "Failed to apply the service update: " + e + ".", e));
         }
     }
 
@@ -86,7 +87,9 @@ public final class WatchEvents {
                     cause instanceof RegistryException known
                             ? known
                             : new RegistryException(
-                                    Kind.INVALID, "The watch failed: " + cause + ". Next: report this as a bug.", cause));
+                                    Kind.INVALID,
+                                    "The watch failed: " + cause + ". Next: report this as a bug.",
+                                    cause));
         }
     }
 
