@@ -1,8 +1,8 @@
-# Recipes for OpenRewrite, which move applications to Rollcall by their dependencies. docs/guides/migrating.md has the command.
+# OpenRewrite recipes that migrate an application to Rollcall by changing its dependencies. See docs/guides/migrating.md.
 type: specs.openrewrite.org/v1beta/recipe
 name: io.rollcall.FromEureka
-displayName: Move from Eureka's client to Rollcall
-description: Replaces the starter of Eureka's client by Rollcall's, which uses the same registry and reads the same settings.
+displayName: Migrate from the Eureka client to Rollcall
+description: Replaces the Spring Cloud Eureka starter with the Rollcall starter. Rollcall uses the same registry and reads the existing properties.
 preconditions:
   - org.openrewrite.maven.search.FindDependency:
       groupId: org.springframework.cloud
@@ -28,8 +28,8 @@ recipeList:
 ---
 type: specs.openrewrite.org/v1beta/recipe
 name: io.rollcall.FromConsul
-displayName: Move from Consul's client to Rollcall
-description: Replaces the starter of Consul's client by Rollcall's, which uses the same registry and reads the same settings.
+displayName: Migrate from the Consul client to Rollcall
+description: Replaces the Spring Cloud Consul starter with the Rollcall starter. Rollcall uses the same registry and reads the existing properties.
 preconditions:
   - org.openrewrite.maven.search.FindDependency:
       groupId: org.springframework.cloud

@@ -7,14 +7,14 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.info.BuildProperties;
 import org.springframework.boot.info.GitProperties;
 
-/** The metadata from this application's build, in {@code build-info.properties} and {@code git.properties}. */
+/** Creates instance metadata from {@code build-info.properties} and {@code git.properties}. */
 final class BuildMetadata {
-    /** The abbreviated id of the commit. */
+    /** The metadata key for the abbreviated Git commit ID. */
     static final String GIT_COMMIT = "git.commit";
 
     private BuildMetadata() {}
 
-    /** The version and the commit, as far as they are known. */
+    /** Returns the application's version and Git commit as metadata. Missing values are omitted. */
     static Map<String, String> of(@Nullable BuildProperties build, @Nullable GitProperties git) {
         Map<String, String> metadata = new LinkedHashMap<>();
         put(metadata, Metadata.VERSION, build == null ? null : build.getVersion());

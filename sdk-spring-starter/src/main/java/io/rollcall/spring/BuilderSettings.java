@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies {@code rollcall.*} to a builder of the SDK, except for the connection to the registry and the policies of
- * services.
+ * Applies the {@code rollcall.*} properties to a {@link RollcallBuilder}. Other classes handle the registry connection
+ * and the service policies.
  */
 final class BuilderSettings {
     private BuilderSettings() {}
@@ -69,7 +69,7 @@ final class BuilderSettings {
         from.prefetch().forEach(service -> Setting.apply("rollcall.discovery.prefetch", service, to::prefetch));
     }
 
-    /** Applies the lookup timeout, which is also needed before there are beans. */
+    /** Applies the lookup timeout. Config server discovery also calls this method, before any beans exist. */
     static void lookUp(RollcallProperties.Discovery from, RollcallBuilder to) {
         Setting.apply("rollcall.discovery.lookup-timeout", from.lookupTimeout(), to::lookupTimeout);
     }
@@ -92,7 +92,9 @@ final class BuilderSettings {
         to.circuitBreaker(breaker.build());
     }
 
-    /** The library's exceptions state the rule without the value. */
+    /**
+     * Applies a circuit breaker property. Adds the invalid value to the error message, because resilience4j omits it.
+     */
     private static <T> void breaker(String key, @Nullable T value, Consumer<T> setter) {
         if (value == null) {
             return;

@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.SslBundle;
 
 /**
- * The TLS context of an SSL bundle, for the registry. When the bundle is {@linkplain #reloaded reloaded}, further
- * connections use its new keys and trusted certificates. Threadsafe.
+ * Supplies the TLS context for registry connections from a Spring SSL bundle. After the bundle is {@linkplain #reloaded
+ * reloaded}, new connections use the new keys and trusted certificates. This class is thread-safe.
  */
 final class BundleTls implements Supplier<SSLContext> {
     private static final Logger LOG = LoggerFactory.getLogger(BundleTls.class);
@@ -19,7 +19,11 @@ final class BundleTls implements Supplier<SSLContext> {
     private final X509TrustManager trust;
     private volatile SSLContext current;
 
-    /** @throws IllegalArgumentException if the bundle cannot be read */
+    /**
+     * Loads the TLS context from {@code bundle}.
+     *
+     * @throws IllegalArgumentException if the bundle cannot be read
+     */
     BundleTls(SslBundle bundle) {
         this.current = context(bundle);
         this.trust = Stream.of(bundle.getManagers().getTrustManagers())
@@ -29,7 +33,7 @@ final class BundleTls implements Supplier<SSLContext> {
                 .orElseThrow(() -> new IllegalArgumentException("bundle: no X.509 (expected: X.509)"));
     }
 
-    /** A bundle that cannot be read is an IllegalStateException, of Spring Boot. */
+    /** Creates the TLS context. Spring Boot throws IllegalStateException if it cannot read the bundle. */
     private static SSLContext context(SslBundle bundle) {
         try {
             return bundle.createSslContext();
@@ -38,7 +42,7 @@ final class BundleTls implements Supplier<SSLContext> {
         }
     }
 
-    /** For a builder of the SDK. */
+    /** Returns the TLS configuration to pass to the Rollcall builder. */
     Tls tls() {
         return Tls.of(this, trust);
     }
@@ -48,12 +52,12 @@ final class BundleTls implements Supplier<SSLContext> {
         return current;
     }
 
-    /** Uses {@code bundle} from now on, if it can be read. */
+    /** Switches to the reloaded bundle. Keeps the previous certificates if the bundle cannot be read. */
     void reloaded(SslBundle bundle) {
         try {
             current = context(bundle);
         } catch (IllegalArgumentException e) {
-            LOG.warn("The registry's TLS keeps the previous certificates. {}", e.getMessage());
+            LOG.warn("Failed to reload the SSL bundle. Registry connections keep the previous certificates. {}", e.getMessage());
         }
     }
 }

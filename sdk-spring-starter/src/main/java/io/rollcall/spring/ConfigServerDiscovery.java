@@ -27,9 +27,11 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.util.ClassUtils;
 
 /**
- * Finds Spring Cloud's config server in the registry ({@code spring.cloud.config.discovery.enabled}). This happens
- * before there are beans, so a separate Rollcall reads the registry and is then closed. If Rollcall finds none, another
- * registry's client on the class path is asked; therefore this runs after the others have registered themselves.
+ * Finds the Spring Cloud Config server in the registry if {@code spring.cloud.config.discovery.enabled} is set. No
+ * beans exist at that point, so the lookup uses a temporary Rollcall instance.
+ *
+ * <p>If Rollcall finds no config server, the lookup falls back to another discovery client on the class path. This
+ * post-processor must therefore run after the other discovery clients have registered their lookup functions.
  */
 final class ConfigServerDiscovery implements EnvironmentPostProcessor, Ordered {
     private static final String CONFIG_CLIENT = "org.springframework.cloud.config.client.ConfigServerInstanceProvider";
@@ -37,7 +39,6 @@ final class ConfigServerDiscovery implements EnvironmentPostProcessor, Ordered {
 
     private final ConfigurableBootstrapContext bootstrap;
 
-    /** Created by Spring. */
     ConfigServerDiscovery(ConfigurableBootstrapContext bootstrap) {
         this.bootstrap = bootstrap;
     }
@@ -54,7 +55,9 @@ final class ConfigServerDiscovery implements EnvironmentPostProcessor, Ordered {
         }
     }
 
-    /** A separate class, because its types may be missing. */
+    /**
+     * The lookup function. It is a separate class because the Spring Cloud Config client may not be on the class path.
+     */
     private record InRegistry(
             ConfigurableEnvironment environment, ConfigServerInstanceProvider.@Nullable Function other)
             implements ConfigServerInstanceProvider.Function {
@@ -67,7 +70,7 @@ final class ConfigServerDiscovery implements EnvironmentPostProcessor, Ordered {
                     context -> new InRegistry(environment, other == null ? null : other.get(context)));
         }
 
-        /** Not called by the config client, which has the properties. */
+        /** Returns an empty list. The config client calls the overload that takes a {@link Binder} instead. */
         @Override
         public List<ServiceInstance> apply(String service) {
             return List.of();
@@ -85,7 +88,8 @@ final class ConfigServerDiscovery implements EnvironmentPostProcessor, Ordered {
                 failure = e;
             }
             if (found.isEmpty() && other != null) {
-                // The config server may be where Rollcall's registry is named; and there are no SSL bundles yet.
+                // Rollcall may fail here because its registry URL comes from the config server, or because SSL bundles
+                // are not available yet.
                 found = other.apply(service, binder, handler, log);
             }
             if (found.isEmpty() && failure != null) {
@@ -94,7 +98,10 @@ final class ConfigServerDiscovery implements EnvironmentPostProcessor, Ordered {
             return found;
         }
 
-        /** What the command line imports, Boot imports before it reads the application's files. */
+        /**
+         * Returns a binder that also reads the application's configuration files. Spring Boot processes imports from
+         * the command line before it has read those files.
+         */
         private Binder withFiles() {
             StandardEnvironment files = new StandardEnvironment();
             environment.getPropertySources().forEach(files.getPropertySources()::addLast);

@@ -5,22 +5,23 @@ import java.net.URI;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A registry in this process, for development. It does not refer to classes of rollcall-mock-registry, which may be
- * absent.
+ * An in-process registry for development. This interface avoids references to rollcall-mock-registry, which is an
+ * optional dependency.
  */
 interface DevRegistry {
-    /** The library that it needs. */
+    /** The Maven coordinates of the library that provides the development registry. */
     String ARTIFACT = "io.rollcall:rollcall-mock-registry";
 
     URI start();
 
     /**
-     * Makes {@code to} use {@code available} if the settings require it, or if they permit it and no registry is
-     * configured. This is decided at the start, not by a condition on a bean, so that it also works in applications
-     * processed ahead of time.
+     * Starts the development registry and points the builder to it, if the properties ask for that. By default, the
+     * development registry starts only if no other registry is configured.
      *
-     * @param enabled what the settings say, or null
-     * @param available the registry that can be started, if any
+     * <p>A bean condition would not work here, because AOT processing evaluates conditions at build time.
+     *
+     * @param enabled the value of {@code rollcall.dev-registry.enabled}, or null if the property is not set
+     * @param available the development registry, or null if its library is missing
      */
     static void apply(@Nullable Boolean enabled, @Nullable DevRegistry available, RollcallBuilder to) {
         if (Boolean.TRUE.equals(enabled)) {
@@ -34,15 +35,15 @@ interface DevRegistry {
         if (available == null) {
             throw new InvalidSettingException(
                     "rollcall.dev-registry.enabled",
-                    "true (expected: not true without " + ARTIFACT + " on the class path)",
+                    "true (expected: false unless " + ARTIFACT + " is on the class path)",
                     "Add " + ARTIFACT + " to the dependencies, or remove the property.");
         }
         if (to.hasRegistry()) {
             throw new InvalidSettingException(
                     "rollcall.dev-registry.enabled",
-                    "true (expected: not true beside a RollcallBuilderCustomizer that names a registry)",
-                    "Name the registry with rollcall.registry instead, which this property replaces, or remove the"
-                            + " property.");
+                    "true (expected: false if a RollcallBuilderCustomizer sets a registry)",
+                    "Remove rollcall.dev-registry.enabled, or set the registry with rollcall.registry instead of"
+                            + " the customizer.");
         }
         return available;
     }

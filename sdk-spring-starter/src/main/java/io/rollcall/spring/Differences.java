@@ -7,11 +7,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 
-/** The properties whose values differ, by name; never their values. */
+/** Finds the properties that differ between two property records. Reports only names, because values may be secret. */
 final class Differences {
     private Differences() {}
 
-    /** @param prefix the name of both */
+    /**
+     * Returns the names of the properties whose values differ.
+     *
+     * @param prefix the property prefix of the two records
+     */
     static List<String> between(Record before, Record after, String prefix) {
         List<String> names = new ArrayList<>();
         for (RecordComponent component : before.getClass().getRecordComponents()) {

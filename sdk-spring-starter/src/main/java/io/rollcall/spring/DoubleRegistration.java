@@ -5,7 +5,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.util.ClassUtils;
 
-/** Warns if an old starter registers the application, too. Nacos needs no warning: it keeps one entry per address. */
+/**
+ * Logs a warning if both Rollcall and a Spring Cloud starter register the application. Nacos needs no warning, because
+ * it keeps only one entry per address.
+ */
 final class DoubleRegistration {
     private static final Logger LOG = LoggerFactory.getLogger(DoubleRegistration.class);
     private static final String ZOOKEEPER = "spring.cloud.zookeeper.";
@@ -14,7 +17,11 @@ final class DoubleRegistration {
 
     private DoubleRegistration() {}
 
-    /** @param urls the registries in which Rollcall registers this application */
+    /**
+     * Logs a warning for each registry in which the application is registered twice.
+     *
+     * @param urls the registries in which Rollcall registers this application
+     */
     static void warn(List<String> urls, OldSettings settings) {
         if (uses(urls, "eureka") && registers(new OldEurekaClient(), settings)) {
             warn("eureka", "eureka.client.register-with-eureka");

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A {@link MockRegistry} only for this application, on the loopback address. Its bean is destroyed after the
- * {@link io.rollcall.Rollcall} that uses it, so that the deregistration still reaches it. Threadsafe.
+ * Runs a {@link MockRegistry} for this application on the loopback address. Spring destroys this bean after the {@link
+ * io.rollcall.Rollcall} bean, so the application can still deregister. This class is thread-safe.
  */
 final class EmbeddedRegistry implements DevRegistry, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedRegistry.class);
@@ -20,15 +20,19 @@ final class EmbeddedRegistry implements DevRegistry, AutoCloseable {
     private final int port;
     private @Nullable MockRegistry registry;
 
-    /** @param port the port to listen on; 0 for any free port */
+    /**
+     * Creates the registry without starting it.
+     *
+     * @param port the port to listen on, or 0 for any free port
+     */
     EmbeddedRegistry(int port) {
         this.port = port;
     }
 
     /**
-     * {@inheritDoc}
+     * Starts the registry if it is not running yet, and returns its URL.
      *
-     * @throws InvalidSettingException if the port is out of range or taken
+     * @throws InvalidSettingException if the port is out of range or already in use
      */
     @Override
     public synchronized URI start() {
@@ -37,15 +41,15 @@ final class EmbeddedRegistry implements DevRegistry, AutoCloseable {
             started = startOn(port);
             registry = started;
             LOG.warn(
-                    "Started a registry for development in this process, whose page is {}/. Other processes do not use"
-                            + " it unless their rollcall.registry is that URL, and it ends with this application. Next:"
-                            + " in production set rollcall.registry.",
+                    "Started a development registry in this process, with a web UI at {}/. Other processes can use"
+                            + " it by setting rollcall.registry to that URL. The registry stops with this application. Next:"
+                            + " in production, set rollcall.registry.",
                     started.uri());
         }
         return started.uri();
     }
 
-    /** The registry, once it was started. */
+    /** Returns the registry, or an empty optional if it has not been started. */
     synchronized Optional<MockRegistry> started() {
         return Optional.ofNullable(registry);
     }
@@ -59,8 +63,8 @@ final class EmbeddedRegistry implements DevRegistry, AutoCloseable {
             InvalidSettingException taken = new InvalidSettingException(
                     PORT,
                     port + " (expected: a free port)",
-                    "Choose another. If the registry of another application listens there, set rollcall.registry to"
-                            + " http://localhost:" + port + " to share it.");
+                    "Choose another port. To share the registry of another application on that port, set rollcall.registry"
+                            + " to http://localhost:" + port + " instead.");
             taken.initCause(e);
             throw taken;
         }

@@ -9,27 +9,27 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Conditions on instances and requests in properties, whose keys contain the tests and lists of a rule document:
- * {@code zone.in=a,b}, {@code zone[0]=a}, {@code path.prefix=/v2}, {@code [1].env=prod}. Names may contain dots, as in
- * {@code port.grpc=9090}.
+ * Converts flat property keys to the nested conditions of a rule file. The keys can contain operators and list indexes,
+ * as in {@code zone.in=a,b}, {@code zone[0]=a}, {@code path.prefix=/v2} and {@code [1].env=prod}. Attribute names may
+ * contain dots, as in {@code port.grpc=9090}.
  */
 final class FlatKeys {
     private static final Pattern ITEM = Pattern.compile("(\\d{1,3})\\.(.+)");
-    /** A name, perhaps a test, and perhaps an index. */
+    /** Matches an attribute name, followed by an optional operator and an optional list index. */
     private static final Pattern CONDITION = Pattern.compile(
             "(.+?)(?:\\.(is|in|prefix|regex|notIn|not-in|notin|sameAs|same-as|sameas|present|absent))?(\\.\\d{1,4})?",
             Pattern.DOTALL);
-    /** How a rule document writes tests that have another form here. */
+    /** Maps the relaxed spellings of operators in properties to their spellings in a rule file. */
     private static final Map<String, String> TESTS =
             Map.of("not-in", "notIn", "notin", "notIn", "same-as", "sameAs", "sameas", "sameAs");
-    /** Instead of a test where a name has none. */
+    /** The placeholder operator for a key that has no operator. */
     private static final String PLAIN = "";
 
     private static final String ANY = "any";
 
     private FlatKeys() {}
 
-    /** {@code any}, a mapping, or a list of mappings. */
+    /** Converts the flat keys to a map, a list of maps, or the string {@code any}. */
     static Object tree(Map<?, ?> flat) {
         if (flat.size() == 1 && "true".equals(flat.get(ANY))) {
             return ANY;

@@ -5,7 +5,7 @@ import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.core.annotation.Order;
 
-/** Describes a class path with an incompatible library. Runs before the analyzer of its cause. */
+/** Explains a startup failure caused by an incompatible library. Runs before the analyzer of the underlying cause. */
 @Order(0)
 final class IncompatibleLibraryFailureAnalyzer extends AbstractFailureAnalyzer<IncompatibleLibraryException> {
 

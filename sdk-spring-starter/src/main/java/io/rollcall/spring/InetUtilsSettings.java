@@ -10,8 +10,9 @@ import org.springframework.cloud.commons.util.InetUtilsProperties;
 import org.springframework.util.ClassUtils;
 
 /**
- * The settings with which every {@link OldClient} chose its address. They contain regular expressions, which have no
- * CIDR form, so Spring Cloud's {@code InetUtils} chooses the address as it did before.
+ * Translates the {@code spring.cloud.inetutils.*} properties, which select the address to register. These properties
+ * contain regular expressions that cannot be converted to CIDR ranges. Rollcall therefore lets Spring Cloud's {@code
+ * InetUtils} select the address.
  */
 final class InetUtilsSettings {
     static final String PREFIX = "spring.cloud.inetutils";
@@ -45,7 +46,7 @@ final class InetUtilsSettings {
         }
     }
 
-    /** A separate class, because its types may be missing. */
+    /** Isolates the references to Spring Cloud, which may not be on the class path. */
     private static final class SpringCloud {
 
         static @Nullable String address(OldSettings from) {

@@ -1,8 +1,8 @@
 package io.rollcall.spring;
 
 /**
- * The application cannot start with its configuration. Spring Boot reports the problem, the place of the property, and
- * what to do.
+ * Thrown if an invalid or missing property prevents the application from starting. Spring Boot's failure report shows
+ * the problem, where the property is set, and how to fix it.
  *
  * @since 0.1
  */
@@ -13,9 +13,11 @@ public final class InvalidSettingException extends RuntimeException {
     private final String nextStep;
 
     /**
-     * @param property the property that is wrong or missing
-     * @param problem what is wrong with it
-     * @param nextStep what to do
+     * Creates an exception for an invalid or missing property.
+     *
+     * @param property the name of the property
+     * @param problem a description of what is wrong with the property
+     * @param nextStep instructions for fixing the problem
      */
     public InvalidSettingException(String property, String problem, String nextStep) {
         super(property + ": " + problem);
@@ -23,12 +25,15 @@ public final class InvalidSettingException extends RuntimeException {
         this.nextStep = nextStep;
     }
 
-    /** A refusal of the SDK, {@code name: value (expected: rule)}, with the property in place of its name. */
+    /**
+     * Creates an exception from a validation error of the SDK. The property name replaces the parameter name in the
+     * message, which has the form {@code name: value (expected: rule)}.
+     */
     InvalidSettingException(String property, IllegalArgumentException refusal) {
         this(property, refusal, "Correct " + property + ".");
     }
 
-    /** A refusal of the SDK with another next step than to correct the property. */
+    /** Creates an exception from a validation error of the SDK, with custom instructions for fixing the problem. */
     InvalidSettingException(String property, IllegalArgumentException refusal, String nextStep) {
         this(property, withoutName(String.valueOf(refusal.getMessage())), nextStep);
         initCause(refusal);

@@ -12,8 +12,8 @@ import org.springframework.boot.origin.Origin;
 import org.springframework.core.env.Environment;
 
 /**
- * Describes an {@link InvalidSettingException} without a stack trace, with the file and line of the property, and
- * unknown keys: the setting may be missing because its name is misspelt.
+ * Explains an {@link InvalidSettingException}, including the file and line that set the property. The report also lists
+ * unknown properties, because a missing property may only be misspelled.
  */
 final class InvalidSettingFailureAnalyzer extends AbstractFailureAnalyzer<InvalidSettingException> {
     private final Environment environment;

@@ -17,17 +17,17 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
 
 /**
- * A key {@code rollcall.*} that has a meaning: each part of its name is a component of the record that Spring binds
- * there, or an entry of a map or list.
+ * A valid {@code rollcall.*} property name. Each element of the name refers to a record component, a map entry or a
+ * list item.
  *
- * @param name as it is documented
- * @param type of its value; a record if there are keys below
+ * @param name the property name in its canonical form
+ * @param type the type of the value, which is a record if the property has nested properties
  */
 record KnownKey(ConfigurationPropertyName name, Type type) {
     private static final KnownKey ROOT =
             new KnownKey(ConfigurationPropertyName.of("rollcall"), RollcallProperties.class);
 
-    /** The longest known beginning of {@code key}: all of it, unless the key is unknown. */
+    /** Returns the longest valid prefix of {@code key}. For a valid key, the result is the whole key. */
     static KnownKey beginningOf(ConfigurationPropertyName key) {
         KnownKey known = ROOT;
         for (KnownKey next = known; next != null; next = known.next(key)) {
@@ -40,7 +40,7 @@ record KnownKey(ConfigurationPropertyName name, Type type) {
         return name.getNumberOfElements();
     }
 
-    /** The next longer beginning of {@code key}, or null if it is unknown or there is none. */
+    /** Extends this prefix by the next element of {@code key}. Returns null if that element is missing or unknown. */
     private @Nullable KnownKey next(ConfigurationPropertyName key) {
         if (length() == key.getNumberOfElements()) {
             return null;
@@ -48,7 +48,7 @@ record KnownKey(ConfigurationPropertyName name, Type type) {
         if (type instanceof ParameterizedType entries) {
             Type[] types = entries.getActualTypeArguments();
             Type entry = types[types.length - 1];
-            // The keys of plain values may have dots.
+            // In a map of simple values, a key may contain dots.
             return new KnownKey(name.append(key.subName(length()).chop(1)), isRecord(entry) ? entry : type);
         }
         String part = key.getElement(length(), Form.UNIFORM);
@@ -59,8 +59,8 @@ record KnownKey(ConfigurationPropertyName name, Type type) {
     }
 
     /**
-     * The known key most similar to {@code key}, of which this is the known beginning: on the next level, or with the
-     * same last part elsewhere.
+     * Suggests a valid property for a misspelled {@code key} that starts with this prefix. Prefers a similar name
+     * directly under this prefix. Otherwise, looks for a property elsewhere with the same last element.
      */
     Optional<ConfigurationPropertyName> nearest(ConfigurationPropertyName key) {
         Map<String, KnownKey> siblings =

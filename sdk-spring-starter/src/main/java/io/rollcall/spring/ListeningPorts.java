@@ -3,32 +3,37 @@ package io.rollcall.spring;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The ports on which this application listens, as far as known; a primary bean of this type may add others. */
+/** Provides the ports that this application listens on. An integration can add ports by declaring a primary bean. */
 public interface ListeningPorts {
-    /** For an application without a web server. */
+    /** The implementation for an application without a web server. */
     ListeningPorts NONE = new ListeningPorts() {};
 
-    /** The port that callers use, or 0 if there is none. */
+    /** Returns the port that clients call, or 0 if the application has no such port. */
     default int main() {
         return 0;
     }
 
-    /** Whether another server than Boot's serves this application, a war, so that only a setting can tell its port. */
+    /**
+     * Returns whether the application is deployed as a WAR file in an external server. In that case, the port must come
+     * from a property.
+     */
     default boolean isOthers() {
         return false;
     }
 
-    /** The address on which alone the main port listens, or null if callers may use any address of this host. */
+    /** Returns the address that the main port is bound to, or null if clients may use any address of this host. */
     default @Nullable String host() {
         return null;
     }
 
-    /** Metadata with further ports, and where Actuator is, unless it is at {@code /actuator} of the main port. */
+    /**
+     * Returns instance metadata for additional ports. Also includes the Actuator path if it is not {@code /actuator}.
+     */
     default Map<String, String> actuator() {
         return Map.of();
     }
 
-    /** Whether the main port speaks TLS. */
+    /** Returns whether the main port uses TLS. */
     default boolean secure() {
         return false;
     }

@@ -7,14 +7,16 @@ import java.util.stream.Stream;
 import org.springframework.util.ClassUtils;
 
 /**
- * The Spring Cloud client of a registry that an application used before Rollcall. It says how each of the client's keys
- * is treated, and translates the settings to {@code rollcall.*}. Immutable.
+ * Describes a Spring Cloud discovery client that an application used before migrating to Rollcall. A subclass
+ * classifies the client's properties and translates them to {@code rollcall.*} properties. Subclasses are immutable.
  */
 abstract class OldClient {
-    /** What Rollcall does with a key. */
+    /** Defines how Rollcall handles a property of the old client. */
     enum Treatment {
         APPLIED,
-        /** Ignoring the key changes neither the registered address, nor the called instances, nor security. */
+        /**
+         * The property is ignored. Ignoring it does not affect the registered address, instance selection or security.
+         */
         HARMLESS,
         /** Startup fails if the key has a value that had an effect on the old client. */
         UNSUPPORTED,
@@ -25,26 +27,28 @@ abstract class OldClient {
     private final String autoRegistration;
 
     /**
-     * @param name the registry's name, as in the class names of its backend
-     * @param autoRegistration the name of the class with which the old starter registers
+     * Creates the description of a client.
+     *
+     * @param name the registry's name, spelled as in the class names of its Rollcall backend
+     * @param autoRegistration the name of the class that registers the application in the old starter
      */
     OldClient(String name, String autoRegistration) {
         this.name = name;
         this.autoRegistration = autoRegistration;
     }
 
-    /** Returns the prefixes of the client's keys. */
+    /** Returns the prefixes of the client's properties. */
     abstract List<String> prefixes();
 
-    /** Returns the keys that have this treatment. A key that ends with {@code .*} is a map or a list. */
+    /** Returns the property keys that have the given treatment. A key that ends with {@code .*} is a map or a list. */
     abstract List<String> keys(Treatment treatment);
 
     abstract boolean isEnabled(OldSettings settings);
 
-    /** Returns whether the settings let the client register, provided that it is enabled. */
+    /** Returns whether the old client would register the application, assuming that the client is enabled. */
     abstract boolean registers(OldSettings settings);
 
-    /** Translates the settings for the connection to the registry and for discovery. */
+    /** Translates the registry connection and discovery settings. */
     abstract void translateConnection(OldSettings from, Translation to);
 
     /** Translates the settings that describe the registered instance. */
@@ -71,7 +75,7 @@ abstract class OldClient {
         return ClassUtils.isPresent(autoRegistration, null);
     }
 
-    /** Returns the keys that are set, except those of Consul Config and Nacos Config. */
+    /** Returns the client's properties that are set. Properties of Consul Config and Nacos Config are excluded. */
     final List<String> setKeys(OldSettings settings) {
         String config = "spring.cloud." + scheme() + ".config.";
         return prefixes().stream()
@@ -80,7 +84,7 @@ abstract class OldClient {
                 .toList();
     }
 
-    /** Returns whether a key is set that only the discovery client reads. */
+    /** Returns whether the application sets a property that only the discovery client reads. */
     final boolean hasDiscoveryKeys(OldSettings settings) {
         return setKeys(settings).stream().anyMatch(key -> key.startsWith("eureka.") || key.contains(".discovery."));
     }
@@ -97,12 +101,12 @@ abstract class OldClient {
                 .orElse(Treatment.UNKNOWN);
     }
 
-    /** Converts HTTP URLs, separated by commas, to URLs of this registry's backend. */
+    /** Converts a comma-separated list of HTTP URLs to Rollcall registry URLs. */
     final String registryUrls(String urls, String query) {
         return Stream.of(urls.split(","))
                 .map(String::strip)
                 .filter(url -> !url.isEmpty())
-                // The backend's default port is not that of HTTP.
+                // Add the default HTTP port explicitly, because the backend has a different default port.
                 .map(url -> url.replaceFirst("^(http://(?:.*@)?[^/:]+)(?=/|$)", "$1:80")
                                 .replaceFirst("^(https://(?:.*@)?[^/:]+)(?=/|$)", "$1:443")
                                 .replaceFirst("^(?:http(s?)://)?", scheme() + "$1://")
@@ -111,8 +115,8 @@ abstract class OldClient {
     }
 
     /**
-     * Parses a table of keys. A word that ends with a colon is the prefix of the words that follow: {@code a.b: c d} is
-     * {@code a.b.c} and {@code a.b.d}.
+     * Parses a table of property keys. A word that ends with a colon is the prefix of the following words. For example,
+     * {@code a.b: c d} expands to {@code a.b.c} and {@code a.b.d}.
      */
     static List<String> table(String text) {
         Stream.Builder<String> keys = Stream.builder();

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.springframework.util.StringUtils;
 
-/** The settings of spring-cloud-starter-consul-discovery. */
+/** Translates the properties of spring-cloud-starter-consul-discovery. */
 final class OldConsulClient extends OldClient {
     private static final String CONSUL = "spring.cloud.consul.";
     private static final String DISCOVERY = CONSUL + "discovery.";
@@ -18,7 +18,7 @@ final class OldConsulClient extends OldClient {
                 enabled hostname instance-group instance-zone ip-address lifecycle.enabled metadata.* order port
                 prefer-ip-address register scheme service-name tags.*
             """);
-    /** {@code instance-id} is unique only per agent, so a whole fleet may have the same one. */
+    /** Includes {@code instance-id}, because that ID is only unique per Consul agent and all instances may share it. */
     private static final List<String> HARMLESS = table("""
             spring.cloud.consul: retry.enabled retry.initial-interval retry.max-attempts retry.max-interval
                 retry.multiplier ribbon.enabled tls.certificate-password tls.key-store-instance-type
@@ -80,12 +80,12 @@ final class OldConsulClient extends OldClient {
         Stream.of(CONSUL + "tls.certificate-path", CONSUL + "tls.key-store-path")
                 .filter(from::isSet)
                 .forEach(key -> to.reject(
-                        key, "rollcall.tls", "Set rollcall.tls.bundle to an SSL bundle with the same stores."));
+                        key, "rollcall.tls", "Set rollcall.tls.bundle to an SSL bundle with the same key store and trust store."));
         from.keysBelow(DISCOVERY + "datacenters")
                 .forEach(key -> to.reject(
                         key,
                         "rollcall.also-discover-from",
-                        "Set rollcall.also-discover-from to the agent's URL with ?dc= and the other datacenter."));
+                        "Set rollcall.also-discover-from to the agent's URL, and add ?dc= with the name of the other datacenter."));
         from.map(DISCOVERY + "server-list-query-tags").forEach((service, tags) -> {
             if (!tags.equals(queryTags)) {
                 to.reject(
@@ -110,7 +110,7 @@ final class OldConsulClient extends OldClient {
         String nameKey =
                 from.isSet(DISCOVERY + "service-name") ? DISCOVERY + "service-name" : "spring.application.name";
         String name = from.text(nameKey);
-        if (name != null) { // The old client replaced what is not valid in DNS, and callers use the result.
+        if (name != null) { // Clients look up the DNS-safe name that the old starter registered.
             to.put("rollcall.instance.service", name.replaceAll("[^\\p{L}\\p{Nd}]+", "-"), nameKey);
         }
         to.copy(

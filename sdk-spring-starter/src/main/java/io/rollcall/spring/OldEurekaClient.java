@@ -8,7 +8,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The settings of spring-cloud-starter-netflix-eureka-client. */
+/** Translates the properties of spring-cloud-starter-netflix-eureka-client. */
 final class OldEurekaClient extends OldClient {
     private static final String CLIENT = "eureka.client.";
     private static final String INSTANCE = "eureka.instance.";
@@ -21,7 +21,9 @@ final class OldEurekaClient extends OldClient {
             eureka.instance: appname hostname instance-id ip-address metadata-map.* non-secure-port prefer-ip-address
                 secure-port secure-port-enabled virtual-host-name
             """);
-    /** Those for TLS, proxies and DNS have no effect without the unsupported key that enables them. */
+    /**
+     * Includes the TLS, proxy and DNS details, which have no effect unless an unsupported property enables the feature.
+     */
     private static final List<String> HARMLESS = table("""
             eureka.client: allow-redirects cache-refresh-executor-exponential-back-off-bound
                 cache-refresh-executor-thread-pool-size client-data-accept decoder-name disable-delta dollar-replacement
@@ -56,7 +58,10 @@ final class OldEurekaClient extends OldClient {
         super("Eureka", "org.springframework.cloud.netflix.eureka.serviceregistry.EurekaAutoServiceRegistration");
     }
 
-    /** Not {@code eureka}: Kubernetes sets EUREKA_PORT if a service has that name. */
+    /**
+     * Returns specific prefixes instead of {@code eureka}, because Kubernetes sets EUREKA_PORT for a service named
+     * eureka.
+     */
     @Override
     List<String> prefixes() {
         return List.of("eureka.client", "eureka.instance", "spring.cloud.loadbalancer.eureka");
@@ -89,7 +94,7 @@ final class OldEurekaClient extends OldClient {
             to.reject(
                     CLIENT + "tls.enabled",
                     "rollcall.tls",
-                    "Set rollcall.tls.bundle to an SSL bundle with the same stores.");
+                    "Set rollcall.tls.bundle to an SSL bundle with the same key store and trust store.");
         }
         if (from.isSet(CLIENT + "proxy-host")) {
             to.rejectLookup(CLIENT + "proxy-host");
@@ -114,7 +119,7 @@ final class OldEurekaClient extends OldClient {
         }
     }
 
-    /** Returns the URLs of the region's zones, or else those of the default zone. */
+    /** Returns the Eureka URLs of the region's zones, falling back to the URLs of the default zone. */
     private static String serviceUrls(OldSettings from) {
         String region = OldSettings.plain(from.text(CLIENT + "region", "us-east-1"));
         String urls = Stream.of(
@@ -129,7 +134,7 @@ final class OldEurekaClient extends OldClient {
 
     @Override
     void translateInstance(OldSettings from, Translation to) {
-        // Spring Cloud's callers look up the virtual host name, whose default is spring.application.name.
+        // Spring Cloud clients look up the virtual host name, which defaults to spring.application.name.
         if (!from.isSet("spring.application.name")) {
             to.copy("rollcall.instance.service", INSTANCE + "appname");
         }
@@ -155,11 +160,14 @@ final class OldEurekaClient extends OldClient {
             to.reject(
                     INSTANCE + "initial-status",
                     "rollcall.instance.weight",
-                    "Set rollcall.instance.weight=0 for an instance that Rollcall's callers must not call yet.");
+                    "Set rollcall.instance.weight=0 to keep Rollcall clients from calling this instance.");
         }
     }
 
-    /** If characters must be replaced, a digest keeps ids such as {@code a:b} and {@code a/b} distinct. */
+    /**
+     * Converts a Eureka instance ID to a valid Rollcall ID. If characters are replaced, an appended hash keeps IDs such
+     * as {@code a:b} and {@code a/b} distinct.
+     */
     private static String validId(String id) {
         if (id.matches("(?!\\.{1,2}$)[\\w.-]{1,128}")) {
             return id;

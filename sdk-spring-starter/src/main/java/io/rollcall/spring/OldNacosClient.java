@@ -3,13 +3,13 @@ package io.rollcall.spring;
 import java.util.List;
 import java.util.Map;
 
-/** The settings of spring-cloud-starter-alibaba-nacos-discovery. */
+/** Translates the properties of spring-cloud-starter-alibaba-nacos-discovery. */
 final class OldNacosClient extends OldClient {
     private static final String NACOS = "spring.cloud.nacos.";
     private static final String DISCOVERY = NACOS + "discovery.";
     private static final String BALANCER = "spring.cloud.loadbalancer.nacos.enabled";
     private static final String WEIGHT = "rollcall.instance.weight";
-    /** Rollcall's weight for the weight 1 of Nacos. */
+    /** The Rollcall weight that corresponds to a Nacos weight of 1. */
     private static final int WEIGHT_SCALE = 100;
 
     private static final int MAX_WEIGHT = 10_000;
@@ -74,8 +74,8 @@ final class OldNacosClient extends OldClient {
             to.reject(
                     BALANCER,
                     "rollcall.defaults.prefer",
-                    "Set rollcall.defaults.prefer.zone to this application's cluster. Instances have their cluster as their zone"
-                            + " once Rollcall registers them.");
+                    "Set rollcall.defaults.prefer.zone to this application's cluster. When Rollcall registers an instance,"
+                            + " it uses the cluster name as the zone.");
         }
     }
 
@@ -93,7 +93,7 @@ final class OldNacosClient extends OldClient {
             to.reject(
                     DISCOVERY + "weight",
                     WEIGHT,
-                    "Set rollcall.instance.weight, whose maximum of 10000 is 100 in Nacos.");
+                    "Set rollcall.instance.weight. The maximum is 10000, which corresponds to a Nacos weight of 100.");
         } else if (weight != WEIGHT_SCALE) {
             to.put(WEIGHT, Long.toString(weight), DISCOVERY + "weight");
         }

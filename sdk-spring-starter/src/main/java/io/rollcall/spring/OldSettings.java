@@ -11,7 +11,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.handler.IgnoreErrorsBindHandler;
 import org.springframework.util.StringUtils;
 
-/** Reads the settings of an {@link OldClient}, whose classes may be absent. A blank value is treated as not set. */
+/** Reads the properties of an {@link OldClient} without using the client's classes. A blank value counts as not set. */
 record OldSettings(Binder binder) {
     private static final Pattern SEPARATORS = Pattern.compile("[^a-z0-9]");
 
@@ -40,7 +40,10 @@ record OldSettings(Binder binder) {
                 .toList();
     }
 
-    /** Returns the properties below {@code key}. A value of the key itself, such as YAML's {@code {}}, is ignored. */
+    /**
+     * Returns the properties nested under {@code key}. A value of the key itself, such as an empty YAML map, is
+     * ignored.
+     */
     Map<String, String> map(String key) {
         return binder.bind(key, Bindable.mapOf(String.class, String.class), new IgnoreErrorsBindHandler())
                 .orElseGet(Map::of);
@@ -50,12 +53,12 @@ record OldSettings(Binder binder) {
         return map(prefix).keySet().stream().map(key -> prefix + "." + key);
     }
 
-    /** Returns whether {@code key} or a property below it has a value. */
+    /** Returns whether {@code key} or one of its nested properties has a value. */
     boolean isSet(String key) {
         return text(key) != null || map(key).values().stream().anyMatch(StringUtils::hasText);
     }
 
-    /** Returns the letters and digits of {@code key}, which are equal in all of its spellings. */
+    /** Normalizes {@code key} to lowercase letters and digits, so that all relaxed spellings compare equal. */
     static String plain(String key) {
         return SEPARATORS.matcher(key.toLowerCase(Locale.ROOT)).replaceAll("");
     }

@@ -16,9 +16,11 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
 /**
- * A {@link Translation} as the property source with the lowest precedence. It is added before conditions are evaluated,
- * and replaced before {@link RollcallProperties} are bound and after each refresh. Credentials are placeholders for the
- * old keys, so that each request has the current value. Immutable.
+ * Exposes a {@link Translation} as the property source with the lowest precedence. The source is added before Spring
+ * evaluates conditions. It is rebuilt before the properties are bound and after each refresh.
+ *
+ * <p>Credentials are stored as placeholders that refer to the old keys, so each registry request uses the current
+ * value. This class is immutable.
  */
 final class OldSettingsPropertySource extends MapPropertySource implements OriginLookup<String> {
     private static final String NAME = "rollcallOldSettings";
@@ -34,10 +36,10 @@ final class OldSettingsPropertySource extends MapPropertySource implements Origi
     }
 
     /**
-     * Translates the settings again, because {@code @PropertySource} and some configuration clients add their sources
-     * while the context is refreshed.
+     * Translates the old settings again. This step is needed because {@code @PropertySource} and some configuration
+     * clients add property sources during the context refresh.
      *
-     * @throws InvalidSettingException if such a source disables what conditions have already enabled
+     * @throws InvalidSettingException if a late property source disables a feature that Spring has already enabled
      */
     static void beforeBinding(ConfigurableEnvironment environment) {
         if (in(environment) == null) {
@@ -57,7 +59,10 @@ final class OldSettingsPropertySource extends MapPropertySource implements Origi
         }
     }
 
-    /** Translates the settings again. The id stays, because it usually contains {@code ${random.value}}. */
+    /**
+     * Translates the old settings again after a refresh. Keeps the instance ID, because the ID usually contains {@code
+     * ${random.value}}.
+     */
     static void afterRefresh(ConfigurableEnvironment environment) {
         OldSettingsPropertySource before = in(environment);
         if (before != null) {
@@ -65,7 +70,7 @@ final class OldSettingsPropertySource extends MapPropertySource implements Origi
         }
     }
 
-    /** Runs {@link Translation#check}. */
+    /** Fails if an old setting is unsupported. See {@link Translation#check}. */
     static void check(ConfigurableEnvironment environment, List<String> ignored) {
         OldSettingsPropertySource source = in(environment);
         if (source != null) {
@@ -113,7 +118,10 @@ final class OldSettingsPropertySource extends MapPropertySource implements Origi
         }
     }
 
-    /** Adds the source after the initializers, one of which fetches the configuration for Spring Cloud's bootstrap. */
+    /**
+     * Adds the property source after the context initializers have run, because Spring Cloud's bootstrap fetches remote
+     * configuration in an initializer.
+     */
     static final class Installer implements ApplicationListener<ApplicationPreparedEvent> {
 
         @Override

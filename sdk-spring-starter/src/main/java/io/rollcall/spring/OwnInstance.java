@@ -6,9 +6,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * The instance that this application registers: the values in {@code rollcall.instance.*}, or else the ports on which
- * the application listens and the metadata of its build. Threadsafe: each description is created anew, from settings
- * that may be replaced.
+ * Builds the service instance that this application registers. The {@code rollcall.instance.*} properties take
+ * precedence over the detected ports and the build metadata.
+ *
+ * <p>This class is thread-safe. Each call builds a new instance from the current properties.
  */
 final class OwnInstance {
     private static final String PREFIX = "rollcall.instance.";
@@ -20,9 +21,11 @@ final class OwnInstance {
     private final String service;
 
     /**
-     * @param applicationName {@code spring.application.name}
-     * @param build metadata from the build
-     * @throws InvalidSettingException if a setting is refused
+     * Validates the properties.
+     *
+     * @param applicationName the value of {@code spring.application.name}
+     * @param build the metadata from the build
+     * @throws InvalidSettingException if a property is invalid
      */
     OwnInstance(
             RollcallProperties.Instance settings,
@@ -36,18 +39,22 @@ final class OwnInstance {
         this.service = stated(settings).port(1).build().service();
     }
 
-    /** @throws InvalidSettingException if a setting is refused; nothing changes either way */
+    /**
+     * Validates new properties without applying them.
+     *
+     * @throws InvalidSettingException if a property is invalid
+     */
     void check(RollcallProperties.Instance settings) {
         stated(settings);
     }
 
-    /** Describes the instance with these settings from now on. */
+    /** Validates and applies new properties. */
     void change(RollcallProperties.Instance settings) {
         check(settings);
         this.settings = settings;
     }
 
-    /** The values from the settings and the build; ports are not known yet. */
+    /** Returns the metadata from the properties and the build, without metadata about ports. */
     Map<String, String> metadata() {
         return stated(settings).port(1).build().metadata();
     }
@@ -56,17 +63,19 @@ final class OwnInstance {
         return service;
     }
 
-    /** Whether there is a port under which it can be called. */
+    /** Returns whether the application has a port that clients can call. */
     boolean listens() {
         return settings.port() != null || ports.main() != 0;
     }
 
-    /** How much it matters that it does not listen: a war would be called. */
+    /**
+     * Returns the log level for reporting a missing port. A WAR deployment gets a warning, because it expects requests.
+     */
     Level importance() {
         return ports.isOthers() ? Level.WARN : Level.INFO;
     }
 
-    /** The instance with the ports known so far. Only call it while the application {@link #listens()}. */
+    /** Builds the instance with the ports detected so far. Requires that {@link #listens()} returns true. */
     ServiceInstance describe() {
         RollcallProperties.Instance now = settings;
         ServiceInstance.Builder instance = stated(now);
@@ -87,7 +96,7 @@ final class OwnInstance {
         return instance.build();
     }
 
-    /** As far as it is known before the web server listens. */
+    /** Returns a builder with the values that are available before the web server starts. */
     private ServiceInstance.Builder stated(RollcallProperties.Instance from) {
         ServiceInstance.Builder to = named(from.service(), applicationName);
         build.forEach(
@@ -114,7 +123,7 @@ final class OwnInstance {
                     property,
                     "not set (expected: the name under which this application registers)",
                     "Set spring.application.name or " + PREFIX
-                            + "service, or turn registration off with rollcall.registration.enabled=false.");
+                            + "service, or disable registration with rollcall.registration.enabled=false.");
         }
         try {
             return ServiceInstance.named(name);

@@ -7,14 +7,15 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 
 /**
- * The registered status follows the application's readiness: STARTING until it first accepts traffic, then UP, and
- * DRAINING while it refuses traffic. A status that was set in other ways is kept.
+ * Keeps the registered status in sync with the application's readiness state. The status is STARTING until the
+ * application first accepts traffic, and then UP. While the application refuses traffic, the status is DRAINING. A
+ * status that the application has set explicitly is not overwritten.
  *
- * <p>Only {@link org.springframework.boot.SpringApplication} announces readiness: a context that was started without it
- * is UP at once.
+ * <p>Only {@link org.springframework.boot.SpringApplication} publishes readiness events. A context that was started in
+ * another way is therefore UP immediately.
  */
 class Readiness implements ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
-    /** A bean that SpringApplication adds to each context that it starts. */
+    /** The name of a bean that SpringApplication adds to every context that it starts. */
     private static final String ARGUMENTS = "springApplicationArguments";
 
     private final RollcallRegistration registration;
@@ -25,7 +26,7 @@ class Readiness implements ApplicationListener<AvailabilityChangeEvent<Readiness
         this.context = context;
     }
 
-    /** The status to register with, before anything is announced. */
+    /** Returns the status to register before the first readiness event. */
     static InstanceStatus initialStatus(ApplicationContext context) {
         return context.containsLocalBean(ARGUMENTS) ? InstanceStatus.STARTING : InstanceStatus.UP;
     }

@@ -4,19 +4,19 @@ import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration;
 
 /**
- * Called before and after the registration of this application. All beans of this type are called, in their order, by
- * the thread that starts or stops the registration. For later changes of the registration use
- * {@link io.rollcall.event.RollcallListener}.
+ * A callback that is invoked when this application registers and deregisters. Declare an implementation as a bean.
+ * Listeners run in bean order, on the thread that starts or stops the registration. To observe other changes of the
+ * registration, use {@link io.rollcall.event.RollcallListener}.
  *
  * @since 0.1
  */
 public interface RegistrationListener {
 
     /**
-     * Called before this application registers, when its ports are known.
+     * Called before this application registers, after its ports are known.
      *
-     * @param instance the instance to register; without a host if that is detected
-     * @return the instance to register instead: the same, or a changed one
+     * @param instance the instance to register, which has no host yet if the host is auto-detected
+     * @return the instance to register, either unchanged or modified
      */
     default ServiceInstance beforeStart(ServiceInstance instance) {
         return instance;
@@ -25,9 +25,9 @@ public interface RegistrationListener {
     /** Called when this application has started to register. The registry may not have acknowledged it yet. */
     default void afterStart(Registration registration) {}
 
-    /** Called before this application drains and is deregistered. */
+    /** Called before this application drains and deregisters. */
     default void beforeStop(Registration registration) {}
 
-    /** Called when this application is no longer registered. */
+    /** Called after this application has deregistered. */
     default void afterStop(Registration registration) {}
 }

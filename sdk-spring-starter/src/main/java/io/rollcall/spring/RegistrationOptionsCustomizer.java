@@ -3,8 +3,8 @@ package io.rollcall.spring;
 import io.rollcall.registration.RegistrationOptions;
 
 /**
- * Customizes the options of this application's registration, such as its health checks. All beans of this type are
- * called, in their order, each time the application registers.
+ * A callback for customizing the options of this application's registration, such as its health checks. Declare an
+ * implementation as a bean. Customizers run in bean order each time the application registers.
  *
  * <pre>{@code
  * @Bean
@@ -18,6 +18,6 @@ import io.rollcall.registration.RegistrationOptions;
 @FunctionalInterface
 public interface RegistrationOptionsCustomizer {
 
-    /** Customizes {@code options}. */
+    /** Customizes the registration options. */
     void customize(RegistrationOptions.Builder options);
 }

@@ -13,14 +13,14 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.core.env.PropertyResolver;
 
-/** Tells a builder of the SDK how to connect to the registry. */
+/** Applies the registry URLs, credentials and TLS settings to a {@link RollcallBuilder}. */
 final class RegistryConnection {
     private static final String DETAILS = "rollcall.registry";
     private static final String TOKEN = "rollcall.token";
 
     private RegistryConnection() {}
 
-    /** By bean. */
+    /** Applies the values of a connection details bean. */
     static void apply(RollcallConnectionDetails from, RollcallBuilder to) {
         from.registry().forEach(url -> Setting.apply(DETAILS, url, to::registry));
         Setting.apply(DETAILS, from.token(), to::token);
@@ -28,10 +28,10 @@ final class RegistryConnection {
     }
 
     /**
-     * By {@code rollcall.*}.
+     * Applies the connection properties.
      *
-     * @param source where credentials are read for each request
-     * @param bundles the application's SSL bundles, if it has any
+     * @param source the source from which credentials are read for each request
+     * @param bundles the application's SSL bundles, or null if there are none
      */
     static void apply(
             RollcallProperties from, PropertyResolver source, @Nullable SslBundles bundles, RollcallBuilder to) {
@@ -45,7 +45,7 @@ final class RegistryConnection {
         tls(from.tls(), bundles, to);
     }
 
-    /** Spring has split the text at each comma, even within a URL. */
+    /** Rejoins the list, because Spring splits the value at every comma, even inside a URL. */
     private static void urls(String property, @Nullable List<String> parts, Consumer<String> to) {
         if (parts != null && !parts.isEmpty()) {
             Setting.apply(property, String.join(",", parts), to);
@@ -61,7 +61,7 @@ final class RegistryConnection {
             throw new InvalidSettingException(
                     user == null ? "rollcall.username" : "rollcall.password",
                     "not set (expected: rollcall.username and rollcall.password, or neither)",
-                    "Set both, or neither.");
+                    "Set both properties, or remove both.");
         }
         if (user != null && password != null) {
             Setting.apply("rollcall.username", user, valid -> to.basic(valid, password));
@@ -69,14 +69,17 @@ final class RegistryConnection {
         }
     }
 
-    /** The present value of a property, which a vault may renew; while it has none, the last one. */
+    /**
+     * Returns a supplier of a credential's current value, which a secret store may rotate. If the property is
+     * temporarily missing, the supplier returns the previous value.
+     */
     private static Supplier<String> present(PropertyResolver source, String name, String first) {
         AtomicReference<String> last = new AtomicReference<>(first);
         return () -> last.updateAndGet(before -> {
             try {
                 String now = source.getProperty(name);
                 return now == null || now.isEmpty() ? before : now;
-            } catch (RuntimeException e) { // It may refer to another property, which has no value now.
+            } catch (RuntimeException e) { // The value may contain a placeholder that cannot be resolved right now.
                 return before;
             }
         });
@@ -90,7 +93,7 @@ final class RegistryConnection {
             throw new InvalidSettingException(
                     certificate == null ? "rollcall.tls.certificate" : "rollcall.tls.private-key",
                     "not set (expected: rollcall.tls.certificate and rollcall.tls.private-key, or neither)",
-                    "Set both, or neither.");
+                    "Set both properties, or remove both.");
         }
         if (from.bundle() != null && (from.trust() != null || certificate != null)) {
             throw new InvalidSettingException(

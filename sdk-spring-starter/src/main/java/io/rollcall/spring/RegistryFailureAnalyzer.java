@@ -4,15 +4,15 @@ import io.rollcall.registry.RegistryException;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
-/** Describes the failure of an application that did not start because the registry did not respond as required. */
+/** Explains a startup failure caused by a failed registry request. */
 final class RegistryFailureAnalyzer extends AbstractFailureAnalyzer<RegistryException> {
 
     @Override
     protected FailureAnalysis analyze(Throwable rootFailure, RegistryException cause) {
         return new FailureAnalysis(
-                "The registry failed, and this application requires it to start. " + cause.getMessage(),
-                "Check that the registry at rollcall.registry runs and can be reached from here. To start without it"
-                        + " and register when it is back, remove rollcall.fail-fast.",
+                "A registry request failed, and this application requires the registry to start. " + cause.getMessage(),
+                "Check that the registry at rollcall.registry is running and reachable. To start while the registry is down"
+                        + " and register later, remove rollcall.fail-fast.",
                 cause);
     }
 }

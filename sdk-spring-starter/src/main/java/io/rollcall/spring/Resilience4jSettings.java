@@ -9,7 +9,10 @@ import io.rollcall.RollcallBuilder;
 import java.util.Optional;
 import org.springframework.beans.factory.BeanFactory;
 
-/** Applies {@code rollcall.resilience4j.*}. It asks for the application's registries only if a property needs them. */
+/**
+ * Applies the {@code rollcall.resilience4j.*} properties. The application's resilience4j registries are looked up only
+ * if a property needs them.
+ */
 final class Resilience4jSettings {
     private static final String PREFIX = "rollcall.resilience4j.";
     private static final String ADD_STARTER = "Add resilience4j's Spring Boot starter, or remove the property.";

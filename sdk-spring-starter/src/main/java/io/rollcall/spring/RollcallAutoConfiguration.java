@@ -20,16 +20,18 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.io.ResourceLoader;
 
 /**
- * Creates a {@link Rollcall} from {@code rollcall.*} and the {@link RollcallBuilderCustomizer}s, unless the application
- * has its own. It is closed after the web server has stopped, so that requests in progress can still call other
- * services; therefore it has no shutdown hook, which would not wait for the web server.
+ * Auto-configuration that creates a {@link Rollcall} bean, unless the application defines one. The bean is configured
+ * by the {@code rollcall.*} properties and by {@link RollcallBuilderCustomizer} beans.
  *
- * <p>A bean of type {@link RollcallConnectionDetails} replaces the properties of the connection to the registry.
+ * <p>Spring closes the bean after the web server has stopped, so in-flight requests can still call other services. The
+ * bean has no JVM shutdown hook, because a hook would not wait for the web server.
  *
- * <p>Without a configured registry, a registry for development is started in this process if rollcall-mock-registry is
- * on the class path; {@code rollcall.dev-registry.*} configures that.
+ * <p>A {@link RollcallConnectionDetails} bean takes precedence over the registry connection properties.
  *
- * <p>It does not use HTTP clients or builders of the application.
+ * <p>If no registry is configured and rollcall-mock-registry is on the class path, a development registry starts in
+ * this process. The {@code rollcall.dev-registry.*} properties configure the development registry.
+ *
+ * <p>Rollcall does not use the application's HTTP clients or client builders.
  *
  * @since 0.1
  */
@@ -38,7 +40,6 @@ import org.springframework.core.io.ResourceLoader;
 @Import(RollcallPropertiesConfiguration.class)
 public final class RollcallAutoConfiguration {
 
-    /** Created by Spring. */
     RollcallAutoConfiguration() {
         StarterLine.check(SpringBootVersion.getVersion());
     }
@@ -102,10 +103,10 @@ public final class RollcallAutoConfiguration {
                 : new InvalidSettingException(
                         "rollcall.registry",
                         refusal,
-                        "Set rollcall.registry to the URL of your registry. For development, have "
+                        "Set rollcall.registry to the URL of your registry. For development, you can instead add "
                                 + DevRegistry.ARTIFACT
-                                + " on the class path instead, and rollcall.dev-registry.enabled not false. Or turn"
-                                + " Rollcall off with rollcall.enabled=false.");
+                                + " to the class path, unless rollcall.dev-registry.enabled is false. To disable"
+                                + " Rollcall, set rollcall.enabled=false.");
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -3,15 +3,15 @@ package io.rollcall.spring;
 import io.rollcall.RollcallBuilder;
 
 /**
- * Customizes the application's {@link io.rollcall.Rollcall}, for settings without a property. All beans of this type
- * are called, in their order, after {@code rollcall.*} was applied. {@link RollcallBuilder#service(String,
- * java.util.function.Consumer)} changes a service's policy in the properties.
+ * A callback for customizing the auto-configured {@link io.rollcall.Rollcall}. Use it for settings that have no
+ * property. Customizer beans run in bean order, after the {@code rollcall.*} properties have been applied. {@link
+ * RollcallBuilder#service(String, java.util.function.Consumer)} modifies the service policy that the properties define.
  *
  * @since 0.1
  */
 @FunctionalInterface
 public interface RollcallBuilderCustomizer {
 
-    /** Customizes {@code builder}. */
+    /** Customizes the Rollcall builder. */
     void customize(RollcallBuilder builder);
 }

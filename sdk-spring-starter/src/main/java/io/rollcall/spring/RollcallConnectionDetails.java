@@ -6,8 +6,9 @@ import org.springframework.boot.autoconfigure.service.connection.ConnectionDetai
 import org.springframework.boot.ssl.SslBundle;
 
 /**
- * How to connect to the registry. A bean of this type replaces {@code rollcall.registry}, the credentials and
- * {@code rollcall.tls.*}, which are then not read. Use it in tests that start a registry.
+ * The details required to connect to the registry. If a bean of this type exists, Rollcall ignores {@code
+ * rollcall.registry}, the credential properties and {@code rollcall.tls.*}. This is useful in tests that start a
+ * registry.
  *
  * <pre>{@code
  * @Bean
@@ -21,15 +22,15 @@ import org.springframework.boot.ssl.SslBundle;
 @FunctionalInterface
 public interface RollcallConnectionDetails extends ConnectionDetails {
 
-    /** The URLs of the endpoints of one registry, at least one. */
+    /** Returns the endpoint URLs of the registry. The list must contain at least one URL. */
     List<String> registry();
 
-    /** The bearer token, or null. */
+    /** Returns the bearer token for the registry, or null if no token is needed. */
     default @Nullable String token() {
         return null;
     }
 
-    /** The TLS of connections to the registry, or null for the JVM's. */
+    /** Returns the SSL bundle for registry connections, or null to use the JVM's default TLS settings. */
     default @Nullable SslBundle sslBundle() {
         return null;
     }

@@ -17,11 +17,14 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.core.io.ResourceLoader;
 
 /**
- * The policies of the application's {@link Rollcall}: the policies in the properties, changed by the rule document,
- * then by the {@link RollcallBuilderCustomizer}s. They change at run time with the rule file and with the environment;
- * invalid changes are logged, and the previous policies stay in force.
+ * Manages the service policies of the auto-configured {@link Rollcall}. The properties define the base policies. The
+ * rule file overrides the properties, and {@link RollcallBuilderCustomizer} beans override the rule file.
  *
- * <p><b>Concurrency.</b> Threadsafe. All fields except the last problem are guarded by this object.
+ * <p>The policies are updated when the rule file changes or the environment is refreshed. If a change is invalid,
+ * Rollcall logs it and keeps the previous policies.
+ *
+ * <p><b>Concurrency.</b> This class is thread-safe. Its monitor guards all mutable fields except the last error
+ * message.
  *
  * @since 0.1
  */
@@ -36,7 +39,11 @@ public final class RollcallPolicies implements AutoCloseable {
     private @Nullable RuleWatcher watch;
     private volatile @Nullable String problem;
 
-    /** @throws InvalidSettingException if the properties or the rule document are invalid */
+    /**
+     * Reads the policies from the properties and the rule file.
+     *
+     * @throws InvalidSettingException if the properties or the rule file are invalid
+     */
     RollcallPolicies(
             RollcallProperties properties,
             ResourceLoader resources,
@@ -57,23 +64,23 @@ public final class RollcallPolicies implements AutoCloseable {
         return Optional.ofNullable(from.rules()).map(location -> new RulesFile(location, resources));
     }
 
-    /** Sets the policies of {@code builder}, and lets the customizers change it. */
+    /** Sets the policies on {@code builder} and then runs the customizers. */
     synchronized void applyTo(RollcallBuilder builder) {
         ServicePolicies policies = stated.policies();
         builder.policies(rules == null ? policies : policies.with(rules.policies()));
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     }
 
-    /** Changes the policies of {@code built} from now on. */
+    /** Starts applying policy changes to {@code built}. */
     synchronized void follow(Rollcall built) {
         rollcall = built;
         watch();
     }
 
     /**
-     * Applies the policies in {@code now}.
+     * Applies the policies from refreshed properties.
      *
-     * @throws InvalidSettingException if anything is refused; nothing changes then
+     * @throws InvalidSettingException if a value is invalid, in which case the previous policies remain active
      */
     synchronized void change(RollcallProperties now) {
         StatedPolicies next = StatedPolicies.of(now);
@@ -94,7 +101,10 @@ public final class RollcallPolicies implements AutoCloseable {
         }
     }
 
-    /** Whether the rule document results in the same policies as before. It only affects its own services. */
+    /**
+     * Returns whether parsing the rule file again would produce the same policies. Only the services that the rule file
+     * mentions need to be compared.
+     */
     private boolean isReadAlike(StatedPolicies before, StatedPolicies now) {
         return Objects.equals(before.rules(), now.rules())
                 && before.caller().equals(now.caller())
@@ -109,7 +119,7 @@ public final class RollcallPolicies implements AutoCloseable {
         return stated.policies().of(service);
     }
 
-    /** What the properties say, without rules and customizers. */
+    /** Returns the policies from the properties, before the rule file and the customizers are applied. */
     synchronized StatedPolicies stated() {
         return stated;
     }
@@ -149,20 +159,22 @@ public final class RollcallPolicies implements AutoCloseable {
 
     private void refused(RuleException e) {
         problem = e.getMessage();
-        LOG.warn("New rules were refused, the previous rules stay in force. {}", e.getMessage());
+        LOG.warn("Rejected the new rules. The previous rules remain active. {}", e.getMessage());
     }
 
-    /** The location of the rule document; empty if there is none. */
+    /** Returns the location of the rule file, or an empty optional if no rule file is configured. */
     public synchronized Optional<String> rules() {
         return Optional.ofNullable(stated.rules());
     }
 
-    /** Why the last change of the rules was refused, or empty if it was not. */
+    /**
+     * Returns the reason why the latest change to the rule file was rejected, or an empty optional if it was accepted.
+     */
     public Optional<String> problem() {
         return Optional.ofNullable(problem);
     }
 
-    /** Ends the watch of the file. */
+    /** Stops watching the rule file. */
     @Override
     public synchronized void close() {
         if (watch != null) {

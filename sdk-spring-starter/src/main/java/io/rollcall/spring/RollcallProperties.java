@@ -14,54 +14,55 @@ import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The properties {@code rollcall.*} as they were at startup, as a bean. Absent properties have the defaults of
- * {@link io.rollcall.RollcallBuilder}.
+ * Configuration properties for Rollcall. This bean holds the {@code rollcall.*} values from startup and is not
+ * refreshed. Properties that are not set use the defaults of {@link io.rollcall.RollcallBuilder}.
  *
- * @param enabled Whether to set up Rollcall.
- * @param registry URLs of the endpoints of one registry; required, unless there is a registry for development.
- * @param alsoRegisterIn URLs of the endpoints of another registry in which this application registers as well, while a
- *     fleet moves to it. Default: none.
- * @param alsoDiscoverFrom URLs of the endpoints of another registry in which services are discovered as well. Default:
+ * @param enabled Whether to enable Rollcall.
+ * @param registry Endpoint URLs of the registry. Required unless the development registry is used.
+ * @param alsoRegisterIn Endpoint URLs of a second registry in which this application also registers, for example during
+ *     a migration. Default: none.
+ * @param alsoDiscoverFrom Endpoint URLs of a second registry that is also used for service discovery. Default: none.
+ * @param fallback URLs to use for discovery while the registry is unreachable, such as gossip://10.0.0.1. Default:
  *     none.
- * @param fallback URLs, such as gossip://10.0.0.1, by which applications find each other while the registry is out of
- *     reach. Default: none.
- * @param migration Settings of the Eureka, Consul or Nacos client that this application used before.
- * @param devRegistry Registry for development, in this process.
- * @param heartbeat Interval between heartbeats. Default: the registry's interval.
- * @param drainDelay How long this application is DRAINING before it is removed from the registry. Must be less than
+ * @param migration Settings for migrating from a Eureka, Consul or Nacos client.
+ * @param devRegistry Settings of the in-process development registry.
+ * @param heartbeat Interval between heartbeats. Default: the interval that the registry specifies.
+ * @param drainDelay How long this application stays in the DRAINING status before it deregisters. Must be less than
  *     spring.lifecycle.timeout-per-shutdown-phase. Default: 1s.
- * @param outgoingCallsTimeout How long the shutdown waits for calls to other services, after deregistering. Default:
- *     10s.
- * @param failFast Whether the start fails if the first registration fails. Default: false.
- * @param requestTimeout How long the registry may be silent during a request. Default: 2s.
- * @param preferredNetworks Networks in CIDR form for this application's address, in order of preference. Default: none.
- * @param allowedNetworks Networks in CIDR form; only instances in these networks are called. Default: all but
- *     link-local ones.
- * @param networkInterface Network interface, such as eth1, for this application's address, if no preferred network has
- *     one. Default: none.
- * @param token Bearer token for the registry; read for each request. Default: none.
- * @param tokenFile File with the bearer token; read again when it changes. Default: none.
- * @param username User for the registry; read for each request. Default: none.
- * @param password Password of the user for the registry; read for each request. Default: none.
- * @param tls TLS of connections to the registry.
- * @param http Connections of balanced calls.
- * @param circuitBreaker Circuit breaker of each called instance, by resilience4j, in addition to outlier detection.
- * @param resilience4j Use of the application's resilience4j configuration and registries.
- * @param propagation Headers that balanced calls copy from the request being served.
- * @param lanes Preview environments that share the fleet.
- * @param probes Probes of an orchestrator, for applications without a web server.
- * @param reportLoad Whether responses report to callers how busy this application is.
- * @param server How this application serves requests.
- * @param discovery Discovery of other services.
- * @param loadbalancer Calls of Spring's clients that Rollcall balances.
- * @param metrics Rollcall's meters.
- * @param registration Registration of this application.
- * @param healthChecks Health checks of the registration.
- * @param instance The registered instance.
- * @param defaults Default policy of calls to services.
- * @param services Policies of calls to services, by service name; they change the defaults. Default: none.
- * @param rules Rule document, such as file:rules.yaml or classpath:rules.yaml, which changes the policies in the
- *     properties. A file is read again when it changes.
+ * @param outgoingCallsTimeout Maximum time to wait for outgoing calls to complete during shutdown, after deregistering.
+ *     Default: 10s.
+ * @param failFast Whether startup fails if the first registration fails. Default: false.
+ * @param requestTimeout Maximum time to wait for data from the registry during a request. Default: 2s.
+ * @param preferredNetworks CIDR ranges from which to select this application's address, in order of preference.
+ *     Default: none.
+ * @param allowedNetworks CIDR ranges that Rollcall may call. Instances outside these ranges receive no calls. Default:
+ *     all addresses except link-local addresses.
+ * @param networkInterface Network interface, such as eth1, that provides this application's address if no preferred
+ *     network matches. Default: none.
+ * @param token Bearer token for the registry. The property is read again for each request. Default: none.
+ * @param tokenFile File that contains the bearer token. The file is reloaded when it changes. Default: none.
+ * @param username Username for the registry. The property is read again for each request. Default: none.
+ * @param password Password for the registry. The property is read again for each request. Default: none.
+ * @param tls TLS settings for registry connections.
+ * @param http HTTP settings for load-balanced calls.
+ * @param circuitBreaker Settings of the per-instance resilience4j circuit breakers, which complement outlier detection.
+ * @param resilience4j Integration with the application's resilience4j configuration and registries.
+ * @param propagation Propagation of headers from incoming requests to load-balanced calls.
+ * @param lanes Settings for lanes, which are preview environments that share instances with the main environment.
+ * @param probes Liveness and readiness probes for applications without a web server.
+ * @param reportLoad Whether to report this application's load to clients in response headers.
+ * @param server Settings for handling incoming requests.
+ * @param discovery Service discovery settings.
+ * @param loadbalancer Load balancing settings for Spring's HTTP clients.
+ * @param metrics Metrics settings.
+ * @param registration Settings for registering this application.
+ * @param healthChecks Settings of the health checks that determine the registered status.
+ * @param instance Attributes of the registered instance.
+ * @param defaults Default policy for calls to all services.
+ * @param services Policies for individual services, by service name. These policies override the defaults. Default:
+ *     none.
+ * @param rules Location of a rule file, such as file:rules.yaml or classpath:rules.yaml. The rule file overrides the
+ *     policies in the properties. A file on disk is reloaded when it changes.
  * @since 0.1
  */
 @ConfigurationProperties("rollcall")
@@ -104,38 +105,40 @@ public record RollcallProperties(
         @DefaultValue Map<String, ServiceProperties> services,
         @Nullable String rules) {
 
-    /** Returns no values, because the credentials and the URLs of registries can contain secrets. */
+    /** Returns only the class name, because the credentials and registry URLs can contain secrets. */
     @Override
     public String toString() {
         return "RollcallProperties";
     }
 
     /**
-     * Settings of the Eureka, Consul or Nacos client that this application used before.
+     * Settings for migrating from a Eureka, Consul or Nacos client.
      *
-     * @param ignore Unsupported keys of the old client that do not stop startup. They have no effect. Default: none.
+     * @param ignore Unsupported properties of the old client to ignore instead of failing at startup. Default: none.
      */
     public record Migration(@DefaultValue List<String> ignore) {}
 
     /**
-     * Registry for development, in this process: rollcall-mock-registry.
+     * Settings of the in-process development registry, which requires rollcall-mock-registry.
      *
-     * @param enabled Whether to start a registry for development in this process; true also replaces a configured
-     *     registry. Default: true if rollcall-mock-registry is on the class path and no registry is configured.
-     * @param port Port of this registry; 0 for any free port.
+     * @param enabled Whether to start a development registry in this process. If set to true, the development registry
+     *     replaces a configured registry. Default: true if rollcall-mock-registry is on the class path and no registry
+     *     is configured.
+     * @param port Port of the development registry, or 0 for any free port.
      */
     public record DevRegistry(@Nullable Boolean enabled, int port) {}
 
     /**
-     * How this application serves requests.
+     * Settings for handling incoming requests.
      *
-     * @param shedLoad Whether requests are refused that this application cannot serve while it is overloaded.
-     * @param maxLimit Number of requests at once above which it refuses others even if it is not overloaded.
-     * @param neverRefused Paths, each with all below it, whose requests are never refused, such as probes; those of
-     *     Actuator are always among them.
-     * @param deadlines Whether balanced calls end when the caller of the request being served stops waiting, and
-     *     requests whose caller has left are refused.
-     * @param deadlineHeader Request header with the milliseconds that the caller still waits.
+     * @param shedLoad Whether to reject excess requests while this application is overloaded.
+     * @param maxLimit Maximum number of concurrent requests when load shedding is enabled. Additional requests are
+     *     rejected even if the application is not overloaded.
+     * @param neverRefused Paths that are exempt from load shedding, including their subpaths. Actuator paths are always
+     *     exempt.
+     * @param deadlines Whether to apply the deadline of an incoming request to outgoing load-balanced calls. Requests
+     *     that arrive after their deadline are rejected.
+     * @param deadlineHeader Request header that contains the client's remaining timeout in milliseconds.
      */
     public record Server(
             boolean shedLoad,
@@ -148,20 +151,22 @@ public record RollcallProperties(
             @DefaultValue(Deadline.HEADER) String deadlineHeader) {}
 
     /**
-     * Discovery of other services.
+     * Service discovery settings.
      *
-     * @param enabled Whether Spring Cloud's DiscoveryClient finds services in the registry.
-     * @param order Order of Rollcall's DiscoveryClient among several; lower values come first.
-     * @param catalogInterval Time between two requests for the list of services, whose changes are published as Spring
-     *     Cloud's HeartbeatEvent; 0 for none.
-     * @param ttl Time after which a service is fetched again if nothing was pushed. Default: 1m.
-     * @param lookupTimeout How long the first look-up of a service may block its caller. Default: 10s.
-     * @param retainLostInstances How long instances are retained after a restarted registry lost them. Default: 30s.
-     * @param snapshotDirectory Directory of snapshots, which allow a start without the registry. Default: none.
-     * @param snapshotMaxAge Maximum age of a snapshot in that directory. Default: 24h.
-     * @param prefetch Services to look up at the start. Default: none.
-     * @param ownService This application's service, whose instances then share the instances of other services evenly.
-     *     Default: none.
+     * @param enabled Whether to provide a Spring Cloud DiscoveryClient that is backed by Rollcall.
+     * @param order Order of Rollcall's DiscoveryClient relative to other discovery clients. Lower values have higher
+     *     priority.
+     * @param catalogInterval Interval for polling the list of services, or 0 to disable polling. Changes are published
+     *     as a Spring Cloud HeartbeatEvent.
+     * @param ttl Time after which a service is fetched again if the registry has pushed no update. Default: 1m.
+     * @param lookupTimeout Maximum time that the first lookup of a service can block. Default: 10s.
+     * @param retainLostInstances How long to keep using instances that the registry lost in a restart. Default: 30s.
+     * @param snapshotDirectory Directory for saving snapshots, which let the application start while the registry is
+     *     down. Default: none.
+     * @param snapshotMaxAge Maximum age of a saved snapshot that is still used. Default: 24h.
+     * @param prefetch Services to look up at startup. Default: none.
+     * @param ownService Name of this application's service. If set, the instances of this service spread their calls
+     *     evenly over the instances of other services. Default: none.
      */
     public record Discovery(
             @DefaultValue("true") boolean enabled,
@@ -176,32 +181,33 @@ public record RollcallProperties(
             @Nullable String ownService) {}
 
     /**
-     * Calls of Spring's clients that Rollcall balances. Conditions read these properties, before there are beans.
+     * Load balancing settings for Spring's HTTP clients. Bean conditions read these properties directly from the
+     * environment.
      *
-     * @param enabled Whether the calls of @LoadBalanced clients, HTTP service groups, Feign and Gateway are balanced by
-     *     Rollcall.
-     * @param exclude Services that Spring Cloud LoadBalancer still balances, such as those of another discovery client.
-     *     Default: none.
+     * @param enabled Whether Rollcall balances the calls of @LoadBalanced clients, HTTP service groups, Feign and
+     *     Gateway.
+     * @param exclude Services that Spring Cloud LoadBalancer balances instead of Rollcall, such as services from
+     *     another discovery client. Default: none.
      */
     public record LoadBalancer(
             @DefaultValue("true") boolean enabled,
             @DefaultValue Set<String> exclude) {}
 
     /**
-     * Rollcall's meters. A condition reads this property.
+     * Metrics settings. A bean condition reads this property directly from the environment.
      *
-     * @param enabled Whether Rollcall's meters are in the application's MeterRegistry.
+     * @param enabled Whether to register Rollcall's meters in the application's MeterRegistry.
      */
     public record Metrics(@DefaultValue("true") boolean enabled) {}
 
     /**
-     * TLS of connections to the registry. Default: the TLS of the JVM.
+     * TLS settings for registry connections. By default, Rollcall uses the JVM's TLS settings.
      *
-     * @param bundle Name of an SSL bundle, instead of the files. Default: none.
-     * @param trust File of the trusted certificates, in PEM. Default: the JVM's.
-     * @param certificate File of this application's certificate chain, in PEM, for registries that require one.
-     *     Default: none.
-     * @param privateKey File of the certificate's private key, in PEM. Default: none.
+     * @param bundle Name of an SSL bundle to use instead of PEM files. Default: none.
+     * @param trust PEM file with the trusted certificates. Default: the JVM's trust store.
+     * @param certificate PEM file with the client certificate chain, for registries that require mutual TLS. Default:
+     *     none.
+     * @param privateKey PEM file with the private key of the client certificate. Default: none.
      */
     public record Tls(
             @Nullable String bundle,
@@ -210,11 +216,11 @@ public record RollcallProperties(
             @Nullable Path privateKey) {}
 
     /**
-     * Connections of balanced calls.
+     * HTTP settings for load-balanced calls.
      *
-     * @param keepAlive How long an idle connection is kept. Default: 15s.
-     * @param portInUrl What a port in the URL of a call means. Default: socket.
-     * @param deadlineHeaders Request headers that tell an instance how many milliseconds its caller still waits.
+     * @param keepAlive How long an idle connection is kept open. Default: 15s.
+     * @param portInUrl How to handle a request URL that contains an explicit port. Default: socket.
+     * @param deadlineHeaders Request headers in which the remaining timeout is sent to the instance, in milliseconds.
      */
     public record Http(
             @Nullable Duration keepAlive,
@@ -222,17 +228,17 @@ public record RollcallProperties(
             @DefaultValue(Deadline.HEADER) List<String> deadlineHeaders) {}
 
     /**
-     * Circuit breaker of each called instance, by resilience4j, in addition to outlier detection.
+     * Settings of the per-instance resilience4j circuit breakers, which complement outlier detection.
      *
      * @param enabled Whether each instance has a resilience4j circuit breaker, in addition to outlier detection.
-     *     Default: true if another of these keys is set.
-     * @param failureRateThreshold Percentage of failed calls that opens a breaker. Default: 50.
-     * @param slowCallRateThreshold Percentage of slow calls that opens it. Default: 100.
-     * @param slowCallDurationThreshold Duration above which a call is slow. Default: 60s.
-     * @param slidingWindowSize Number of recent calls that it considers. Default: 100.
-     * @param minimumNumberOfCalls Minimum number of calls before it may open. Default: 100.
-     * @param waitDurationInOpenState How long it stays open before trial calls. Default: 60s.
-     * @param permittedNumberOfCallsInHalfOpenState Number of trial calls after it was open. Default: 10.
+     *     Default: true if any other circuit breaker property is set.
+     * @param failureRateThreshold Percentage of failed calls at which a circuit breaker opens. Default: 50.
+     * @param slowCallRateThreshold Percentage of slow calls at which a circuit breaker opens. Default: 100.
+     * @param slowCallDurationThreshold Duration above which a call counts as slow. Default: 60s.
+     * @param slidingWindowSize Number of recent calls that a circuit breaker evaluates. Default: 100.
+     * @param minimumNumberOfCalls Minimum number of calls before a circuit breaker can open. Default: 100.
+     * @param waitDurationInOpenState How long a circuit breaker stays open before it permits trial calls. Default: 60s.
+     * @param permittedNumberOfCallsInHalfOpenState Number of trial calls in the half-open state. Default: 10.
      */
     public record CircuitBreaker(
             @Nullable Boolean enabled,
@@ -245,13 +251,14 @@ public record RollcallProperties(
             @Nullable Integer permittedNumberOfCallsInHalfOpenState) {}
 
     /**
-     * Use of the application's resilience4j configuration and registries.
+     * Integration with the application's resilience4j configuration and registries.
      *
-     * @param useApplicationRegistries Whether Rollcall's circuit breakers and retry are in the application's
-     *     CircuitBreakerRegistry and RetryRegistry, where metrics, Actuator endpoints and health indicators see them.
-     * @param circuitBreakerConfigs Names of configurations in resilience4j.circuitbreaker.configs, by service. Each
-     *     instance of such a service has a circuit breaker. Default: none.
-     * @param registryRetry Retries of reads from the service registry.
+     * @param useApplicationRegistries Whether to register Rollcall's circuit breakers and retry in the application's
+     *     CircuitBreakerRegistry and RetryRegistry. This makes them visible to metrics, Actuator endpoints and health
+     *     indicators.
+     * @param circuitBreakerConfigs Maps service names to configuration names in resilience4j.circuitbreaker.configs.
+     *     Each instance of a listed service gets a circuit breaker. Default: none.
+     * @param registryRetry Retry settings for reads from the service registry.
      */
     public record Resilience4j(
             boolean useApplicationRegistries,
@@ -259,46 +266,49 @@ public record RollcallProperties(
             @Nullable RegistryRetry registryRetry) {}
 
     /**
-     * Retries of reads from the service registry.
+     * Retry settings for reads from the service registry.
      *
-     * @param maxAttempts Maximum number of attempts per read, including the first.
-     * @param waitDuration Mean delay between two attempts. Each delay differs randomly by up to 66%.
+     * @param maxAttempts Maximum number of attempts per read, including the first attempt.
+     * @param waitDuration Average delay between attempts. Each delay has a random jitter of up to 66%.
      */
     public record RegistryRetry(
             @DefaultValue("2") int maxAttempts,
             @DefaultValue("150ms") Duration waitDuration) {}
 
     /**
-     * Headers that balanced calls copy from the request being served.
+     * Propagation of headers from incoming requests to load-balanced calls.
      *
-     * @param headers Names of headers, such as x-canary, that balanced calls copy from the request being served; routes
-     *     can match them. Default: none.
+     * @param headers Names of the headers to copy from the incoming request to load-balanced calls, such as x-canary.
+     *     Routes can match these headers. Default: none.
      */
     public record Propagation(@DefaultValue List<String> headers) {}
 
     /**
-     * Preview environments that share the fleet: instances with the metadata entry lane.
+     * Settings for lanes, which are preview environments that share instances with the main environment. An instance
+     * joins a lane through the metadata key {@code lane}.
      *
-     * @param header Name of the header that names a request's lane, such as x-lane; balanced calls copy it from the
-     *     request being served. Default: none, which turns lanes off.
+     * @param header Name of the header that selects the lane of a request, such as x-lane. The header is propagated to
+     *     load-balanced calls. Default: none, which disables lanes.
      */
     public record Lanes(@Nullable String header) {}
 
     /**
-     * Probes of an orchestrator, for applications without a web server.
+     * Liveness and readiness probes for applications without a web server.
      *
-     * @param port Port of the probes; 0 for any free port. Default: no probes.
-     * @param address Address of the probes. Default: the loopback address.
+     * @param port Port of the probe server, or 0 for any free port. Default: none, which disables the probes.
+     * @param address Address that the probe server binds to. Default: the loopback address.
      */
     public record Probes(@Nullable Integer port, @Nullable InetAddress address) {}
 
     /**
-     * Registration of this application.
+     * Settings for registering this application.
      *
      * @param enabled Whether to register this application.
-     * @param followReadiness Whether the registered status follows the application's readiness: STARTING until it first
-     *     accepts traffic, DRAINING while it refuses traffic. Otherwise it is UP at once.
-     * @param healthIndicators Names of health indicators, such as db, that must be up for this application to be UP.
+     * @param followReadiness Whether the registered status tracks the application's readiness state. The status is
+     *     STARTING until the application first accepts traffic, and DRAINING while it refuses traffic. If false, the
+     *     status is UP immediately.
+     * @param healthIndicators Names of the health indicators, such as db, that must be healthy for the registered
+     *     status to be UP.
      */
     public record Registration(
             @DefaultValue("true") boolean enabled,
@@ -306,12 +316,13 @@ public record RollcallProperties(
             @DefaultValue List<String> healthIndicators) {}
 
     /**
-     * Health checks of the registration: health indicators, and checks that beans add.
+     * Settings of the health checks that determine the registered status. They apply to health indicators and to checks
+     * that beans add.
      *
-     * @param interval Time between two runs of a check. Default: 5s.
-     * @param timeout How long one run may take. Default: 1s.
-     * @param rise Consecutive successes after which a check is up. Default: 2.
-     * @param fall Consecutive failures after which a check is down. Default: 3.
+     * @param interval Interval between runs of a health check. Default: 5s.
+     * @param timeout Timeout for one run of a health check. Default: 1s.
+     * @param rise Number of consecutive successes that mark a check as up. Default: 2.
+     * @param fall Number of consecutive failures that mark a check as down. Default: 3.
      */
     public record HealthChecks(
             @Nullable Duration interval,
@@ -320,18 +331,23 @@ public record RollcallProperties(
             @DefaultValue("3") int fall) {}
 
     /**
-     * The registered instance.
+     * Attributes of the registered instance.
      *
      * @param service Name of the service. Default: spring.application.name.
-     * @param id Identity within the service. Default: derived from service, host and port.
-     * @param host Host name or IP address for callers. Default: {@code server.address}, or else detected.
-     * @param port Port for callers. Default: the web server's; required without a web server.
-     * @param secure Whether the port uses TLS. Default: whether the web server does.
-     * @param version Version, preferably SemVer. Default: from build-info.properties.
+     * @param id Instance ID, which must be unique within the service. Default: derived from the service name, host and
+     *     port.
+     * @param host Host name or IP address that clients connect to. Default: server.address if set, otherwise
+     *     auto-detected.
+     * @param port Port that clients connect to. Required if there is no web server. Default: the web server's port.
+     * @param secure Whether the port uses TLS. Default: true if the web server uses TLS.
+     * @param version Version of the application, preferably in SemVer format. Default: the version in
+     *     build-info.properties.
      * @param env Environment, such as prod. Default: none.
-     * @param zone Zone or data centre. Default: none.
-     * @param weight Share of traffic relative to other instances, 0 to 10000; 0 for none. Default: 100.
-     * @param metadata Further metadata; an empty {@code lane} is none. Default: none.
+     * @param zone Availability zone or data center. Default: none.
+     * @param weight Traffic weight relative to other instances, from 0 to 10000. An instance with weight 0 receives no
+     *     traffic. Default: 100.
+     * @param metadata Additional instance metadata. An empty value for the key "lane" means that the instance is not in
+     *     a lane. Default: none.
      */
     public record Instance(
             @Nullable String service,
@@ -345,7 +361,7 @@ public record RollcallProperties(
             @Nullable Integer weight,
             @DefaultValue Map<String, String> metadata) {
 
-        /** An empty zone is none: an older Kubernetes passes that for a label that pods do not have. */
+        /** Treats an empty zone as not set. Older Kubernetes versions pass an empty string for a missing pod label. */
         public Instance {
             zone = zone == null || zone.isBlank() ? null : zone;
         }

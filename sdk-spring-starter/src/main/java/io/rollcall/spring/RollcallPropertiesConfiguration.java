@@ -8,7 +8,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Declares the bean {@link RollcallProperties}. The auto-configurations that need the bean import this class.
+ * Configuration that declares the {@link RollcallProperties} bean. Auto-configurations that need the bean import this
+ * class.
  *
  * @since 0.1
  */
@@ -16,7 +17,6 @@ import org.springframework.core.env.ConfigurableEnvironment;
 @EnableConfigurationProperties(RollcallProperties.class)
 public final class RollcallPropertiesConfiguration {
 
-    /** Created by Spring. */
     RollcallPropertiesConfiguration() {}
 
     @Bean

@@ -11,8 +11,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Applies changed properties when Spring Cloud refreshes the environment, for example by {@code /actuator/refresh} or a
- * configuration server.
+ * Applies changed properties when Spring Cloud refreshes the environment, for example after a call to {@code
+ * /actuator/refresh}.
  */
 @AutoConfiguration(after = {RollcallAutoConfiguration.class, RollcallRegistrationAutoConfiguration.class})
 @ConditionalOnClass(EnvironmentChangeEvent.class)

@@ -15,36 +15,40 @@ import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * The registration of this application: it registers once the web server listens, and drains and deregisters before the
- * web server starts to stop, so that callers are notified while they are still served. Inject it to change the
- * registered instance at run time:
+ * Manages the registration of this application. The application registers after the web server has started. It drains
+ * and deregisters before the web server stops, so clients are notified while their requests still succeed.
+ *
+ * <p>Inject this bean to update the registered instance at runtime:
  *
  * <pre>{@code
  * registration.current().ifPresent(me -> me.update(instance -> instance.weight(10)));
  * }</pre>
  *
- * <p><b>Concurrency.</b> Threadsafe. It starts and stops under its lock, one at a time. The current registration and
- * the status by readiness are volatile: {@link #current()} reads one field, and a status that changes while the
- * registration starts is applied once it has started.
+ * <p><b>Concurrency.</b> This class is thread-safe. Starting and stopping are synchronized, and {@link #current()}
+ * never blocks. If the readiness state changes while the registration is starting, the new status is applied afterward.
  *
  * @since 0.1
  */
 public class RollcallRegistration implements SmartLifecycle {
-    /** Starts after web servers, and stops before them. */
+    /** The lifecycle phase, which starts after the web server and stops before it. */
     private static final int PHASE = WebServerApplicationContext.GRACEFUL_SHUTDOWN_PHASE + 512;
 
     private static final Logger LOG = LoggerFactory.getLogger(RollcallRegistration.class);
 
     private final Rollcall rollcall;
     private final OwnInstance own;
-    /** Looked up when they are called, as the customizers: some of them use the registration themselves. */
+    /** Listeners and customizers are resolved lazily, because some of them depend on this bean. */
     private final ObjectProvider<RegistrationListener> listeners;
 
     private final ObjectProvider<RegistrationOptionsCustomizer> customizers;
     private volatile InstanceStatus ready;
     private volatile @Nullable Registration registration;
 
-    /** @param initialStatus the status until {@link #readiness} is called */
+    /**
+     * Creates the bean without registering the application.
+     *
+     * @param initialStatus the status to use until {@link #readiness} is called
+     */
     RollcallRegistration(
             Rollcall rollcall,
             OwnInstance own,
@@ -59,16 +63,16 @@ public class RollcallRegistration implements SmartLifecycle {
     }
 
     /**
-     * The registration of this application, or empty before it starts, after it has stopped, and if there is no port to
-     * register or the registry does not accept registrations.
+     * Returns the active registration of this application. The result is empty before startup and after shutdown. The
+     * result is also empty if the application has no port or the registry is read-only.
      */
     public Optional<Registration> current() {
         return Optional.ofNullable(registration);
     }
 
     /**
-     * The instance as it is registered or, without a registration, as it would be registered now; empty if there is no
-     * port yet.
+     * Returns the registered instance. If the application is not registered, returns the instance that it would
+     * register. The result is empty if the application has no port yet.
      */
     public Optional<ServiceInstance> instance() {
         Registration current = registration;
@@ -77,7 +81,7 @@ public class RollcallRegistration implements SmartLifecycle {
                 : own.listens() ? Optional.of(own.describe()) : Optional.empty();
     }
 
-    /** The name of the service, which is known from the beginning. */
+    /** Returns the service name of this application. The name is available before the application registers. */
     public String service() {
         return own.service();
     }
@@ -88,15 +92,15 @@ public class RollcallRegistration implements SmartLifecycle {
             return;
         }
         if (!rollcall.capabilities().contains(Capability.REGISTRATION)) {
-            LOG.info("This application is not registered, because its registry only lists instances: the platform, or"
-                    + " the author of its entries, adds them. It can still call other services. Next: to"
+            LOG.info("This application is not registered, because its registry only lists instances and does not"
+                    + " accept registrations. The application can still call other services. Next: to"
                     + " silence this message, set rollcall.registration.enabled=false.");
             return;
         }
         if (!own.listens()) {
             LOG.atLevel(own.importance())
                     .log("This application is not registered, because it has no port. It can still call other services."
-                            + " Next: to register it without a web server of Spring Boot, set rollcall.instance.port.");
+                            + " Next: to register an application without an embedded web server, set rollcall.instance.port.");
             return;
         }
         InstanceStatus initial = ready;
@@ -111,7 +115,7 @@ public class RollcallRegistration implements SmartLifecycle {
         listeners.orderedStream().forEach(listener -> listener.afterStart(started));
     }
 
-    /** Drains and deregisters, and blocks until that is done. */
+    /** Drains and deregisters the application. Blocks until both steps are complete. */
     @Override
     public synchronized void stop() {
         Registration current = registration;
@@ -123,7 +127,7 @@ public class RollcallRegistration implements SmartLifecycle {
         }
     }
 
-    /** Deregisters on another thread, so that the context can give up when its shutdown timeout has passed. */
+    /** Deregisters on a separate thread, so that Spring can stop waiting when the shutdown timeout expires. */
     @Override
     public void stop(Runnable callback) {
         Thread thread = new Thread(
@@ -138,7 +142,10 @@ public class RollcallRegistration implements SmartLifecycle {
         thread.start();
     }
 
-    /** Applies the application's readiness. The status is STARTING until the application first accepts traffic. */
+    /**
+     * Updates the status after a readiness change. The status remains STARTING until the application first accepts
+     * traffic.
+     */
     void readiness(boolean accepting) {
         InstanceStatus before = ready;
         if (!accepting && before == InstanceStatus.STARTING) {
@@ -152,7 +159,7 @@ public class RollcallRegistration implements SmartLifecycle {
         }
     }
 
-    /** Changes the registered instance, if there is one. */
+    /** Updates the registered instance. Does nothing if the application is not registered. */
     void update(Consumer<ServiceInstance.Builder> change) {
         Registration current = registration;
         if (current != null) {
@@ -160,7 +167,10 @@ public class RollcallRegistration implements SmartLifecycle {
         }
     }
 
-    /** Sets the status {@code now} if it is {@code before}: otherwise the application itself has set a status. */
+    /**
+     * Changes the status from {@code before} to {@code now}. Keeps any other status, because the application has set it
+     * explicitly.
+     */
     private static void replace(Registration current, InstanceStatus before, InstanceStatus now) {
         if (before != now) {
             update(current, instance -> {
@@ -175,7 +185,7 @@ public class RollcallRegistration implements SmartLifecycle {
         try {
             current.update(change);
         } catch (IllegalStateException e) {
-            LOG.debug("The registration has ended; it no longer changes.", e);
+            LOG.debug("Ignored an update because the registration is closed.", e);
         }
     }
 
@@ -189,7 +199,7 @@ public class RollcallRegistration implements SmartLifecycle {
         return PHASE;
     }
 
-    /** No, as with Boot's web server: a paused test context keeps serving, and stays registered. */
+    /** Returns false, because a paused test context keeps its web server running and must stay registered. */
     @Override
     public boolean isPauseable() {
         return false;

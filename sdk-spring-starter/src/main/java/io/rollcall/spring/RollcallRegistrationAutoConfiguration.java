@@ -28,9 +28,17 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /**
- * Registers the application itself, unless {@code rollcall.registration.enabled=false} or one of Spring Cloud's own
- * switches is set, whether or not Spring Cloud is on the class path: {@code spring.cloud.discovery.enabled},
- * {@code spring.cloud.service-registry.enabled} or {@code spring.cloud.service-registry.auto-registration.enabled}.
+ * Auto-configuration that registers this application in the registry. Set {@code rollcall.registration.enabled=false}
+ * to disable registration.
+ *
+ * <p>Setting one of the following properties to false also disables registration, even without Spring Cloud on the
+ * class path:
+ *
+ * <ul>
+ *   <li>{@code spring.cloud.discovery.enabled}
+ *   <li>{@code spring.cloud.service-registry.enabled}
+ *   <li>{@code spring.cloud.service-registry.auto-registration.enabled}
+ * </ul>
  *
  * @since 0.1
  */
@@ -53,7 +61,6 @@ public final class RollcallRegistrationAutoConfiguration {
     private static final Duration DEFAULT_DRAIN_DELAY = Duration.ofSeconds(1);
     private static final Duration BOOTS_PHASE_TIMEOUT = Duration.ofSeconds(30);
 
-    /** Created by Spring. */
     RollcallRegistrationAutoConfiguration() {}
 
     @Bean
@@ -95,7 +102,9 @@ public final class RollcallRegistrationAutoConfiguration {
                 BuildMetadata.of(build.getIfUnique(), git.getIfUnique()));
     }
 
-    /** A zone's share of callers is only known to callers that follow their own service. */
+    /**
+     * Makes the application watch its own service, because zone-aware routing needs the number of clients in each zone.
+     */
     @Bean
     @ConditionalOnBean(RollcallPolicies.class)
     RollcallBuilderCustomizer rollcallZonesCustomizer(
@@ -107,7 +116,7 @@ public final class RollcallRegistrationAutoConfiguration {
         if (stated.caller().zone() == null) {
             LOG.info(
                     "locality: auto has no effect, because this application has no zone. Next: set rollcall.instance.zone"
-                            + " where the fleet has zones.");
+                            + " if your instances run in several zones.");
             return builder -> {};
         }
         return builder -> builder.ownService(own.getObject().service());
@@ -126,7 +135,7 @@ public final class RollcallRegistrationAutoConfiguration {
             throw new InvalidSettingException(
                     "rollcall.drain-delay",
                     drainDelay + " (expected: less than " + PHASE_TIMEOUT + ", which is " + phaseTimeout + ")",
-                    "Shorten the drain delay or extend the timeout: Spring stops the web server after it, whether or not"
+                    "Shorten the drain delay or increase the timeout. When the timeout expires, Spring stops the web server even if"
                             + " this application is still registered.");
         }
     }

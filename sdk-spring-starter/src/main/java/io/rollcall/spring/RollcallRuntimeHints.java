@@ -10,9 +10,11 @@ import org.springframework.aot.hint.TypeReference;
 import org.springframework.util.ClassUtils;
 
 /**
- * Registers what Spring's AOT processing does not find: the accessors of {@link RollcallProperties}, the JDK proxies of
- * {@code @RollcallBalanced} builders and their clients, and the classes whose presence decides whether old settings
- * apply. Backends and strategies are found by service files, which native images include.
+ * Registers the native image hints that Spring's AOT processing cannot infer. The hints cover the accessors of {@link
+ * RollcallProperties} and the JDK proxies for {@code @RollcallBalanced} builders and clients. They also cover the
+ * classes that the migration code looks up by name.
+ *
+ * <p>Backends and strategies need no hints, because native images include {@code ServiceLoader} providers.
  */
 final class RollcallRuntimeHints implements RuntimeHintsRegistrar {
     private static final List<String> PROXIED = List.of(

@@ -8,8 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts {@link ServiceProperties} to the tree of a rule document. The records have the names of the document, so one
- * reader knows all keys, values and limits.
+ * Converts {@link ServiceProperties} to the tree structure of a rule file. The record components have the same names as
+ * the keys in a rule file, so a single parser validates both.
  */
 final class RuleTree {
     static final String AUTO = "auto";
@@ -17,7 +17,7 @@ final class RuleTree {
 
     private RuleTree() {}
 
-    /** Returns the components that are set, by name. */
+    /** Returns the non-null record components by name. */
     static Map<String, Object> of(Record properties) {
         Map<String, Object> parts = new LinkedHashMap<>();
         for (RecordComponent component : properties.getClass().getRecordComponents()) {

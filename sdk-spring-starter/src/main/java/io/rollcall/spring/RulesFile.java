@@ -14,23 +14,27 @@ import org.springframework.core.io.Resource;
 import org.springframework.core.io.ResourceLoader;
 import org.springframework.util.ResourceUtils;
 
-/** The rule document in {@code rollcall.rules}, a file or another resource of Spring. Immutable. */
+/** The rule file that {@code rollcall.rules} refers to, which can be any Spring resource. This class is immutable. */
 final class RulesFile {
     private static final String PROPERTY = "rollcall.rules";
-    /** The document's own limit is lower; this only limits reading. */
+    /** Limits how many bytes are read. The rule parser enforces a lower size limit. */
     private static final int MAX_BYTES = 2 << 20;
 
     private final String location;
     private final Resource resource;
 
-    /** @param location of a resource, or the path of a file */
+    /**
+     * Resolves the rule file without reading it.
+     *
+     * @param location a Spring resource location or a file path
+     */
     RulesFile(String location, ResourceLoader resources) {
         this.location = location;
         this.resource =
                 ResourceUtils.isUrl(location) ? resources.getResource(location) : new FileSystemResource(location);
     }
 
-    /** The file, if the location is a file: other resources cannot change. */
+    /** Returns the path to watch for changes, or an empty optional if the resource is not a file on disk. */
     Optional<Path> file() {
         try {
             return resource.isFile() ? Optional.of(resource.getFile().toPath()) : Optional.empty();
@@ -40,10 +44,10 @@ final class RulesFile {
     }
 
     /**
-     * Reads it.
+     * Reads and parses the rule file.
      *
-     * @param base the policy of a service without it
-     * @throws InvalidSettingException if it cannot be read or is invalid
+     * @param base returns the policy of a service before the rules are applied
+     * @throws InvalidSettingException if the file cannot be read or is invalid
      */
     RuleDocument read(CallerIdentity caller, Function<String, ServicePolicy> base) {
         try (var in = resource.getInputStream()) {
@@ -53,10 +57,10 @@ final class RulesFile {
             throw new InvalidSettingException(
                     PROPERTY,
                     "\"" + location + "\" cannot be read: " + e + " (expected: a file or resource with rules)",
-                    "Correct " + PROPERTY + ", such as file:rules.yaml or classpath:rules.yaml.");
+                    "Correct " + PROPERTY + ". Valid examples are file:rules.yaml and classpath:rules.yaml.");
         } catch (RuleException e) {
             throw new InvalidSettingException(
-                    PROPERTY, String.valueOf(e.getMessage()), "Correct " + location + ". docs/reference/rule-files.md describes it.");
+                    PROPERTY, String.valueOf(e.getMessage()), "Correct " + location + ". See docs/reference/rule-files.md for the format.");
         }
     }
 }

@@ -6,29 +6,34 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The policy of calls to a service, as set by {@code rollcall.services.<name>} or {@code rollcall.defaults}. Keys and
- * values are the same as in a rule document (docs/reference/rule-files.md). Absent keys have their default. Immutable.
+ * Configuration properties for calls to a service, bound from {@code rollcall.services.<name>} or {@code
+ * rollcall.defaults}. The keys and values are the same as in a rule file (see docs/reference/rule-files.md). This
+ * record is immutable.
  *
- * <p>Instances and requests are described by flat keys: {@code require.env=prod}, {@code require.version=2.x},
- * {@code require.zone.in=a,b}, {@code when.x-canary=true}, {@code when.path.prefix=/v2}.
+ * <p>Conditions on instances and requests use flat keys. Examples are {@code require.env=prod}, {@code
+ * require.version=2.x}, {@code require.zone.in=a,b}, {@code when.x-canary=true} and {@code when.path.prefix=/v2}.
  *
- * @param strategy Strategy that picks an instance: its name, or name and options. Default: least-request.
- * @param hashKey Request attribute that ring-hash, maglev and rendezvous hash. Default: the request's own key.
- * @param laneHeader Request attribute that names a lane. Default: rollcall.lanes.header.
- * @param require Metadata that every instance must have; "version" takes a SemVer range. Default: none.
- * @param prefer Metadata that instances should have, or a list applied in order. Default: none.
- * @param routes Routes; the first one that matches a request applies. Default: none.
- * @param outlierDetection Whether unhealthy instances get fewer calls; "off" disables it.
- * @param drainingAsLastResort Whether draining instances are used if no instance is up. Default: true.
- * @param slowStart How new instances reach their full traffic: a duration, or window and options. Default: earned.
- * @param loadWeights Metric by whose reports instances get calls, such as application_utilization. Default: off.
- * @param locality How calls stay in the caller's zone: auto, or zone and options. Default: off.
- * @param instancesPerCaller How many instances of a large fleet this caller uses. Default: all.
- * @param timeout Time until the response headers arrive, over all attempts. Default: no limit.
- * @param attemptTimeout Time until the response headers of one attempt arrive. Default: no limit.
- * @param bulkhead How many calls may run and wait concurrently.
- * @param retry How often calls are retried; "off" disables retries.
- * @param hedging When a request is also sent to a second instance. Default: off.
+ * @param strategy Load balancing strategy, given as a name or as a name with options. Default: least-request.
+ * @param hashKey Request attribute to use as the hash key for ring-hash, maglev and rendezvous. Default: the key that
+ *     is set on the request.
+ * @param laneHeader Request attribute that selects the lane. Default: rollcall.lanes.header.
+ * @param require Metadata that an instance must have to receive calls. The "version" key accepts a SemVer range.
+ *     Default: none.
+ * @param prefer Metadata of the instances to prefer. A list of preferences is applied in order. Default: none.
+ * @param routes Routing rules. The first route that matches a request applies. Default: none.
+ * @param outlierDetection Outlier detection, which sends fewer calls to unhealthy instances. Set to "off" to disable.
+ * @param drainingAsLastResort Whether to call draining instances if no instance is up. Default: true.
+ * @param slowStart How traffic to new instances ramps up, given as a duration or as a window with options. Default:
+ *     earned.
+ * @param loadWeights Reported load metric by which instances are weighted, such as application_utilization. Default:
+ *     off.
+ * @param locality Zone-aware routing, given as "auto" or as a zone with options. Default: off.
+ * @param instancesPerCaller Number of instances that this client uses out of a large service. Default: all.
+ * @param timeout Maximum time to wait for the response headers, including all retries. Default: no limit.
+ * @param attemptTimeout Maximum time to wait for the response headers in each attempt. Default: no limit.
+ * @param bulkhead Limits on concurrent and queued calls.
+ * @param retry Retry settings. Set to "off" to disable retries.
+ * @param hedging Hedging settings, which control when a slow request is also sent to a second instance. Default: off.
  * @since 0.1
  */
 public record ServiceProperties(
@@ -51,17 +56,17 @@ public record ServiceProperties(
         @Nullable Hedging hedging) {
 
     /**
-     * A strategy. Options that belong to another strategy are refused.
+     * A load balancing strategy and its options. Options that belong to a different strategy are rejected.
      *
-     * @param name Name of the strategy.
-     * @param choices Candidates that least-request and peak-ewma compare. Default: 2.
-     * @param decay Time in which peak-ewma forgets a latency. Default: 10s.
+     * @param name Name of the load balancing strategy.
+     * @param choices Number of candidates that least-request and peak-ewma compare. Default: 2.
+     * @param decay Decay time of the latency average in peak-ewma. Default: 10s.
      * @param initial Highest latency that peak-ewma assumes for an idle instance without measurements. Default: 30ms.
-     * @param minPoints Minimum number of points on ring-hash's ring. Default: 1024.
-     * @param maxPoints Maximum number of points on ring-hash's ring. Default: 2097152.
-     * @param tableSize Size of maglev's table, a prime. Default: 65537.
-     * @param boundedLoad Maximum load of an instance relative to its share, for ring-hash, maglev and rendezvous.
-     *     Default: no limit.
+     * @param minPoints Minimum number of points on the ring of ring-hash. Default: 1024.
+     * @param maxPoints Maximum number of points on the ring of ring-hash. Default: 2097152.
+     * @param tableSize Size of the maglev lookup table. Must be a prime number. Default: 65537.
+     * @param boundedLoad Maximum load of an instance as a multiple of its fair share. Applies to ring-hash, maglev and
+     *     rendezvous. Default: no limit.
      */
     public record Strategy(
             @Nullable String name,
@@ -74,14 +79,17 @@ public record ServiceProperties(
             @Nullable Double boundedLoad) {}
 
     /**
-     * A rule for requests.
+     * A route that sends matching requests to a subset of the instances.
      *
-     * @param when Attributes of matching requests: method, path, query.NAME, or a header's name. Default: all.
-     * @param to Instances to which requests go: metadata, or any=true.
-     * @param split Destinations with weights, instead of to.
-     * @param orElse Fallback when no destination has an instance. Default: none.
-     * @param stickyBy Request attribute whose equal values go to the same destination of the split. Default: none.
-     * @param strict Whether requests fail instead of going to other instances when the route has none. Default: false.
+     * @param when Conditions on the request attributes method, path, query.NAME or a header name. Default: all requests
+     *     match.
+     * @param to Metadata of the target instances, or any=true for all instances.
+     * @param split Weighted destinations, as an alternative to the "to" property.
+     * @param orElse Fallback destination to use if no other destination has an instance. Default: none.
+     * @param stickyBy Request attribute for sticky splits. Requests with the same value go to the same destination.
+     *     Default: none.
+     * @param strict Whether a request fails if the route has no instances, instead of going to other instances.
+     *     Default: false.
      */
     public record Route(
             @Nullable Map<String, String> when,
@@ -92,21 +100,23 @@ public record ServiceProperties(
             @Nullable Boolean strict) {}
 
     /**
-     * A part of a split.
+     * A destination of a traffic split.
      *
-     * @param weight Share of requests relative to the other destinations, 0 to 10000.
-     * @param to Instances to which requests go: metadata, or any=true.
+     * @param weight Traffic weight relative to the other destinations, from 0 to 10000.
+     * @param to Metadata of the target instances, or any=true for all instances.
      */
     public record Destination(
             @Nullable Integer weight, @Nullable Map<String, String> to) {}
 
     /**
-     * Whether instances that do worse than their peers get fewer calls.
+     * Settings for outlier detection, which sends fewer calls to instances that perform worse than their peers.
      *
-     * @param enabled Whether instances that fail, are slow or reject every request get fewer calls. Default: true.
-     * @param slowness Whether slow instances get fewer calls, under strategies that balance load. Default: true.
-     * @param maxEjection Longest ejection. Default: 75s.
-     * @param maxEjected Largest share of instances that are ejected. Default: 1.
+     * @param enabled Whether to send fewer calls to instances that fail, are slow or reject every request. Default:
+     *     true.
+     * @param slowness Whether to send fewer calls to slow instances. Applies only to strategies that balance load.
+     *     Default: true.
+     * @param maxEjection Maximum duration of an ejection. Default: 75s.
+     * @param maxEjected Maximum fraction of the instances that can be ejected at the same time. Default: 1.
      */
     public record OutlierDetection(
             @Nullable Boolean enabled,
@@ -115,12 +125,13 @@ public record ServiceProperties(
             @Nullable Double maxEjected) {}
 
     /**
-     * How new instances reach their full traffic.
+     * Settings for slow start, which ramps up traffic to new instances.
      *
-     * @param enabled Whether new instances get their traffic gradually. Default: true.
-     * @param window Time until the full weight. Default: as soon as they respond as fast as the others.
-     * @param aggression How fast the weight rises; 1 is linear. Default: 1.
-     * @param minShare Share of the weight at the beginning. Default: 0.1.
+     * @param enabled Whether to ramp up traffic to new instances gradually. Default: true.
+     * @param window Time until a new instance reaches its full weight. Default: until the instance responds as fast as
+     *     its peers.
+     * @param aggression How fast the weight increases. A value of 1 gives a linear increase. Default: 1.
+     * @param minShare Fraction of its full weight that a new instance starts with. Default: 0.1.
      */
     public record SlowStart(
             @Nullable Boolean enabled,
@@ -129,13 +140,12 @@ public record ServiceProperties(
             @Nullable Double minShare) {}
 
     /**
-     * How calls stay in the caller's zone.
+     * Settings for zone-aware routing, which keeps calls in the client's zone.
      *
-     * @param enabled Whether calls stay in the caller's zone, if it has one. Default: true if one of the other keys is
-     *     set.
-     * @param zone The caller's zone. Default: rollcall.instance.zone.
-     * @param minInstances Minimum number of instances in the zone for calls to stay there. Default: 6.
-     * @param fallback Zones to use next, in order. Default: all other zones equally.
+     * @param enabled Whether to keep calls in the client's zone. Default: true if any other locality property is set.
+     * @param zone Zone of this client. Default: rollcall.instance.zone.
+     * @param minInstances Minimum number of instances that a zone needs for calls to stay in that zone. Default: 6.
+     * @param fallback Zones to fail over to, in order of preference. Default: all other zones equally.
      */
     public record Locality(
             @Nullable Boolean enabled,
@@ -144,37 +154,37 @@ public record ServiceProperties(
             @Nullable List<String> fallback) {}
 
     /**
-     * The part of a large fleet that this caller uses.
+     * Settings for subsetting, which limits this client to some of the instances of a large service.
      *
-     * @param size Number of instances that this caller uses. Default: all.
-     * @param caller Name that distinguishes this caller from others. Default: rollcall.instance.id.
+     * @param size Number of instances that this client uses. Default: all.
+     * @param caller Unique name of this client, which determines its subset. Default: rollcall.instance.id.
      */
     public record InstancesPerCaller(
             @Nullable Integer size, @Nullable String caller) {}
 
     /**
-     * How many calls may run and wait concurrently.
+     * Limits on concurrent and queued calls.
      *
-     * @param maxConcurrentCalls Maximum number of running calls. Default: only asynchronous calls that need a thread
+     * @param maxConcurrentCalls Maximum number of concurrent calls. Default: only asynchronous calls that need a thread
      *     are limited.
-     * @param maxQueuedCalls Maximum number of waiting calls. Default: no limit while the queue moves.
+     * @param maxQueuedCalls Maximum number of queued calls. Default: no limit as long as the queue makes progress.
      */
     public record Bulkhead(
             @Nullable Integer maxConcurrentCalls, @Nullable Integer maxQueuedCalls) {}
 
     /**
-     * How often calls are retried.
+     * Retry settings for calls to a service.
      *
-     * @param enabled Whether calls are retried. Default: true.
-     * @param attempts Maximum number of attempts per call, including the first. Default: 3.
-     * @param budget Retries as a share of calls, 0 to 1. Default: 0.2.
-     * @param minPerSecond Retries allowed each second regardless of the budget. Default: 10.
-     * @param onStatus Response statuses after which a repeatable request is retried. Default: 429,502,503,504.
-     * @param onTimeout Whether a repeatable request is retried after a timeout. Default: true.
-     * @param backoff Backoff before retries after a status.
-     * @param maxRetryAfter Longest Retry-After to wait for. Default: 1s.
-     * @param perAttemptTimeout Replaced by attempt-timeout. Startup fails if it is set.
-     * @param totalTimeout Replaced by timeout. Startup fails if it is set.
+     * @param enabled Whether to retry failed calls. Default: true.
+     * @param attempts Maximum number of attempts per call, including the first attempt. Default: 3.
+     * @param budget Maximum ratio of retries to calls, from 0 to 1. Default: 0.2.
+     * @param minPerSecond Number of retries per second that are allowed regardless of the budget. Default: 10.
+     * @param onStatus HTTP status codes that trigger a retry if the request is retryable. Default: 429,502,503,504.
+     * @param onTimeout Whether a timeout triggers a retry if the request is retryable. Default: true.
+     * @param backoff Backoff before a retry that a status code triggered.
+     * @param maxRetryAfter Longest Retry-After delay that Rollcall waits for. Default: 1s.
+     * @param perAttemptTimeout Replaced by attempt-timeout. Startup fails if this property is set.
+     * @param totalTimeout Replaced by timeout. Startup fails if this property is set.
      */
     public record Retry(
             @Nullable Boolean enabled,
@@ -189,19 +199,20 @@ public record ServiceProperties(
             @Nullable Duration totalTimeout) {}
 
     /**
-     * Backoff before retries after a status.
+     * The backoff before a retry that a status code triggered.
      *
-     * @param base First backoff; it doubles each time. Default: 25ms.
-     * @param max Longest backoff. Default: ten times the first.
+     * @param base Initial backoff, which doubles with each retry. Default: 25ms.
+     * @param max Maximum backoff. Default: 10 times the initial backoff.
      */
     public record Backoff(@Nullable Duration base, @Nullable Duration max) {}
 
     /**
-     * When a request is also sent to a second instance.
+     * Settings for hedging, which also sends a slow request to a second instance.
      *
-     * @param enabled Whether requests are hedged. Default: true if after or percentile is set.
-     * @param after Time without a response after which a second attempt starts. Default: none.
-     * @param percentile Instead of after, percentile of recent latencies, such as 0.95. Default: none.
+     * @param enabled Whether to hedge requests. Default: true if "after" or "percentile" is set.
+     * @param after Time to wait for a response before starting a second attempt. Default: none.
+     * @param percentile Percentile of recent latencies to use as the hedging delay, such as 0.95. This is an
+     *     alternative to a fixed delay. Default: none.
      */
     public record Hedging(
             @Nullable Boolean enabled,

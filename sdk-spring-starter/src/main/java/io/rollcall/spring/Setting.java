@@ -3,11 +3,11 @@ package io.rollcall.spring;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Passes one property to the SDK, which validates it; a refusal is reported with the property's name. */
+/** Passes a property value to an SDK setter and adds the property name to any validation error. */
 final class Setting {
     private Setting() {}
 
-    /** Passes {@code value} to {@code setter} unless it is absent. */
+    /** Passes {@code value} to {@code setter}. Does nothing if the value is null. */
     static <T> void apply(String property, @Nullable T value, Consumer<? super T> setter) {
         if (value == null) {
             return;

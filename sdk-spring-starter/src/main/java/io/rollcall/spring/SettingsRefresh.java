@@ -12,11 +12,14 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Applies changed properties at run time: policies of services, rules, and the metadata of the registered instance,
- * which is updated in place and stays registered. Renewed credentials need nothing. Other changed properties need a
- * restart, so only their names are logged. Invalid properties are logged and change nothing.
+ * Applies changed properties at runtime. Service policies, the rule file location and instance metadata can change
+ * without a restart. The instance stays registered while its metadata is updated. Credentials need no handling here,
+ * because they are read for each request.
  *
- * <p><b>Concurrency.</b> Threadsafe: one refresh at a time.
+ * <p>Changes to other properties require a restart, so this class only logs their names. If a new value is invalid, the
+ * error is logged and the previous values remain active.
+ *
+ * <p><b>Concurrency.</b> This class is thread-safe. Refreshes run one at a time.
  */
 class SettingsRefresh implements ApplicationListener<EnvironmentChangeEvent> {
     private static final Logger LOG = LoggerFactory.getLogger(SettingsRefresh.class);
@@ -38,7 +41,7 @@ class SettingsRefresh implements ApplicationListener<EnvironmentChangeEvent> {
     private final RollcallProperties first;
     private RollcallProperties current;
 
-    /** @param own null, as {@code registration}, if this application is not registered */
+    /** Creates the listener. Both {@code own} and {@code registration} are null if registration is disabled. */
     SettingsRefresh(
             ConfigurableEnvironment environment,
             RollcallProperties current,
@@ -53,7 +56,7 @@ class SettingsRefresh implements ApplicationListener<EnvironmentChangeEvent> {
         this.registration = registration;
     }
 
-    /** Reads the properties, and applies the changes. */
+    /** Rebinds the properties and applies the changes. */
     @Override
     public synchronized void onApplicationEvent(EnvironmentChangeEvent event) {
         try {
@@ -64,7 +67,7 @@ class SettingsRefresh implements ApplicationListener<EnvironmentChangeEvent> {
                 refresh(now, changed);
             }
         } catch (BindException | InvalidSettingException e) {
-            LOG.error("Changed properties were refused, the previous ones stay in force. {}", reason(e), e);
+            LOG.error("Rejected the changed properties. The previous values remain active. {}", reason(e), e);
         }
     }
 
@@ -94,7 +97,9 @@ class SettingsRefresh implements ApplicationListener<EnvironmentChangeEvent> {
         }
     }
 
-    /** Whether the next request to the registry has the new value, as with credentials that replace others. */
+    /**
+     * Returns whether the change replaces an existing credential, which takes effect with the next registry request.
+     */
     private boolean isRenewed(String name, RollcallProperties now) {
         return name.equals("rollcall.token")
                 ? first.token() != null && now.token() != null
@@ -105,7 +110,7 @@ class SettingsRefresh implements ApplicationListener<EnvironmentChangeEvent> {
         return name.equals(known) || name.startsWith(known + ".");
     }
 
-    /** Metadata that was set in other ways stays. */
+    /** Updates the registered metadata. Entries that did not come from properties are preserved. */
     private void update(Map<String, String> before, Map<String, String> now) {
         if (registration == null || before.equals(now)) {
             return;

@@ -15,10 +15,12 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
 import org.springframework.core.convert.ConverterNotFoundException;
 
 /**
- * Lets Boot's binder accept the short forms that rule documents have: {@code retry: off}, {@code locality: auto},
- * {@code slow-start: 30s}, {@code strategy: maglev} and an empty map. It changes nothing outside {@code rollcall.*}.
+ * Adds support for the shorthand values of rule files to Spring Boot's binder. Examples are {@code retry: off}, {@code
+ * locality: auto}, {@code slow-start: 30s}, {@code strategy: maglev} and an empty map. Only {@code rollcall.*}
+ * properties are affected.
  *
- * <p>This is not a converter, because Boot ignores those if the application has a bean named {@code conversionService}.
+ * <p>A converter would not work here, because Spring Boot ignores converter beans if the application has a bean named
+ * {@code conversionService}.
  */
 final class ShorthandBindHandler extends AbstractBindHandler {
     private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("rollcall");
@@ -30,13 +32,16 @@ final class ShorthandBindHandler extends AbstractBindHandler {
         this.parent = parent;
     }
 
-    /** Binds the properties where the bean does not help: before there are beans, and after a refresh. */
+    /** Binds the properties directly. Use this method before the properties bean exists, or after a refresh. */
     static RollcallProperties bind(Binder binder) {
         return binder.bindOrCreate(
                 PREFIX, Bindable.of(RollcallProperties.class), new ShorthandBindHandler(BindHandler.DEFAULT));
     }
 
-    /** A short form takes precedence over nested properties, so that a profile can disable what the defaults tune. */
+    /**
+     * Gives a shorthand value precedence over nested properties, so that a profile can disable a feature that the
+     * default configuration customizes.
+     */
     @Override
     public @Nullable Object onSuccess(
             ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
@@ -50,7 +55,7 @@ final class ShorthandBindHandler extends AbstractBindHandler {
         if (error instanceof ConverterNotFoundException && PREFIX.isAncestorOf(name)) {
             ConfigurationProperty written = context.getConfigurationProperty();
             if (written != null && "".equals(written.getValue())) {
-                return null; // Boot reads {} in YAML as an empty string.
+                return null; // Spring Boot reads {} in YAML as an empty string.
             }
             Object expanded = expand(name, target, context);
             if (expanded != null) {
@@ -65,7 +70,9 @@ final class ShorthandBindHandler extends AbstractBindHandler {
         return parent.onCreate(name, target, context, result);
     }
 
-    /** Returns the part of a policy for which the value of {@code name} stands, or null if there is no such value. */
+    /**
+     * Expands the shorthand value of {@code name} to a property record. Returns null if there is no shorthand value.
+     */
     private static @Nullable Object expand(ConfigurationPropertyName name, Bindable<?> target, BindContext context) {
         Class<?> type = target.getType().toClass();
         if (!PREFIX.isAncestorOf(name) || type.getEnclosingClass() != ServiceProperties.class) {
@@ -83,7 +90,7 @@ final class ShorthandBindHandler extends AbstractBindHandler {
         boolean switchable = Arrays.stream(type.getRecordComponents())
                 .map(RecordComponent::getName)
                 .anyMatch("enabled"::equals);
-        if (switchable && (text.equals(RuleTree.OFF) || text.equals("false"))) { // YAML reads off as false.
+        if (switchable && (text.equals(RuleTree.OFF) || text.equals("false"))) { // YAML parses "off" as false.
             return Map.of(name + ".enabled", "false");
         }
         if (type == ServiceProperties.Locality.class && text.equals(RuleTree.AUTO)) {

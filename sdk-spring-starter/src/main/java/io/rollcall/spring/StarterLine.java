@@ -1,21 +1,22 @@
 package io.rollcall.spring;
 
-/**
- * The line of Spring Boot that this starter is for. sdk-spring-starter/boot3 has this class too, with its own values.
- */
+/** Checks that the application runs on Spring Boot 4. The Spring Boot 3 starter replaces this class. */
 final class StarterLine {
     private StarterLine() {}
 
     /**
-     * @param found the version of Spring Boot
-     * @throws InvalidSettingException with another line: most of the starter would be missing, without a word
+     * Checks the major version of Spring Boot.
+     *
+     * @param found the version of Spring Boot on the class path
+     * @throws InvalidSettingException if the major version is not 4, because most auto-configurations would silently be
+     *     skipped
      */
     static void check(String found) {
         if (!found.startsWith("4.")) {
             throw new InvalidSettingException(
                     "rollcall-spring-boot-starter",
                     "on the class path of Spring Boot " + found + " (expected: Spring Boot 4)",
-                    "Replace it by io.rollcall:rollcall-spring-boot3-starter in the pom.");
+                    "Replace this dependency with io.rollcall:rollcall-spring-boot3-starter.");
         }
     }
 }

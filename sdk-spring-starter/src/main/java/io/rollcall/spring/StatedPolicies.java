@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 
 /**
- * The policies in {@code rollcall.defaults} and {@code rollcall.services}, which only depend on the properties.
- * Policies of services change the defaults, and a rule document changes both. Immutable.
+ * The service policies from {@code rollcall.defaults} and {@code rollcall.services}, before the rule file is applied.
+ * The policy of a service overrides the defaults. This record is immutable.
  *
- * @param caller for which rules are read
- * @param rules the location of the rule document, or null if there is none
- * @param keepsZones whether some policies keep calls in the caller's zone by themselves
+ * @param caller the identity of this client, which the rule parser needs
+ * @param rules the location of the rule file, or null if none is configured
+ * @param keepsZones whether any policy uses {@code locality: auto}
  */
 record StatedPolicies(
         ServicePolicies policies,
@@ -30,7 +30,11 @@ record StatedPolicies(
     private static final String DEFAULTS = "rollcall.defaults";
     private static final String SERVICES = "rollcall.services.";
 
-    /** @throws InvalidSettingException if a value is refused */
+    /**
+     * Creates the policies from the properties.
+     *
+     * @throws InvalidSettingException if a value is invalid
+     */
     static StatedPolicies of(RollcallProperties properties) {
         CallerIdentity caller = new CallerIdentity(
                 properties.instance().zone(), properties.instance().id());
@@ -91,11 +95,13 @@ record StatedPolicies(
         return new InvalidSettingException(
                 first,
                 problems.get(0).message() + others,
-                "Correct " + first + (others.isEmpty() ? "." : " and the others.")
+                "Correct " + first + (others.isEmpty() ? "." : " and the other listed properties.")
                         + " docs/reference/rule-files.md describes all keys.");
     }
 
-    /** The path of a value in rules, such as {@code retry.onStatus[0]}, as the end of a property's name. */
+    /**
+     * Converts a path in a rule file, such as {@code retry.onStatus[0]}, to the suffix of the matching property name.
+     */
     private static String documented(String path) {
         ConfigurationPropertyName name =
                 ConfigurationPropertyName.adapt(path.isEmpty() ? DEFAULTS : DEFAULTS + "." + path, '.');

@@ -17,11 +17,14 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 
 /**
- * The settings of an {@link OldClient} as {@code rollcall.*}, so that an application migrates by changing only its
- * dependencies. They apply if {@code rollcall.registry} is not set and the registry's backend is on the class path.
- * While the old starter is there, too, it registers the application, and Rollcall only calls.
+ * Translates the settings of an {@link OldClient} to {@code rollcall.*} properties. This lets an application migrate by
+ * changing only its dependencies.
  *
- * <p>Not changed after {@link #of} has returned.
+ * <p>The translation applies if {@code rollcall.registry} is not set and the registry's backend is on the class path.
+ * If the old starter is still on the class path, the old starter registers the application and Rollcall only makes
+ * calls.
+ *
+ * <p>An instance is not modified after {@link #of} returns.
  */
 final class Translation {
     static final String REGISTRY = "rollcall.registry";
@@ -30,7 +33,7 @@ final class Translation {
 
     private static final Logger LOG = LoggerFactory.getLogger(Translation.class);
 
-    /** @param oldKey the key from which the value comes */
+    /** A translated value and the old key that it came from. */
     record Value(String text, String oldKey) {}
 
     private record Unsupported(String key, String advice) {}
@@ -44,7 +47,11 @@ final class Translation {
         this.settings = settings;
     }
 
-    /** @param binder reads the application's properties, without an earlier translation */
+    /**
+     * Translates the settings of the configured client, if there is one.
+     *
+     * @param binder a binder for the application's properties that does not see any earlier translation
+     */
     static Translation of(Binder binder) {
         Translation translation = new Translation(new OldSettings(binder));
         translation.translate();
@@ -66,7 +73,7 @@ final class Translation {
         } else if (enabled.isEmpty()) {
             put("rollcall.enabled", "false", configured.get(0).prefixes().get(0));
         } else {
-            // An address alone may be meant for Consul Config or Nacos Config.
+            // If only an address is set, it may be intended for Consul Config or Nacos Config.
             List<OldClient> discovering = enabled.stream()
                     .filter(client -> client.hasDiscoveryKeys(settings))
                     .toList();
@@ -77,8 +84,8 @@ final class Translation {
                     .forEach(client -> reject(
                             client.prefixes().get(0),
                             "rollcall.also-discover-from",
-                            "Rollcall reads the settings of one client, which is " + chosen + "'s. Disable the"
-                                    + " client that is not needed, or name " + client + " in rollcall.also-register-in"
+                            "Rollcall can read the settings of only one client, and uses the " + chosen + " settings. Disable the"
+                                    + " client that is not needed, or add the " + client + " URL to rollcall.also-register-in"
                                     + " and rollcall.also-discover-from."));
         }
     }
@@ -94,7 +101,7 @@ final class Translation {
                         && settings.flag("spring.cloud.service-registry.enabled", true)
                         && settings.flag("spring.cloud.service-registry.auto-registration.enabled", true);
         int ofConnection = unsupported.size();
-        client.translateInstance(settings, this); // A caller needs its zone, too.
+        client.translateInstance(settings, this); // An application that does not register still needs its zone.
         if (registers) {
             InetUtilsSettings.translate(settings, this);
         } else {
@@ -108,14 +115,14 @@ final class Translation {
                         .add(key));
     }
 
-    /** Sets {@code property} to {@code text}, unless that is null. */
+    /** Sets {@code property} to {@code text}. Does nothing if {@code text} is null. */
     void put(String property, @Nullable String text, String oldKey) {
         if (text != null) {
             values.put(property, new Value(text, oldKey));
         }
     }
 
-    /** Sets {@code property} to the value of the first of {@code oldKeys} that has one. */
+    /** Sets {@code property} to the value of the first key in {@code oldKeys} that is set. */
     void copy(String property, String... oldKeys) {
         Stream.of(oldKeys)
                 .filter(key -> settings.text(key) != null)
@@ -123,14 +130,14 @@ final class Translation {
                 .ifPresent(key -> put(property, settings.text(key), key));
     }
 
-    /** Copies a credential, unless the application has given Rollcall a token file or a token. */
+    /** Copies a credential, unless {@code rollcall.token} or {@code rollcall.token-file} is set. */
     void copyCredential(String property, String... oldKeys) {
         if (!settings.isSet("rollcall.token-file") && !settings.isSet("rollcall.token")) {
             copy(property, oldKeys);
         }
     }
 
-    /** Copies a port, unless it stands for the web server's: 0 for Eureka, -1 for Nacos. */
+    /** Copies a port. Skips the special values that mean the web server's port (0 for Eureka, -1 for Nacos). */
     void copyPort(String oldKey) {
         if (settings.number(oldKey, 0) > 0) {
             copy("rollcall.instance.port", oldKey);
@@ -145,20 +152,23 @@ final class Translation {
         settings.map(oldKey).forEach((name, text) -> putMetadata(name, text, oldKey + "." + name));
     }
 
-    /** Returns whether a property, translated or not, already says which address to register. */
+    /** Returns whether an explicit or translated property already determines the address to register. */
     boolean choosesAddress() {
         return Stream.of(HOST, "rollcall.preferred-networks", "rollcall.network-interface")
                 .anyMatch(property -> values.containsKey(property) || settings.isSet(property));
     }
 
-    /** Makes startup fail because of {@code oldKey}, unless {@code replacement} is set. */
+    /**
+     * Marks {@code oldKey} as unsupported, which fails startup. Does nothing if the {@code replacement} property is
+     * set.
+     */
     void reject(String oldKey, @Nullable String replacement, String advice) {
         if (replacement == null || !settings.isSet(replacement)) {
             unsupported.add(new Unsupported(oldKey, advice));
         }
     }
 
-    /** Makes startup fail because of {@code oldKey}, which is a way to find the registry. */
+    /** Marks {@code oldKey} as an unsupported way of locating the registry, which fails startup. */
     void rejectLookup(String oldKey) {
         reject(
                 oldKey,
@@ -167,7 +177,10 @@ final class Translation {
                         + " log lists those that need a rollcall.* property.");
     }
 
-    /** Returns the query of a registry's URL, with its question mark; empty if there are no values. */
+    /**
+     * Builds the query string of a registry URL, including the question mark. Returns an empty string if there are no
+     * values.
+     */
     static String query(Map<String, List<String>> parameters) {
         String query = new TreeMap<>(parameters)
                 .entrySet().stream()
@@ -178,7 +191,7 @@ final class Translation {
         return query.isEmpty() ? "" : "?" + query;
     }
 
-    /** Returns the translated values by the names of their properties. */
+    /** Returns the translated values by property name. */
     Map<String, Value> values() {
         return values;
     }
@@ -191,10 +204,10 @@ final class Translation {
     }
 
     /**
-     * Checks that no setting is unsupported, and logs the names of the old settings.
+     * Checks for unsupported settings and logs which old settings are used.
      *
-     * @param ignored unsupported keys that do not stop startup
-     * @throws InvalidSettingException if another key is unsupported
+     * @param ignored the unsupported keys that should not fail startup
+     * @throws InvalidSettingException if an unsupported key is set and not ignored
      */
     void check(List<String> ignored) {
         List<Unsupported> fatal = unsupported.stream()
@@ -227,14 +240,14 @@ final class Translation {
         }
     }
 
-    /** An entry also covers the keys below it. */
+    /** Returns whether {@code key} equals one of the entries or is nested under one. */
     private static boolean isListed(String key, List<String> entries) {
         return entries.stream()
                 .map(OldSettings::plain)
                 .anyMatch(entry -> !entry.isEmpty() && OldSettings.plain(key).startsWith(entry));
     }
 
-    /** Returns the old keys that are set and have one of these treatments. */
+    /** Returns the old keys that are set and have one of the given treatments. */
     List<String> keys(Treatment... treatments) {
         return Stream.of(treatments)
                 .flatMap(treatment -> setKeys.getOrDefault(treatment, List.of()).stream())

@@ -17,9 +17,10 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
- * Warns of unknown keys {@code rollcall.*}, and suggests the closest known key. It does not prevent the start: several
- * applications may share a configuration, with their own keys or keys of other versions. Environment variables are not
- * checked, because other programs use the same prefix.
+ * Logs a warning for each unknown {@code rollcall.*} property and suggests the closest valid name.
+ *
+ * <p>Unknown properties do not fail startup, because applications with different Rollcall versions may share a
+ * configuration. Environment variables are not checked, because other programs use the same prefix.
  */
 class UnknownKeys implements SmartInitializingSingleton {
     private static final Logger LOG = LoggerFactory.getLogger(UnknownKeys.class);
@@ -36,7 +37,10 @@ class UnknownKeys implements SmartInitializingSingleton {
         warnings().forEach(LOG::warn);
     }
 
-    /** One warning for each unknown key, not for those below it. */
+    /**
+     * Returns one warning per unknown property. Properties nested under an unknown property are not reported
+     * separately.
+     */
     List<String> warnings() {
         Map<ConfigurationPropertyName, String> warnings = new TreeMap<>();
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
@@ -58,10 +62,10 @@ class UnknownKeys implements SmartInitializingSingleton {
         ConfigurationProperty property = source.getConfigurationProperty(name);
         Origin origin = property == null ? null : property.getOrigin();
         return name + ": unknown property" + (origin == null ? "" : " in " + origin)
-                + " (expected: one of those in docs/reference/configuration.md"
+                + " (expected: a property listed in docs/reference/configuration.md"
                 + known.nearest(name)
                         .map(nearest -> "; did you mean " + nearest + "?).")
                         .orElse(").")
-                + " Next: correct or remove it; it has no effect.";
+                + " The property has no effect. Next: correct or remove it.";
     }
 }

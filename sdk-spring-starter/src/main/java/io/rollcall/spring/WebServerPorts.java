@@ -15,14 +15,14 @@ import org.springframework.core.env.Environment;
 import org.springframework.web.context.WebApplicationContext;
 
 /**
- * The ports of the web servers that Boot starts: the application's own port, and the port of Actuator's child context.
+ * Tracks the ports of Spring Boot's embedded web server and of the separate management server.
  *
- * <p><b>Concurrency.</b> The ports are written by the thread that starts the context and read by any.
+ * <p><b>Concurrency.</b> The thread that starts the context writes the ports. Any thread can read them.
  */
 class WebServerPorts implements ListeningPorts, ApplicationListener<WebServerInitializedEvent> {
     private static final String MANAGEMENT = "management";
     private static final String ACTUATOR = "/actuator";
-    /** What stands before Actuator's path if it has no port of its own. */
+    /** The properties whose values precede the Actuator path if Actuator shares the main port. */
     private static final List<String> PATHS =
             List.of("server.servlet.context-path", "spring.webflux.base-path", "spring.mvc.servlet.path");
 
@@ -59,7 +59,10 @@ class WebServerPorts implements ListeningPorts, ApplicationListener<WebServerIni
         return main == 0 && context.containsBean(WebApplicationContext.SERVLET_CONTEXT_BEAN_NAME);
     }
 
-    /** Not a loopback address: if others call this application, a proxy on its host takes their calls. */
+    /**
+     * Returns the bound address, or null for a wildcard, loopback or link-local address. An application that listens on
+     * loopback receives remote calls through a proxy on the same host.
+     */
     @Override
     public @Nullable String host() {
         return address == null
@@ -70,7 +73,7 @@ class WebServerPorts implements ListeningPorts, ApplicationListener<WebServerIni
                 : address.getHostAddress();
     }
 
-    /** By the names that Spring Boot Admin reads. */
+    /** Returns the Actuator port and paths, using the metadata keys that Spring Boot Admin reads. */
     @Override
     public Map<String, String> actuator() {
         Environment environment = context.getEnvironment();
@@ -89,7 +92,7 @@ class WebServerPorts implements ListeningPorts, ApplicationListener<WebServerIni
             path.append(environment.getProperty("management.server.base-path", ""));
         }
         path.append(environment.getProperty("management.endpoints.web.base-path", ACTUATOR));
-        String actuator = path.toString().replaceAll("/+", "/"); // Some begin with a slash, and some end with one.
+        String actuator = path.toString().replaceAll("/+", "/"); // Joining the parts can produce double slashes.
         if (!ACTUATOR.equals(actuator)) {
             metadata.put("management.context-path", actuator);
         }

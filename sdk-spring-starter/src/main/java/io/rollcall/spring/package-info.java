@@ -1,6 +1,7 @@
 /**
- * Auto-configuration of Rollcall for Spring Boot: configured with {@code rollcall.*}, registered while the web server
- * serves.
+ * Spring Boot auto-configuration for Rollcall, and the beans and callbacks that applications use. Start with {@link
+ * io.rollcall.spring.RollcallAutoConfiguration}, which creates the Rollcall bean. {@link
+ * io.rollcall.spring.RollcallRegistration} registers the application.
  */
 @NullMarked
 package io.rollcall.spring;

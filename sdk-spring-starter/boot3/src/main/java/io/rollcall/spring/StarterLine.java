@@ -1,19 +1,22 @@
 package io.rollcall.spring;
 
-/** The line of Spring Boot that this starter is for. */
+/** Checks that the application runs on Spring Boot 3, which this starter requires. */
 final class StarterLine {
     private StarterLine() {}
 
     /**
-     * @param found the version of Spring Boot
-     * @throws InvalidSettingException with another line: most of the starter would be missing, without a word
+     * Checks the major version of Spring Boot.
+     *
+     * @param found the version of Spring Boot on the class path
+     * @throws InvalidSettingException if the major version is not 3, because most auto-configurations would silently be
+     *     skipped
      */
     static void check(String found) {
         if (!found.startsWith("3.")) {
             throw new InvalidSettingException(
                     "rollcall-spring-boot3-starter",
                     "on the class path of Spring Boot " + found + " (expected: Spring Boot 3)",
-                    "Replace it by io.rollcall:rollcall-spring-boot-starter in the pom.");
+                    "Replace this dependency with io.rollcall:rollcall-spring-boot-starter.");
         }
     }
 }

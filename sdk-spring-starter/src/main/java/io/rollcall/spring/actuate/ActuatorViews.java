@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The SDK's objects as maps, which all JSON libraries write in the same way. */
+/** Converts SDK objects to maps, so that every JSON library serializes them in the same way. */
 final class ActuatorViews {
     private ActuatorViews() {}
 
@@ -27,7 +27,7 @@ final class ActuatorViews {
         return view;
     }
 
-    /** Does not wait: if the first look-up of a service has not succeeded, only the error is shown. */
+    /** Describes a service without blocking. If the first lookup has not succeeded yet, the result has no instances. */
     static Map<String, Object> service(DiscoveredService service) {
         Map<String, Object> view = new LinkedHashMap<>();
         view.put("name", service.name());

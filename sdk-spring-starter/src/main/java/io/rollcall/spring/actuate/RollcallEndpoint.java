@@ -14,10 +14,11 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 
 /**
- * {@code /actuator/rollcall}: the registrations of this application, the services that it follows, and the state of its
- * rules. {@code /actuator/rollcall/explain/{service}} explains which instance a request would go to, and why the others
- * are ruled out. Neither waits for the registry, except for the first look-up of a service, and neither shows
- * credentials.
+ * An Actuator endpoint that exposes the state of Rollcall. {@code /actuator/rollcall} shows the application's
+ * registrations, the watched services and the state of the rule file. {@code /actuator/rollcall/explain/{service}}
+ * shows which instance would receive a request, and why other instances are excluded.
+ *
+ * <p>The endpoint waits for the registry only on the first lookup of a service. It never exposes credentials.
  *
  * @since 0.1
  */
@@ -28,13 +29,17 @@ public final class RollcallEndpoint {
     private final Rollcall rollcall;
     private final @Nullable RollcallPolicies policies;
 
-    /** @param policies null if the application has its own {@link Rollcall} */
+    /**
+     * Creates the endpoint.
+     *
+     * @param policies the policies, or null if the application defines a custom {@link Rollcall} bean
+     */
     RollcallEndpoint(Rollcall rollcall, @Nullable RollcallPolicies policies) {
         this.rollcall = rollcall;
         this.policies = policies;
     }
 
-    /** The state of all parts. */
+    /** Returns the registrations, the watched services and the state of the rule file. */
     @ReadOperation
     public Map<String, Object> state() {
         Map<String, Object> state = new LinkedHashMap<>();
@@ -62,16 +67,15 @@ public final class RollcallEndpoint {
     }
 
     /**
-     * Explains the choice for a request.
+     * Explains which instance would be selected for a request.
      *
-     * @param view {@code explain}
-     * @param key the request's key, for strategies that hash; may be null
-     * @param attribute attributes of the request, each as {@code name=value}, such as {@code x-canary=true}; may be
-     *     null
-     * @return null, which is a response 404, for another view or a service that is neither followed nor in the registry
+     * @param view the path segment, which must be {@code explain}
+     * @param key the request's hash key, or null
+     * @param attribute the request attributes in the form {@code name=value}, such as {@code x-canary=true}, or null
+     * @return the explanation, or null (HTTP 404) if the view or the service is unknown
      */
     @ReadOperation
-    @SuppressWarnings("deprecation") // Boot 3 knows no other annotation, and would demand both parameters.
+    @SuppressWarnings("deprecation") // Spring Boot 3 needs this annotation to treat a parameter as optional.
     public @Nullable Map<String, Object> explain(
             @Selector String view,
             @Selector String service,
@@ -88,7 +92,7 @@ public final class RollcallEndpoint {
         }
     }
 
-    /** So that wrong names are not followed. */
+    /** Returns whether the service exists. This check prevents a mistyped name from starting a watch. */
     private boolean isKnown(String service) {
         if (rollcall.followed().contains(service)) {
             return true;

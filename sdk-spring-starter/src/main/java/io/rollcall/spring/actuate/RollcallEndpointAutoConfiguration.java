@@ -15,14 +15,14 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandi
 import org.springframework.context.annotation.Bean;
 
 /**
- * The endpoint {@code /actuator/rollcall}, where it is exposed, and what is registered in {@code /actuator/info},
- * unless {@code management.info.rollcall.enabled=false}.
+ * Configures the {@code /actuator/rollcall} endpoint and adds registration details to {@code /actuator/info}. Set
+ * {@code management.info.rollcall.enabled=false} to omit the registration details.
  */
 @AutoConfiguration(after = RollcallAutoConfiguration.class)
 @ConditionalOnClass(ConditionalOnAvailableEndpoint.class)
 @ConditionalOnSingleCandidate(Rollcall.class)
 final class RollcallEndpointAutoConfiguration {
-    /** Matches {@code key=value} for the credentials, and for URLs with user information or a token. */
+    /** Matches {@code key=value} if the key is a credential, or if the value is a URL with user info or a token. */
     private static final Pattern SECRETS =
             Pattern.compile("(?is)^rollcall[._](token=|password=|[^=]*=.*(//[^/]*@|[?&]token=))");
 
@@ -33,7 +33,7 @@ final class RollcallEndpointAutoConfiguration {
         return new RollcallEndpoint(rollcall, policies.getIfAvailable());
     }
 
-    /** Hides secrets in the endpoints of Boot that show properties. */
+    /** Masks secrets in the Actuator endpoints that show properties. */
     @Bean
     static SanitizingFunction rollcallSecrets() {
         return data ->

@@ -1,4 +1,6 @@
-/** Shows the state of the application's Rollcall through Actuator. */
+/**
+ * Actuator support that exposes the state of Rollcall. Start with {@link io.rollcall.spring.actuate.RollcallEndpoint}.
+ */
 @NullMarked
 package io.rollcall.spring.actuate;
 

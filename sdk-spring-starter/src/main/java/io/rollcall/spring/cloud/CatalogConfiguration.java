@@ -11,7 +11,7 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** What both discovery clients need. */
+/** Declares the beans that the blocking and reactive discovery clients share. */
 @Configuration(proxyBeanMethods = false)
 class CatalogConfiguration {
 
@@ -29,7 +29,7 @@ class CatalogConfiguration {
             throw new InvalidSettingException(
                     "rollcall.discovery.catalog-interval",
                     interval + " (expected: >= 0)",
-                    "Correct rollcall.discovery.catalog-interval; 0s turns it off.");
+                    "Correct rollcall.discovery.catalog-interval. Use 0s to disable polling.");
         }
         return new CatalogWatch(catalog, events, interval);
     }

@@ -12,12 +12,12 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Publishes a {@link HeartbeatEvent} when the {@link CloudCatalog} has changed, and only then; Spring Cloud Gateway's
- * routes by discovery and Spring Boot Admin need it. Instances are pushed; the names of services are requested
- * periodically.
+ * Publishes a {@link HeartbeatEvent} whenever the {@link CloudCatalog} changes. Spring Cloud Gateway's discovery routes
+ * and Spring Boot Admin depend on this event. The registry pushes instance changes, but the list of services must be
+ * polled.
  *
- * <p><b>Concurrency.</b> One separate thread makes the requests and publishes the events while this runs: listeners may
- * block, and no thread of the SDK waits for them.
+ * <p><b>Concurrency.</b> A dedicated thread polls the registry and publishes the events. A listener that blocks
+ * therefore does not delay any SDK thread.
  */
 class CatalogWatch implements SmartLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(CatalogWatch.class);
@@ -28,7 +28,11 @@ class CatalogWatch implements SmartLifecycle {
     private @Nullable ScheduledExecutorService thread;
     private long published;
 
-    /** @param interval the time between two requests for the names of services; zero turns the watch off */
+    /**
+     * Creates the watch without starting it.
+     *
+     * @param interval the interval for polling the list of services, or zero to disable the watch
+     */
     CatalogWatch(CloudCatalog catalog, ApplicationEventPublisher events, Duration interval) {
         this.catalog = catalog;
         this.events = events;
@@ -52,12 +56,12 @@ class CatalogWatch implements SmartLifecycle {
         return thread;
     }
 
-    /** A failure must not end the schedule. */
+    /** Runs {@code work} and logs any failure, because an uncaught exception would cancel the periodic task. */
     private static void guarded(Runnable work) {
         try {
             work.run();
-        } catch (Throwable e) { // Also an Error, for example of a listener with a missing class.
-            LOG.warn("A listener for a change of the services failed; further changes are still published.", e);
+        } catch (Throwable e) { // Includes errors such as a listener's NoClassDefFoundError.
+            LOG.warn("A HeartbeatEvent listener failed. Later service changes will still be published.", e);
         }
     }
 

@@ -19,22 +19,21 @@ import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * The data of Spring Cloud's discovery clients: the names of services, and the instances of requested services that
- * accept traffic. Its version changes exactly when these change.
+ * Provides service names and available instances to the Spring Cloud discovery clients. The version number increases
+ * whenever the names or the instances change.
  *
- * <p>Spring's interfaces cannot say that something is not known yet. While the registry is out of reach they get what
- * was known last, or else nothing: so an application's health does not follow the registry's, and services that other
- * discovery clients know are still found.
+ * <p>If the registry is unreachable, the catalog returns the last known data or an empty list instead of throwing. A
+ * registry outage therefore does not affect the application's health status or other discovery clients.
  *
- * <p>Only services in the registry are followed for longer than until the next {@link #publish list of names}, so that
- * wrong names do not pile up.
+ * <p>Each {@link #publish()} stops watching services that are not in the registry, so that mistyped names do not
+ * accumulate.
  *
- * <p><b>Concurrency.</b> Threadsafe. A service is subscribed before its instances are first shown, so no change is
- * missed. The published names belong to the one thread that publishes them.
+ * <p><b>Concurrency.</b> This class is thread-safe. The catalog subscribes to a service before returning its instances,
+ * so no change is missed. Only the publishing thread accesses the list of published names.
  */
 final class CloudCatalog {
     private static final Logger LOG = LoggerFactory.getLogger(CloudCatalog.class);
-    /** Valid names in the registry. Spring Cloud may look up others. */
+    /** Matches valid service names. Spring Cloud may also look up names that are not valid in the registry. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._:@-]{1,128}");
 
     private final Rollcall rollcall;
@@ -46,13 +45,17 @@ final class CloudCatalog {
     private volatile boolean responding = true;
     private List<String> published = List.of();
 
-    /** @param watched whether names are published and changes listened to; otherwise no service is followed */
+    /**
+     * Creates an empty catalog.
+     *
+     * @param watched whether to watch services and publish their changes
+     */
     CloudCatalog(Rollcall rollcall, boolean watched) {
         this.rollcall = rollcall;
         this.watched = watched;
     }
 
-    /** Calls {@code listener} after each change; it must not block. */
+    /** Sets the listener to call after each change. The listener must not block. */
     void onChange(Runnable listener) {
         changed = listener;
     }
@@ -62,8 +65,8 @@ final class CloudCatalog {
     }
 
     /**
-     * The names of all services. Requests them, and blocks, unless the last request failed: then only
-     * {@link #publish()} waits for the registry, and others get the names known last.
+     * Fetches the names of all services, blocking until the registry responds. After a failed request, this method
+     * returns the cached names until {@link #publish()} reaches the registry again.
      */
     List<String> names() {
         if (responding || !watched) {
@@ -78,12 +81,12 @@ final class CloudCatalog {
             responding = true;
         } catch (RegistryException e) {
             responding = false;
-            LOG.debug("The names of services cannot be requested; those known last stay in force.", e);
+            LOG.debug("Failed to fetch the service names. Using the cached names.", e);
         }
         return responding;
     }
 
-    /** Blocks on the first look-up of a service only. */
+    /** Returns the available instances of a service. Blocks only on the first lookup of the service. */
     List<ServiceInstance> instances(String service) {
         if (!isName(service)) {
             return List.of();
@@ -96,7 +99,7 @@ final class CloudCatalog {
         }
     }
 
-    /** Never blocks. */
+    /** Returns the available instances of a service without blocking. */
     CompletionStage<List<ServiceInstance>> whenKnown(String service) {
         if (!isName(service)) {
             return CompletableFuture.completedStage(List.of());
@@ -116,7 +119,7 @@ final class CloudCatalog {
         return List.of();
     }
 
-    /** The instances that accept traffic. */
+    /** Returns the instances that accept traffic. */
     private static List<ServiceInstance> eligible(ServiceSnapshot snapshot) {
         return BalancedInstance.accepting(snapshot, CloudInstance::new);
     }
@@ -131,7 +134,10 @@ final class CloudCatalog {
         return followed.containsKey(service);
     }
 
-    /** The first snapshot of a service is not a change: the caller that requested it waits for it. */
+    /**
+     * Records a change to the instances. Ignores the first snapshot, because the thread that requested it is already
+     * waiting for it.
+     */
     private void instancesChanged(ServiceChangedEvent event) {
         boolean first = event.before().source() == Source.NONE;
         if (!first && !eligible(event.before()).equals(eligible(event.after()))) {
@@ -139,7 +145,10 @@ final class CloudCatalog {
         }
     }
 
-    /** Requests the names, and blocks. If the registry does not respond, nothing changes. */
+    /**
+     * Fetches the service names and reports any change. Blocks during the request. If the request fails, the catalog
+     * stays unchanged.
+     */
     void publish() {
         if (!request()) {
             return;

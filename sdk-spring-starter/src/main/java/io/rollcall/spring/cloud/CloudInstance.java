@@ -2,7 +2,7 @@ package io.rollcall.spring.cloud;
 
 import io.rollcall.spring.internal.call.BalancedInstance;
 
-/** An instance for callers that make URLs themselves, which need its scheme. */
+/** A Spring Cloud instance that includes a scheme, for clients that build URLs themselves. */
 final class CloudInstance extends BalancedInstance {
 
     CloudInstance(io.rollcall.model.ServiceInstance instance) {

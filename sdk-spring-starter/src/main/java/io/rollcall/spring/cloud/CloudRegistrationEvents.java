@@ -14,8 +14,8 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.core.ResolvableType;
 
 /**
- * Publishes Spring Cloud's events of this application's registration, and calls the {@link RegistrationLifecycle} beans
- * for its type of registration. Both may change the metadata to register.
+ * Publishes Spring Cloud's registration events and invokes the matching {@link RegistrationLifecycle} beans. Event
+ * listeners and lifecycle beans can change the metadata before the application registers.
  */
 final class CloudRegistrationEvents implements RegistrationListener {
     private final OwnCloudRegistration own;
@@ -44,7 +44,9 @@ final class CloudRegistrationEvents implements RegistrationListener {
         return own.end(instance);
     }
 
-    /** Spring Cloud's health of discovery clients is UNKNOWN until this event. */
+    /**
+     * Publishes InstanceRegisteredEvent. Spring Cloud reports discovery health as UNKNOWN until it receives this event.
+     */
     @Override
     public void afterStart(Registration registration) {
         each(lifecycle -> lifecycle.postProcessAfterStartRegister(own));
@@ -61,7 +63,7 @@ final class CloudRegistrationEvents implements RegistrationListener {
         each(lifecycle -> lifecycle.postProcessAfterStopRegister(own));
     }
 
-    @SuppressWarnings("unchecked") // the type was compared
+    @SuppressWarnings("unchecked") // The type is checked before the cast.
     private void each(Consumer<RegistrationLifecycle<OwnCloudRegistration>> call) {
         List<RegistrationLifecycle<?>> all = lifecycles.orderedStream().toList();
         for (RegistrationLifecycle<?> lifecycle : all) {

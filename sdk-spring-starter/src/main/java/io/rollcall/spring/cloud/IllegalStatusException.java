@@ -7,8 +7,8 @@ import org.springframework.web.ErrorResponse;
 import org.springframework.web.bind.annotation.ResponseStatus;
 
 /**
- * An unknown status in a request to {@code /actuator/serviceregistry}: a bad request. Spring's web frameworks recognise
- * it by the annotation or by the interface, depending on the port.
+ * Thrown if a request to {@code /actuator/serviceregistry} contains an unknown status. The exception results in HTTP
+ * 400. Spring needs either the annotation or the interface, depending on which port serves Actuator.
  */
 @ResponseStatus(HttpStatus.BAD_REQUEST)
 final class IllegalStatusException extends IllegalArgumentException implements ErrorResponse {
@@ -16,7 +16,7 @@ final class IllegalStatusException extends IllegalArgumentException implements E
         super(message, cause);
     }
 
-    /** Returned as its supertype, so that no caller needs this class where Spring's web framework is absent. */
+    /** Creates the exception. The return type is the superclass, so that calling code also loads without spring-web. */
     static IllegalArgumentException of(String message, Throwable cause) {
         return new IllegalStatusException(message, cause);
     }

@@ -11,10 +11,11 @@ import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.cloud.client.serviceregistry.Registration;
 
 /**
- * This application's registration in Spring Cloud's form. Until the web server listens it has no port.
+ * Exposes this application's registration as a Spring Cloud {@link Registration}. The port is 0 until the web server
+ * starts.
  *
- * <p><b>Concurrency.</b> Threadsafe, except for the metadata while the registration starts: it may be changed then, by
- * the thread that starts it.
+ * <p><b>Concurrency.</b> This class is thread-safe, with one exception. During startup, the metadata map is mutable and
+ * only the registering thread may use it.
  */
 class OwnCloudRegistration implements Registration, AutoServiceRegistration {
     private final RollcallRegistration registration;
@@ -29,7 +30,7 @@ class OwnCloudRegistration implements Registration, AutoServiceRegistration {
         starting = new LinkedHashMap<>(instance.metadata());
     }
 
-    /** The instance with the metadata as listeners left it. */
+    /** Returns the instance with the metadata changes that listeners have made. */
     ServiceInstance end(ServiceInstance instance) {
         Map<String, String> metadata = starting;
         starting = null;
@@ -55,13 +56,13 @@ class OwnCloudRegistration implements Registration, AutoServiceRegistration {
         return registration.service();
     }
 
-    /** Empty until the registration has started, if the host is detected. */
+    /** Returns the host. An auto-detected host is empty until the registration has started. */
     @Override
     public String getHost() {
         return known().map(CloudInstance::getHost).orElse("");
     }
 
-    /** 0 until the web server listens. */
+    /** Returns the port, or 0 if the web server has not started. */
     @Override
     public int getPort() {
         return known().map(CloudInstance::getPort).orElse(0);
@@ -84,7 +85,10 @@ class OwnCloudRegistration implements Registration, AutoServiceRegistration {
                         getServiceId() + " has no address yet. Next: wait for InstanceRegisteredEvent."));
     }
 
-    /** While {@code InstancePreRegisteredEvent} is published, what is put here is registered. */
+    /**
+     * Returns the metadata. A listener for {@code InstancePreRegisteredEvent} can modify the map to change what is
+     * registered.
+     */
     @Override
     public Map<String, String> getMetadata() {
         Map<String, String> changeable = starting;

@@ -4,7 +4,7 @@ import java.util.List;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
-/** Spring Cloud's blocking discovery client. Threadsafe. */
+/** A blocking Spring Cloud discovery client that is backed by Rollcall. This class is thread-safe. */
 class RollcallDiscoveryClient implements DiscoveryClient {
     private final CloudCatalog catalog;
     private final int order;

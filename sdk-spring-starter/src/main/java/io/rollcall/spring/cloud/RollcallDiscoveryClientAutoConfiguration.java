@@ -31,8 +31,8 @@ import org.springframework.context.annotation.Import;
 import reactor.core.publisher.Flux;
 
 /**
- * Spring Cloud's {@link DiscoveryClient} and {@link ReactiveDiscoveryClient} over Rollcall, if Spring Cloud Commons is
- * on the class path.
+ * Auto-configuration for a {@link DiscoveryClient} and a {@link ReactiveDiscoveryClient} that are backed by Rollcall.
+ * It applies if Spring Cloud Commons is on the class path.
  *
  * @since 0.1
  */
@@ -51,7 +51,6 @@ import reactor.core.publisher.Flux;
 @Import(RollcallPropertiesConfiguration.class)
 public final class RollcallDiscoveryClientAutoConfiguration {
 
-    /** Created by Spring. */
     RollcallDiscoveryClientAutoConfiguration() {}
 
     @Configuration(proxyBeanMethods = false)
@@ -91,7 +90,7 @@ public final class RollcallDiscoveryClientAutoConfiguration {
                     catalog, properties.discovery().order());
         }
 
-        /** Spring Cloud adds the health of blocking clients alone. */
+        /** Adds a reactive health indicator, because Spring Cloud only adds one for blocking clients. */
         @Configuration(proxyBeanMethods = false)
         @ConditionalOnClass(ReactiveHealthIndicator.class)
         @ConditionalOnDiscoveryHealthIndicatorEnabled

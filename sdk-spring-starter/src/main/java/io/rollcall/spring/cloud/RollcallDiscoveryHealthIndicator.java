@@ -4,9 +4,9 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.cloud.client.discovery.health.DiscoveryHealthIndicator;
 
 /**
- * Part of Spring Cloud's {@code discoveryComposite}: its own part is UNKNOWN until the application is registered, so it
- * stays UNKNOWN in applications that only call others. An outage of the registry changes nothing here, because known
- * instances can still be called.
+ * Contributes to Spring Cloud's {@code discoveryComposite} health. Spring Cloud's built-in indicator stays UNKNOWN in
+ * applications that never register. This indicator stays UP during a registry outage, because the cached instances can
+ * still be called.
  */
 class RollcallDiscoveryHealthIndicator implements DiscoveryHealthIndicator {
     private final CloudCatalog catalog;

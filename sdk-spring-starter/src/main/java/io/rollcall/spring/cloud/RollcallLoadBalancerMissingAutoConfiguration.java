@@ -15,8 +15,8 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.annotation.Bean;
 
 /**
- * Warns, when the application starts, if Spring Cloud is on the class path without its load balancer: none of its
- * clients is balanced then, and calls to a service's name fail as an unknown host.
+ * Logs a warning at startup if Spring Cloud is on the class path but Spring Cloud LoadBalancer is not. Without the load
+ * balancer, Spring Cloud clients treat a service name as a host name and fail to resolve it.
  */
 @AutoConfiguration(after = RollcallAutoConfiguration.class)
 @ConditionalOnClass(DiscoveryClient.class)
@@ -30,9 +30,9 @@ final class RollcallLoadBalancerMissingAutoConfiguration {
     @Bean
     SmartInitializingSingleton rollcallLoadBalancerMissing() {
         return () -> LOG.warn("""
-                spring-cloud-starter-loadbalancer: not on the class path (expected: there, as Spring Cloud is). \
-                @LoadBalanced clients, Feign clients and gateway routes to lb:// cannot be balanced without it; HTTP \
-                service groups and @RollcallBalanced clients can. Next: add to pom.xml
+                spring-cloud-starter-loadbalancer: not on the class path (expected: present if Spring Cloud is used). \
+                @LoadBalanced clients, Feign clients and gateway routes to lb:// cannot be balanced without it. HTTP \
+                service groups and @RollcallBalanced clients still work. Next: add to pom.xml
 
                     <dependency>
                       <groupId>org.springframework.cloud</groupId>
@@ -43,6 +43,6 @@ final class RollcallLoadBalancerMissingAutoConfiguration {
 
                     implementation("org.springframework.cloud:spring-cloud-starter-loadbalancer")
 
-                or set rollcall.loadbalancer.enabled=false to be without it.""");
+                or set rollcall.loadbalancer.enabled=false to disable this warning.""");
     }
 }

@@ -6,7 +6,10 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** Spring Cloud's reactive discovery client: no subscriber's thread waits for the registry. Threadsafe. */
+/**
+ * A reactive Spring Cloud discovery client that is backed by Rollcall. It is thread-safe and never blocks a
+ * subscriber's thread.
+ */
 class RollcallReactiveDiscoveryClient implements ReactiveDiscoveryClient {
     private final CloudCatalog catalog;
     private final int order;
@@ -23,7 +26,7 @@ class RollcallReactiveDiscoveryClient implements ReactiveDiscoveryClient {
 
     @Override
     public Flux<ServiceInstance> getInstances(String serviceId) {
-        // Reactor must not cancel the stage itself, because others wait for it too.
+        // Suppress cancellation, because other subscribers may be waiting for the same lookup.
         return Mono.fromFuture(() -> catalog.whenKnown(serviceId).toCompletableFuture(), true)
                 .flatMapIterable(instances -> instances);
     }

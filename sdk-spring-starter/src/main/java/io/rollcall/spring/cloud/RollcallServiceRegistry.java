@@ -15,8 +15,9 @@ import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.util.ClassUtils;
 
 /**
- * Spring Cloud's service registry: registers any Spring Cloud registration. {@link RollcallRegistration} handles the
- * application's own registration. Statuses are {@link InstanceStatus}, and OUT_OF_SERVICE for DRAINING. Threadsafe.
+ * A Spring Cloud service registry that is backed by Rollcall. It delegates this application's registration to {@link
+ * RollcallRegistration}. Valid statuses are the {@link InstanceStatus} names and OUT_OF_SERVICE, which is an alias for
+ * DRAINING. This class is thread-safe.
  */
 class RollcallServiceRegistry implements ServiceRegistry<Registration> {
     private static final String OUT_OF_SERVICE = "OUT_OF_SERVICE";
@@ -53,7 +54,7 @@ class RollcallServiceRegistry implements ServiceRegistry<Registration> {
         }
     }
 
-    /** Does nothing: closing the {@link Rollcall} ends all registrations. */
+    /** Does nothing, because closing the {@link Rollcall} bean closes all registrations. */
     @Override
     public void close() {}
 
@@ -79,10 +80,11 @@ class RollcallServiceRegistry implements ServiceRegistry<Registration> {
     }
 
     /**
-     * {@code {"status": "UP"}}, the status that callers receive once the registry has it; NONE if it is not registered.
+     * Returns the status as a map such as {@code {"status": "UP"}}. The status is NONE if the instance is not
+     * registered.
      */
     @Override
-    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Spring Cloud's signature
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Spring Cloud defines this signature.
     public <T> T getStatus(Registration registration) {
         String status = find(registration)
                 .map(found -> found.instance().status().name())

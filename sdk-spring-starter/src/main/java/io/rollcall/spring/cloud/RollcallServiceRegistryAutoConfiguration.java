@@ -22,16 +22,17 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Primary;
 
 /**
- * Spring Cloud's {@link ServiceRegistry} over Rollcall, and this application's {@link Registration} with its events, if
- * Spring Cloud Commons is on the class path. Another registry's {@link Registration} takes precedence, for applications
- * that move from one registry to the other; Rollcall still registers the application. Otherwise Rollcall's
- * {@link ServiceRegistry} comes first, because others cannot handle this registration.
+ * Configures a Spring Cloud {@link ServiceRegistry} and {@link Registration} that are backed by Rollcall.
+ *
+ * <p>This configuration backs off if another registry's starter provides a {@link Registration}, as happens during a
+ * migration. Rollcall still registers the application in that case. Otherwise, Rollcall's {@link ServiceRegistry} is
+ * the primary bean, because other registries cannot handle Rollcall's registration.
  */
 @AutoConfiguration(
         after = {
             RollcallAutoConfiguration.class,
             RollcallRegistrationAutoConfiguration.class,
-            AutoServiceRegistrationAutoConfiguration.class // The classes below need it without declaring it.
+            AutoServiceRegistrationAutoConfiguration.class // An undeclared dependency of the classes in afterName.
         },
         afterName = {
             "org.springframework.cloud.consul.serviceregistry.ConsulAutoServiceRegistrationAutoConfiguration",

@@ -1,4 +1,7 @@
-/** Spring Cloud's discovery clients over Rollcall's snapshots. */
+/**
+ * Implements Spring Cloud's discovery client and service registry interfaces. Start with {@link
+ * io.rollcall.spring.cloud.RollcallDiscoveryClientAutoConfiguration}.
+ */
 @NullMarked
 package io.rollcall.spring.cloud;
 

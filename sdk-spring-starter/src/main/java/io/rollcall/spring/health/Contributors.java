@@ -12,8 +12,8 @@ import org.springframework.boot.health.registry.HealthContributorRegistry;
 import org.springframework.boot.health.registry.ReactiveHealthContributorRegistry;
 
 /**
- * The health indicators of a registry or of a group, by name. All that differs between Spring Boot 4 and 3 is here, so
- * that sdk-spring-starter/boot3 only has this class.
+ * Lists health contributors by name. This class isolates the health APIs that differ between Spring Boot versions. The
+ * Spring Boot 3 starter replaces it.
  */
 final class Contributors {
     private Contributors() {}
@@ -30,7 +30,7 @@ final class Contributors {
         return byName(group);
     }
 
-    /** Null if the indicator has nothing to say. */
+    /** Returns the indicator's health without details, or null if the indicator returns null. */
     static @Nullable Health healthWithoutDetails(HealthIndicator indicator) {
         return indicator.health(false);
     }

@@ -17,13 +17,12 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 
 /**
- * Health checks of the registration by health indicators: a check is up while its indicator is neither DOWN nor
- * OUT_OF_SERVICE. The reason of a check is the indicator's status alone, since its details may be confidential and
- * reasons are visible to more people.
+ * Adds Spring Boot health indicators as health checks of the registration. A check fails if its indicator is DOWN or
+ * OUT_OF_SERVICE. The failure reason contains only the status, because health details may be confidential.
  */
 final class IndicatorChecks implements RegistrationOptionsCustomizer {
     private static final String PROPERTY = "rollcall.registration.health-indicators";
-    /** Its health depends on the registration, not the other way round. */
+    /** Rollcall's indicator cannot be used as a check, because it depends on the registration. */
     private static final String OWN = "rollcall";
 
     private final List<String> names;
@@ -42,7 +41,7 @@ final class IndicatorChecks implements RegistrationOptionsCustomizer {
                 throw new InvalidSettingException(
                         PROPERTY,
                         "\"" + name + "\" (expected: names of " + known() + ")",
-                        "Correct " + PROPERTY + ". The names are those in /actuator/health.");
+                        "Correct " + PROPERTY + ". Use the names that /actuator/health shows.");
             }
             options.healthCheck(name, () -> result(contributor));
         }

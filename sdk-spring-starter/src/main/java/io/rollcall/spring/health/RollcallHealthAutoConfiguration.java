@@ -13,7 +13,9 @@ import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEn
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 
-/** The health indicator {@code rollcall}, unless {@code management.health.rollcall.enabled=false}. */
+/**
+ * Configures the {@code rollcall} health indicator. Set {@code management.health.rollcall.enabled=false} to disable it.
+ */
 @AutoConfiguration(after = {RollcallAutoConfiguration.class, RollcallRegistrationAutoConfiguration.class})
 @ConditionalOnClass(HealthIndicator.class)
 @ConditionalOnSingleCandidate(Rollcall.class)

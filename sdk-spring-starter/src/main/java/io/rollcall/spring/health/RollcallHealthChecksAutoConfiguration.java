@@ -17,8 +17,8 @@ import org.springframework.context.annotation.Configuration;
 import reactor.core.publisher.Mono;
 
 /**
- * The health indicators that {@code rollcall.registration.health-indicators} names are health checks of this
- * application's registration.
+ * Auto-configuration that makes the registered status depend on the health indicators listed in {@code
+ * rollcall.registration.health-indicators}.
  *
  * @since 0.1
  */
@@ -28,7 +28,6 @@ import reactor.core.publisher.Mono;
 @ConditionalOnBean(RollcallRegistration.class)
 public final class RollcallHealthChecksAutoConfiguration {
 
-    /** Created by Spring. */
     RollcallHealthChecksAutoConfiguration() {}
 
     @Bean
@@ -42,7 +41,7 @@ public final class RollcallHealthChecksAutoConfiguration {
         return () -> Contributors.in(registry);
     }
 
-    /** The indicators that only reactive applications have. */
+    /** Adds the reactive health indicators. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(Mono.class)
     static class ReactiveIndicatorsConfiguration {
@@ -54,7 +53,7 @@ public final class RollcallHealthChecksAutoConfiguration {
         }
     }
 
-    /** Where indicators are found. */
+    /** A source of health indicators. */
     @FunctionalInterface
     interface Indicators {
         Map<String, HealthContributor> byName();

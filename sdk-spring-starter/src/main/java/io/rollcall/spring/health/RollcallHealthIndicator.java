@@ -11,19 +11,19 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 
 /**
- * Reports whether this application is registered and the registry responds. A registry that is down is a detail, and
- * changes no status: this application still serves, and calls others from its snapshots. The status is UNKNOWN until
- * the first registration.
+ * Reports whether this application is registered and whether the registry is reachable. The status is UNKNOWN until the
+ * first registration succeeds. A registry outage appears only in the details, because the application can still serve
+ * requests and call cached instances.
  *
- * <p>If the application is registered, its heartbeats show whether the registry responds, and no request is made;
- * otherwise each check lists the registry's services.
+ * <p>If the application is registered, the indicator uses the result of the last heartbeat and sends no request.
+ * Otherwise, each health check fetches the list of services.
  */
 class RollcallHealthIndicator extends AbstractHealthIndicator {
     private final Rollcall rollcall;
     private final Optional<RollcallRegistration> registration;
 
     RollcallHealthIndicator(Rollcall rollcall, Optional<RollcallRegistration> registration) {
-        super("The state of the registration cannot be read");
+        super("Failed to read the registration state");
         this.rollcall = rollcall;
         this.registration = registration;
     }

@@ -1,4 +1,7 @@
-/** Actuator's health indicator for the registration. */
+/**
+ * Connects the registration with Actuator health. {@code RollcallHealthIndicator} reports the registration state, and
+ * {@code IndicatorChecks} turns health indicators into registration health checks.
+ */
 @NullMarked
 package io.rollcall.spring.health;
 

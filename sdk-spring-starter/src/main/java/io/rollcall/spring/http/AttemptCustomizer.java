@@ -6,10 +6,11 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 
 /**
- * Changes the headers of each attempt of a {@link RollcallBalanced} RestClient or WebClient, and of HTTP service groups
- * without Spring Cloud. Declare it as a bean. Use it for a header that depends on the instance or must differ between
- * attempts, such as a signature or a nonce. Interceptors and filters cannot set such a header, because they run once
- * per call.
+ * A callback for changing the request headers of each attempt. Declare an implementation as a bean. It applies to
+ * {@link RollcallBalanced} RestClients and WebClients, and to HTTP service groups if Spring Cloud is not used.
+ *
+ * <p>Use this callback for a header that depends on the instance or must differ between attempts, such as a signature
+ * or a nonce. Interceptors and filters cannot set such a header, because they run only once per call.
  *
  * <pre>{@code
  * @Bean
@@ -18,17 +19,19 @@ import org.springframework.http.HttpMethod;
  * }
  * }</pre>
  *
- * <p>Implementations must be threadsafe. With WebClient they must not block. Several beans are applied in their order.
+ * <p>Implementations must be thread-safe, and must not block if they are used with WebClient. Multiple customizers run
+ * in bean order.
  *
  * @since 0.1
  */
 @FunctionalInterface
 public interface AttemptCustomizer {
     /**
-     * Changes the headers of one attempt. Later attempts do not see these changes. An exception fails the call.
+     * Changes the headers of one attempt. Later attempts do not see these changes. If this method throws an exception,
+     * the call fails.
      *
-     * @param url the URL as it is sent. Its host is the service's name with Rollcall's own HTTP client, and the
-     *     instance's address with other libraries.
+     * @param url the request URL. With Rollcall's built-in HTTP client, the host is the service name. With other HTTP
+     *     libraries, the host is the instance's address.
      */
     void customize(ServiceInstance instance, HttpMethod method, URI url, HttpHeaders headers);
 }

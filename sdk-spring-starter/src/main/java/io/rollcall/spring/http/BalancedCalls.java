@@ -13,9 +13,9 @@ import org.springframework.http.HttpMethod;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * What the {@link RollcallBalanced} RestClients and WebClients share. Threadsafe.
+ * Shared support for {@link RollcallBalanced} RestClients and WebClients. This record is thread-safe.
  *
- * @param customizers looked up for the first call, because they may need a balanced client themselves
+ * @param customizers supplies the customizers lazily, because a customizer may itself depend on a load-balanced client
  */
 record BalancedCalls(Rollcall rollcall, Supplier<List<AttemptCustomizer>> customizers) {
     static BalancedCalls of(Rollcall rollcall, BeanFactory beans) {
@@ -26,13 +26,14 @@ record BalancedCalls(Rollcall rollcall, Supplier<List<AttemptCustomizer>> custom
                         .toList()));
     }
 
-    /** Returns whether {@code url} is like {@code lb://user-service}, which always names a service. */
+    /** Returns whether {@code url} has the {@code lb} scheme, which always refers to a service. */
     static boolean isByScheme(URI url) {
         return "lb".equals(url.getScheme());
     }
 
     /**
-     * Returns whether {@code library} is a mock of Spring's tests. These see the service's name, without a registry.
+     * Returns whether {@code library} is a Spring test mock. Requests to a mock keep the service name and skip
+     * discovery.
      */
     static boolean isMock(Object library) {
         return library.getClass().getName().startsWith("org.springframework.test.");

@@ -5,15 +5,22 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.springframework.web.service.registry.HttpServiceGroup;
 
-/** Finds the balanced groups. Not within a configuration, each of whose types Spring reads at a start. */
+/**
+ * Finds the HTTP service groups that Rollcall balances. This type is not nested in a configuration class, because
+ * Spring reads all such nested types at startup.
+ */
 interface BalancedGroups {
-    /** Empty if the group has another URL. */
+    /** Returns the group, or an empty optional if the group's base URL does not refer to a service. */
     Optional<Group> find(String group);
 
     default Optional<Group> of(HttpServiceGroup group) {
         return group.name().equals(HttpServiceGroup.DEFAULT_GROUP_NAME) ? Optional.empty() : find(group.name());
     }
 
-    /** @param url names the service */
+    /**
+     * A load-balanced HTTP service group.
+     *
+     * @param url the base URL, whose host is the service name
+     */
     record Group(String url, Supplier<HttpClient> client) {}
 }

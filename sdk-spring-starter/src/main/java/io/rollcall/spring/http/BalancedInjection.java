@@ -12,29 +12,37 @@ import org.springframework.context.annotation.Scope;
 import org.springframework.core.annotation.MergedAnnotations;
 
 /**
- * Injects a client where {@link RollcallBalanced} asks for it. No bean has the type of a client: libraries search for
- * clients and builders by type, and Eureka's client does not register if it finds a second builder.
+ * Provides clients for injection points annotated with {@link RollcallBalanced}. The clients are not exposed as typed
+ * beans, because other libraries look up clients and builders by type. For example, the Eureka client fails to register
+ * if it finds a second builder.
  */
 @Configuration(proxyBeanMethods = false)
 class BalancedInjection {
 
-    /** Spring tells this only what it creates for an injection. */
+    /**
+     * Exposes the current injection point. Spring passes the injection point only to a bean that it creates for that
+     * injection.
+     */
     @Bean(autowireCandidate = false)
     @Scope(ConfigurableBeanFactory.SCOPE_PROTOTYPE)
     InjectionPoint rollcallInjectionPoint(InjectionPoint here) {
         return here;
     }
 
-    /** @param client gets or creates what is injected */
+    /**
+     * Makes {@code type} injectable with {@link RollcallBalanced}.
+     *
+     * @param client supplies the object to inject
+     */
     static void add(ConfigurableListableBeanFactory beans, Class<?> type, Supplier<Object> client) {
         beans.registerResolvableDependency(type, (ObjectFactory<Object>) () -> {
             InjectionPoint here = beans.getBean("rollcallInjectionPoint", InjectionPoint.class);
-            // What is no instance of the type, Spring ignores.
+            // Spring ignores a resolved value that is not an instance of the requested type.
             return isBalanced(here) ? client.get() : here;
         });
     }
 
-    /** Like Spring's own qualifiers, on another annotation or a setter, too. */
+    /** Looks for the annotation directly, as a meta-annotation, or on a setter, as Spring does for qualifiers. */
     private static boolean isBalanced(InjectionPoint here) {
         return MergedAnnotations.from(here.getAnnotations()).isPresent(RollcallBalanced.class)
                 || (here.getMember() instanceof Method setter

@@ -20,18 +20,21 @@ import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.client.RestClient;
 
 /**
- * Balances the calls of a RestClient over a library that the application gave it. As a request factory, it runs below
- * all interceptors, and does not make Spring buffer the bodies. Threadsafe.
+ * Balances the calls of a RestClient that has a custom request factory. This wrapper runs after all interceptors and
+ * does not make Spring buffer request bodies. It is thread-safe.
  *
- * @param balanced which URLs may name a service
+ * @param balanced tests whether a URL may refer to a service
  */
 record BalancedRestCalls(BalancedCalls calls, ClientHttpRequestFactory library, Predicate<URI> balanced)
         implements ClientHttpRequestFactory {
 
-    /** Marks Rollcall's own client, which balances by itself. */
+    /** Marks the request factory of Rollcall's built-in client, which already balances its calls. */
     private interface Own extends ClientHttpRequestFactory {}
 
-    /** Whether the application's OkHttp is new enough for Rollcall's own client. Its initialisation logs once. */
+    /**
+     * Checks whether the application's OkHttp version supports the built-in client. Logs once if the version is too
+     * old.
+     */
     static final class OwnClient {
         static final boolean IS_POSSIBLE = Library.OKHTTP
                 .incompatibility()
@@ -40,18 +43,18 @@ record BalancedRestCalls(BalancedCalls calls, ClientHttpRequestFactory library, 
 
         private static String logged(String problem) {
             LoggerFactory.getLogger(BalancedRestCalls.class).info("""
-                    RestClients call services over Spring's HTTP library, which sends no hedged requests: Rollcall's own \
+                    RestClients use Spring's HTTP library, which does not support hedging, because Rollcall's built-in \
                     client needs a newer OkHttp. {}. Next: see docs/integrations/spring-versions.md.""", problem);
             return problem;
         }
     }
 
-    /** Returns a builder whose calls to services are balanced over the library that it is given. */
+    /** Returns a builder that balances calls to services, regardless of which request factory is set. */
     static RestClient.Builder builder(BalancedCalls calls) {
         return builder(calls, url -> true);
     }
 
-    /** Returns a builder that balances only the calls to URLs like {@code lb://user-service}. */
+    /** Returns a builder that balances only calls to URLs such as {@code lb://user-service}. */
     static RestClient.Builder byScheme(BalancedCalls calls) {
         return builder(calls, BalancedCalls::isByScheme);
     }
@@ -69,7 +72,7 @@ record BalancedRestCalls(BalancedCalls calls, ClientHttpRequestFactory library, 
         });
     }
 
-    /** Returns Rollcall's own client, which is created for the first call. */
+    /** Returns a request factory for Rollcall's built-in client. The client is created on the first call. */
     static ClientHttpRequestFactory own(Supplier<HttpClient> client) {
         Supplier<ClientHttpRequestFactory> library =
                 SingletonSupplier.of(() -> new JdkClientHttpRequestFactory(client.get()));

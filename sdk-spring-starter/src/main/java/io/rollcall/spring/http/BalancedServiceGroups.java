@@ -27,22 +27,22 @@ import org.springframework.web.service.registry.HttpServiceGroup;
 import org.springframework.web.service.registry.HttpServiceGroupConfigurer.Groups;
 
 /**
- * The interfaces of a group without a URL call the service of the group's name, and those of a group with
- * {@code lb://user-service} that service. Spring Cloud LoadBalancer does the same where it is there.
+ * Balances HTTP service groups if Spring Cloud LoadBalancer is not on the class path. A group without a base URL calls
+ * the service that has the group's name. A group with a base URL such as {@code lb://user-service} calls that service.
  */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(HttpServiceGroup.class)
 @ConditionalOnMissingClass("org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory")
 class BalancedServiceGroups {
     private static final Logger LOG = LoggerFactory.getLogger(BalancedServiceGroups.class);
-    /** Before Boot's configurers, of which some have the same order. */
+    /** Runs before Spring Boot's configurers, some of which have the same order value. */
     private static final int FIRST = Ordered.HIGHEST_PRECEDENCE;
-    /** Before customizers and the application's configurers. */
+    /** Runs before customizers and before the application's configurers. */
     private static final int AFTER_PROPERTIES = -1;
 
     private static final String BALANCED = "lb://";
 
-    /** Without Boot's settings. */
+    /** Provides the groups if Spring Boot's HTTP client properties are not on the class path. */
     @Bean
     @ConditionalOnMissingClass("org.springframework.boot.http.client.autoconfigure.HttpClientProperties")
     BalancedGroups rollcallGroups(Rollcall rollcall, BeanFactory beans) {
@@ -73,12 +73,14 @@ class BalancedServiceGroups {
         }
     }
 
-    /** Must be the first to see a builder. */
+    /**
+     * Supplies the client builder of each group. This must happen before any other configurer accesses the builders.
+     */
     private static <B> void init(Groups<B> groups, Supplier<B> builder) {
         try {
             groups.forEachClient(group -> builder.get());
         } catch (IllegalStateException e) {
-            LOG.debug("The application has created the builders of groups itself.", e);
+            LOG.debug("The application has already created the client builders for its HTTP service groups.", e);
         }
     }
 

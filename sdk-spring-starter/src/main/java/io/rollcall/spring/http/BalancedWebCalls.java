@@ -16,19 +16,19 @@ import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.publisher.Mono;
 
 /**
- * Balances the calls of a WebClient, as its last filter. Threadsafe, and never blocks.
+ * Balances the calls of a WebClient. This filter runs last, is thread-safe and never blocks.
  *
- * @param balanced which URLs may name a service
+ * @param balanced tests whether a URL may refer to a service
  */
 record BalancedWebCalls(BalancedCalls calls, Predicate<URI> balanced)
         implements ExchangeFilterFunction, BuilderProxy.Hooks<WebClient.Builder> {
 
-    /** Returns a builder whose calls to services are balanced. */
+    /** Returns a builder that balances calls to services. */
     static WebClient.Builder builder(BalancedCalls calls) {
         return new BalancedWebCalls(calls, url -> true).builder();
     }
 
-    /** Returns a builder that balances only the calls to URLs like {@code lb://user-service}. */
+    /** Returns a builder that balances only calls to URLs such as {@code lb://user-service}. */
     static WebClient.Builder byScheme(BalancedCalls calls) {
         return new BalancedWebCalls(calls, BalancedCalls::isByScheme).builder();
     }

@@ -11,11 +11,11 @@ import org.springframework.boot.http.client.HttpClientSettings;
 import org.springframework.boot.http.client.HttpRedirects;
 import org.springframework.boot.ssl.SslBundle;
 
-/** Rollcall's balanced client with the settings that Boot's own clients have. */
+/** Applies Spring Boot's HTTP client settings to Rollcall's built-in client. */
 final class ConfiguredClient {
     private ConfiguredClient() {}
 
-    /** A client that shares the connections of {@link Rollcall#httpClient()} and ends with it. */
+    /** Returns a client that shares the connection pool and the lifecycle of {@link Rollcall#httpClient()}. */
     static HttpClient of(BalancedCalls calls, HttpClientSettings settings) {
         boolean isUsual = Stream.of(settings.connectTimeout(), settings.readTimeout(), settings.sslBundle())
                 .allMatch(Objects::isNull);

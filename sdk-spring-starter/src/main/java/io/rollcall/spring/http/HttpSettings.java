@@ -6,8 +6,8 @@ import org.springframework.boot.http.client.HttpClientSettings;
 import org.springframework.http.client.ClientHttpRequestFactory;
 
 /**
- * Boot's settings for all HTTP clients: {@code spring.http.clients}. Boot 3 has another type for them, so
- * sdk-spring-starter/boot3 has this class too.
+ * Reads the {@code spring.http.clients.*} settings. The Spring Boot 3 starter replaces this class, because Spring Boot
+ * 3 stores the settings in a different type.
  */
 final class HttpSettings {
     private HttpSettings() {}
@@ -16,7 +16,7 @@ final class HttpSettings {
         return beans.getBeanProvider(HttpClientSettings.class).getIfAvailable(HttpClientSettings::defaults);
     }
 
-    /** Creates the request factory that Boot would give a RestClient. */
+    /** Creates the request factory that Spring Boot would use for a RestClient. */
     static ClientHttpRequestFactory library(BeanFactory beans) {
         ClientHttpRequestFactoryBuilder<?> library = beans.getBeanProvider(ClientHttpRequestFactoryBuilder.class)
                 .getIfAvailable(ClientHttpRequestFactoryBuilder::detect);

@@ -7,7 +7,10 @@ import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
-/** Names the starter that a balanced builder needs. Boot's own analyzer would advise to define the bean. */
+/**
+ * Tells the user which starter a {@link RollcallBalanced} builder requires. Spring Boot's default analyzer would
+ * wrongly suggest defining the bean.
+ */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class MissingBuilderFailureAnalyzer extends AbstractFailureAnalyzer<NoSuchBeanDefinitionException> {
     @Override
@@ -21,7 +24,7 @@ final class MissingBuilderFailureAnalyzer extends AbstractFailureAnalyzer<NoSuch
                 message,
                 "Add org.springframework.boot:spring-boot-starter-restclient for a RestClient.Builder, and"
                         + " spring-boot-starter-webclient for a WebClient.Builder. A context without auto-configuration, such"
-                        + " as a Feign client's own, has neither: inject Rollcall there.",
+                        + " as a Feign client's context, has no such builders. Inject Rollcall there instead.",
                 cause);
     }
 }

@@ -12,13 +12,16 @@ import okhttp3.Response;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 
-/** Creates Rollcall's own client for a RestClient, with the application's {@link AttemptCustomizer}s. Stateless. */
+/**
+ * Creates Rollcall's built-in client for a RestClient and installs the {@link AttemptCustomizer} beans. This class is
+ * stateless.
+ */
 final class OwnHttpClient {
     private OwnHttpClient() {}
 
     static HttpClient of(BalancedCalls calls) {
         OkHttpClient client = calls.rollcall().httpClient();
-        // Unlike a derived client, Rollcall's own prepares no TLS for http://user-service.
+        // Prefer the original client, because a derived client initializes TLS even for http:// URLs.
         return calls.hasCustomizers()
                 ? of(calls, client.newBuilder())
                 : BalancedHttpClient.over(client).blocking();

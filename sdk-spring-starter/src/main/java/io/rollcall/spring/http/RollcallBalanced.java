@@ -9,10 +9,10 @@ import java.lang.annotation.Target;
 import org.springframework.beans.factory.annotation.Qualifier;
 
 /**
- * Injects a client whose calls to a service's name are balanced, like {@link io.rollcall.Rollcall#httpClient()}. There
- * is a {@code RestClient.Builder}, a {@code WebClient.Builder}, an {@code OkHttpClient} and a
- * {@code java.net.http.HttpClient}, with and without Spring Cloud. Without this annotation the application gets the
- * clients that it would get without Rollcall.
+ * A qualifier for injecting an HTTP client that balances calls to service names, like {@link
+ * io.rollcall.Rollcall#httpClient()}. The supported types are {@code RestClient.Builder}, {@code WebClient.Builder},
+ * {@code OkHttpClient} and {@code java.net.http.HttpClient}. Spring Cloud is not required. Injection points without
+ * this annotation are not affected.
  *
  * <pre>{@code
  * Users(@RollcallBalanced RestClient.Builder builder) {

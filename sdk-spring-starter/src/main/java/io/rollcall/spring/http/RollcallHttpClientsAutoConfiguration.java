@@ -21,15 +21,15 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
 
 /**
- * Clients for injection with {@link RollcallBalanced}. Their beans are no candidates for anything else, so the
- * application's own clients and builders, and those of other auto-configurations, do not change.
+ * Configures the clients that {@link RollcallBalanced} injects. These clients are not autowire candidates for other
+ * injection points, so they do not affect the application's other clients and builders.
  */
 final class RollcallHttpClientsAutoConfiguration {
     private RollcallHttpClientsAutoConfiguration() {}
 
     @AutoConfiguration(
             after = RollcallAutoConfiguration.class,
-            // By name: an application may lack either class, and Spring then warns of this one.
+            // Use class names, because Spring logs a warning if a referenced class is missing.
             beforeName = {
                 "org.springframework.boot.restclient.autoconfigure.service.HttpServiceClientAutoConfiguration",
                 "org.springframework.boot.webclient.autoconfigure.service.ReactiveHttpServiceClientAutoConfiguration"
@@ -50,7 +50,10 @@ final class RollcallHttpClientsAutoConfiguration {
         }
     }
 
-    /** Also without Rollcall, as in Boot's test slices: then it is the application's usual builder. */
+    /**
+     * Provides the RestClient builder. Without a Rollcall bean, as in test slices, the application's regular builder is
+     * injected.
+     */
     @AutoConfiguration
     @ConditionalOnClass({RestClient.class, RestClientCustomizer.class})
     @Import(BalancedInjection.class)
@@ -62,7 +65,7 @@ final class RollcallHttpClientsAutoConfiguration {
                     beans, RestClient.Builder.class, () -> beans.getBean("rollcallRestClientBuilder"));
         }
 
-        /** With the application's customizers and settings. */
+        /** Creates a builder with the application's customizers and HTTP client settings. */
         @Bean(autowireCandidate = false)
         @Scope(ConfigurableBeanFactory.SCOPE_PROTOTYPE)
         Object rollcallRestClientBuilder(
@@ -86,7 +89,10 @@ final class RollcallHttpClientsAutoConfiguration {
         }
     }
 
-    /** Also without Rollcall, as in Boot's test slices: then it is the application's usual builder. */
+    /**
+     * Provides the WebClient builder. Without a Rollcall bean, as in test slices, the application's regular builder is
+     * injected.
+     */
     @AutoConfiguration
     @ConditionalOnClass({WebClient.class, WebClientCustomizer.class})
     @Import(BalancedInjection.class)
@@ -98,7 +104,9 @@ final class RollcallHttpClientsAutoConfiguration {
                     beans, WebClient.Builder.class, () -> beans.getBean("rollcallWebClientBuilder"));
         }
 
-        /** With the application's customizers, of which Boot's gives it a library with the application's settings. */
+        /**
+         * Creates a builder with the application's customizers. Spring Boot's customizer sets the configured connector.
+         */
         @Bean(autowireCandidate = false)
         @Scope(ConfigurableBeanFactory.SCOPE_PROTOTYPE)
         Object rollcallWebClientBuilder(

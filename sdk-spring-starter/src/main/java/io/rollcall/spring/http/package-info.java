@@ -1,4 +1,7 @@
-/** HTTP clients that are balanced without Spring Cloud. */
+/**
+ * Load-balanced HTTP clients that do not require Spring Cloud. Start with {@link
+ * io.rollcall.spring.http.RollcallBalanced}.
+ */
 @NullMarked
 package io.rollcall.spring.http;
 

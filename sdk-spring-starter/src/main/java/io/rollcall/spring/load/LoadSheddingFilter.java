@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.util.Optional;
 import org.springframework.web.filter.OncePerRequestFilter;
 
-/** Refuses requests above the server's limit with status 503 and without a body. Threadsafe. */
+/** Rejects servlet requests above the concurrency limit with an empty 503 response. This class is thread-safe. */
 final class LoadSheddingFilter extends OncePerRequestFilter {
     private final ShedderGate gate;
 
@@ -29,7 +29,10 @@ final class LoadSheddingFilter extends OncePerRequestFilter {
         }
     }
 
-    /** As the container understood it: the URL itself could name a free path and mean another. */
+    /**
+     * Returns the path as normalized by the container. The raw URL could look like an exempt path but resolve to a
+     * different path.
+     */
     private static String path(HttpServletRequest request) {
         String rest = request.getPathInfo();
         return rest == null ? request.getServletPath() : request.getServletPath() + rest;

@@ -13,7 +13,7 @@ import org.springframework.web.server.WebFilterChain;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.SignalType;
 
-/** Refuses requests above the server's limit with status 503 and without a body. Threadsafe. */
+/** Rejects WebFlux requests above the concurrency limit with an empty 503 response. This class is thread-safe. */
 class LoadSheddingWebFilter implements WebFilter, Ordered {
     private final ShedderGate gate;
 

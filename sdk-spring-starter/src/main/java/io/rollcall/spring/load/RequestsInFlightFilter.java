@@ -12,11 +12,11 @@ import java.io.IOException;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Counts the requests in flight and reports the number to callers in the response header
- * {@value io.rollcall.http.RequestsInFlight#HEADER}. An asynchronous request counts until it completes, or for a minute
- * if its container never tells that: so they are counted by a shedder that knows no overload.
+ * Reports the number of in-flight requests to clients in the {@value io.rollcall.http.RequestsInFlight#HEADER} response
+ * header.
  *
- * <p>Threadsafe.
+ * <p>A load shedder without a limit does the counting. The shedder expires an asynchronous request after one minute if
+ * the container never reports its completion. This class is thread-safe.
  */
 final class RequestsInFlightFilter extends OncePerRequestFilter {
     private final LoadShedder inFlight;

@@ -11,8 +11,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.core.Ordered;
 
 /**
- * With {@code rollcall.report-load=true}, a servlet application reports its number of requests in flight to callers in
- * a response header. Off by default, because every caller can read it.
+ * Auto-configuration that makes a servlet application report its number of in-flight requests in a response header. Set
+ * {@code rollcall.report-load=true} to enable it. It is disabled by default, because every client can read the header.
  *
  * @since 0.1
  */
@@ -22,10 +22,9 @@ import org.springframework.core.Ordered;
 @ConditionalOnBooleanProperty("rollcall.report-load")
 public final class RollcallLoadReportAutoConfiguration {
 
-    /** Created by Spring. */
     RollcallLoadReportAutoConfiguration() {}
 
-    /** The first filter, so that a request that another filter delays counts too. */
+    /** Registers the filter first, so that requests delayed by other filters are also counted. */
     @Bean
     @ConditionalOnMissingBean(name = "rollcallRequestsInFlightFilter")
     FilterRegistrationBean<RequestsInFlightFilter> rollcallRequestsInFlightFilter() {

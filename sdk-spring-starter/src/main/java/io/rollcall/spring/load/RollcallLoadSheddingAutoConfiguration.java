@@ -23,8 +23,9 @@ import org.springframework.core.env.Environment;
 import org.springframework.web.server.WebFilter;
 
 /**
- * With {@code rollcall.server.shed-load=true}, a web application finds its own limit and refuses requests above it. Its
- * registration stays as it is: a full server is not down.
+ * Auto-configuration for load shedding in web applications. Set {@code rollcall.server.shed-load=true} to enable it.
+ * The application then adapts its concurrency limit automatically and rejects requests above the limit. Overload does
+ * not change the registered status.
  *
  * @since 0.1
  */
@@ -33,13 +34,12 @@ import org.springframework.web.server.WebFilter;
 @ConditionalOnBooleanProperty(name = "rollcall.enabled", matchIfMissing = true)
 @Import(RollcallPropertiesConfiguration.class)
 public final class RollcallLoadSheddingAutoConfiguration {
-    /** After the filter that measures requests, so that refusals are among them. */
+    /** The filter runs after Spring's observation filter, so that rejected requests appear in the metrics. */
     static final int ORDER = Ordered.HIGHEST_PRECEDENCE + 2;
 
-    /** Created by Spring. */
     RollcallLoadSheddingAutoConfiguration() {}
 
-    /** Tells the limit, for logs of the application's own. */
+    /** Creates the load shedder. Applications can inject this bean to read the current limit. */
     @Bean
     @ConditionalOnMissingBean
     LoadShedder rollcallLoadShedder(RollcallProperties properties) {
@@ -55,7 +55,7 @@ public final class RollcallLoadSheddingAutoConfiguration {
     ShedderGate rollcallShedderGate(LoadShedder shedder, RollcallProperties properties, Environment environment) {
         List<String> neverRefused = new ArrayList<>(properties.server().neverRefused());
         String actuator = path(environment, "management.endpoints.web.base-path", "/actuator");
-        if (!actuator.isEmpty()) { // Otherwise it is everywhere, and has a port of its own.
+        if (!actuator.isEmpty()) { // With an empty base path, Actuator is assumed to have a separate port.
             neverRefused.add(path(environment, "spring.mvc.servlet.path", "") + actuator);
         }
         return new ShedderGate(shedder, List.copyOf(neverRefused), properties.reportLoad());
@@ -70,7 +70,7 @@ public final class RollcallLoadSheddingAutoConfiguration {
     @ConditionalOnBooleanProperty(name = "rollcall.metrics.enabled", matchIfMissing = true)
     static class Meters {
 
-        /** Spring Boot binds it to the application's meter registries. */
+        /** Creates the meter binder, which Spring Boot binds to the application's meter registries. */
         @Bean
         LoadShedderMetrics rollcallLoadShedderMetrics(LoadShedder shedder) {
             return new LoadShedderMetrics(shedder);

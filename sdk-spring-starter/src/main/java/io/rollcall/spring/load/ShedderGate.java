@@ -10,16 +10,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the filters for servlets and WebFlux share: which requests are never refused, and what callers are told.
- * Threadsafe.
+ * The admission logic that the servlet and WebFlux load shedding filters share. This record is thread-safe.
  *
- * @param neverRefused paths, each with all below it
- * @param reporting whether responses report the load
+ * @param neverRefused the paths that are exempt from load shedding, including their subpaths
+ * @param reporting whether to report the load in response headers
  */
 record ShedderGate(LoadShedder shedder, List<String> neverRefused, boolean reporting) {
     private static final Optional<Admitted> ALWAYS = Optional.of(status -> {});
 
-    /** Empty if the request is refused: then the headers of the refusal are set. */
+    /** Admits or rejects a request. For a rejected request, sets the response headers and returns an empty optional. */
     Optional<Admitted> admit(
             String path, Function<String, @Nullable String> request, BiConsumer<String, String> response) {
         if (neverRefused.stream().anyMatch(free -> path.equals(free) || path.startsWith(free + "/"))) {

@@ -1,4 +1,7 @@
-/** Reports the load of a servlet application to its callers. */
+/**
+ * Server-side load shedding and load reporting. Start with {@link
+ * io.rollcall.spring.load.RollcallLoadSheddingAutoConfiguration}.
+ */
 @NullMarked
 package io.rollcall.spring.load;
 

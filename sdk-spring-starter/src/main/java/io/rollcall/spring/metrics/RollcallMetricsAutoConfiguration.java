@@ -14,14 +14,14 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandi
 import org.springframework.context.annotation.Bean;
 
 /**
- * Meters and observations of the application's {@link io.rollcall.Rollcall}, unless the application has its own
- * {@link RollcallMetrics} or {@link RollcallObservations}. Each is listed by itself: Boot then reads none whose library
- * is missing.
+ * Configures Rollcall's meters and observations, unless the application defines a {@link RollcallMetrics} or {@link
+ * RollcallObservations} bean. The nested classes are separate auto-configurations, so Spring Boot can skip each one
+ * without loading it.
  */
 final class RollcallMetricsAutoConfiguration {
     private RollcallMetricsAutoConfiguration() {}
 
-    /** They are removed when the application ends, after the Rollcall is closed. */
+    /** Registers the meters. The meters are removed at shutdown, after the Rollcall bean is closed. */
     @AutoConfiguration(
             before = RollcallAutoConfiguration.class,
             afterName =
@@ -45,7 +45,10 @@ final class RollcallMetricsAutoConfiguration {
         }
     }
 
-    /** Turned off like others, by {@code management.observations.enable.rollcall.client.calls=false}. */
+    /**
+     * Registers the observations. Set {@code management.observations.enable.rollcall.client.calls=false} to disable
+     * them.
+     */
     @AutoConfiguration(
             before = RollcallAutoConfiguration.class,
             afterName = "org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration")

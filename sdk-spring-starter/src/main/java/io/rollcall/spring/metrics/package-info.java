@@ -1,4 +1,7 @@
-/** Adds the meters of the application's Rollcall. */
+/**
+ * Auto-configuration for Rollcall's Micrometer meters and observations. Start with {@code
+ * RollcallMetricsAutoConfiguration}.
+ */
 @NullMarked
 package io.rollcall.spring.metrics;
 

@@ -5,13 +5,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** W3C baggage: {@code x-lane=pr-417,user=a%20b;property}. */
+/** Parses a W3C baggage header, such as {@code x-lane=pr-417,user=a%20b;property}. */
 final class Baggage {
     static final String HEADER = "baggage";
 
     private Baggage() {}
 
-    /** The value of the entry {@code name}, or null if there is none, or none that can be read. */
+    /** Returns the decoded value of the entry {@code name}, or null if the entry is missing or malformed. */
     static @Nullable String entry(@Nullable String baggage, String name) {
         if (baggage == null) {
             return null;

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Binds the deadline and the propagated headers of a request to the thread that serves it, in each dispatch. A request
- * whose caller has left is refused with status 504. Threadsafe.
+ * Binds the deadline and the propagated headers of a request to the current thread during each dispatch. If the
+ * deadline has already passed, the filter rejects the request with status 504. This class is thread-safe.
  */
 final class CallerFilter extends OncePerRequestFilter {
     private static final String ATTRIBUTE = Deadline.class.getName();
@@ -22,7 +22,11 @@ final class CallerFilter extends OncePerRequestFilter {
     private final @Nullable String deadline;
     private final PropagatedNames names;
 
-    /** @param deadline the header with the deadline, or null to ignore it */
+    /**
+     * Creates the filter.
+     *
+     * @param deadline the name of the deadline header, or null to ignore deadlines
+     */
     CallerFilter(@Nullable String deadline, PropagatedNames names) {
         this.deadline = deadline;
         this.names = names;

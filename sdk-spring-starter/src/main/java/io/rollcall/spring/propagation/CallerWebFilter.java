@@ -17,14 +17,18 @@ import org.springframework.web.server.WebFilterChain;
 import reactor.core.publisher.Mono;
 
 /**
- * Puts the deadline and the propagated headers of a request into its reactive context. When its caller leaves before
- * the response begins, the work is cancelled, or refused if that was before; the status is 504. Threadsafe.
+ * Stores the deadline and the propagated headers of a request in the reactive context. If the deadline passes before
+ * the response is committed, the filter cancels the request and responds with status 504. This class is thread-safe.
  */
 class CallerWebFilter implements WebFilter, Ordered {
     private final @Nullable String deadline;
     private final PropagatedNames names;
 
-    /** @param deadline the header with the deadline, or null to ignore it */
+    /**
+     * Creates the filter.
+     *
+     * @param deadline the name of the deadline header, or null to ignore deadlines
+     */
     CallerWebFilter(@Nullable String deadline, PropagatedNames names) {
         this.deadline = deadline;
         this.names = names;
@@ -63,12 +67,15 @@ class CallerWebFilter implements WebFilter, Ordered {
         return status != null && status.is5xxServerError();
     }
 
-    /** Never, if it has begun: its caller may read for long. */
+    /**
+     * Emits a cancellation signal unless the response is committed. A client may keep reading a committed response
+     * after the deadline.
+     */
     private static Mono<Boolean> isBegun(ServerHttpResponse response) {
         return response.isCommitted() ? Mono.never() : Mono.just(false);
     }
 
-    /** Does nothing if the response has begun. */
+    /** Responds with status 504, unless the response is already committed. */
     private static Mono<Void> refused(ServerHttpResponse response) {
         return response.setStatusCode(HttpStatus.GATEWAY_TIMEOUT) ? response.setComplete() : Mono.empty();
     }

@@ -14,10 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The names of the propagated headers: {@code rollcall.propagation.headers}. Immutable.
+ * The header names from {@code rollcall.propagation.headers}. This record is immutable.
  *
- * <p>Values from callers of this application reach every service behind it, so they are limited. Values that are too
- * long, or have characters that are not allowed in headers, are dropped; a truncated value would have another meaning.
+ * <p>Header values are validated, because they come from clients and reach every downstream service. A value that is
+ * too long or contains illegal characters is dropped. Truncating the value could change its meaning.
  */
 record PropagatedNames(List<String> names) implements PropagatedHeaders.Names {
     static final String PROPERTY = "rollcall.propagation.headers";
@@ -25,11 +25,11 @@ record PropagatedNames(List<String> names) implements PropagatedHeaders.Names {
     private static final Logger LOG = LoggerFactory.getLogger(PropagatedNames.class);
     private static final int MAX_NAMES = 32;
     private static final int MAX_LENGTH = 1_024;
-    /** A token by RFC 9110, section 5.6.2. */
+    /** Matches a token as defined in RFC 9110, section 5.6.2. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9!#$%&'*+.^_`|~-]{1,128}");
-    /** Printable characters, by section 5.5. */
+    /** Matches the printable ASCII characters that RFC 9110, section 5.5, allows in a header value. */
     private static final Pattern VALUE = Pattern.compile("[\\x20-\\x7e\\t]*");
-    /** Headers that describe one message or one connection. */
+    /** Headers that must not be propagated, because they describe a single message or connection. */
     private static final Set<String> NEVER = Set.of(
             "connection",
             "content-encoding",
@@ -46,7 +46,11 @@ record PropagatedNames(List<String> names) implements PropagatedHeaders.Names {
             "transfer-encoding",
             "upgrade");
 
-    /** @throws InvalidSettingException if one is not a valid name, or must not be propagated */
+    /**
+     * Validates the header names and converts them to lowercase.
+     *
+     * @throws InvalidSettingException if a name is invalid or the header must not be propagated
+     */
     PropagatedNames {
         names = names.stream().map(PropagatedNames::checked).distinct().toList();
         if (names.size() > MAX_NAMES) {

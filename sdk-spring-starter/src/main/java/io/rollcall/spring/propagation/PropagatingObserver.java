@@ -4,7 +4,10 @@ import io.rollcall.call.CallObserver;
 import io.rollcall.call.ObservedCall;
 import io.rollcall.spring.internal.propagation.PropagatedHeaders;
 
-/** Adds the headers to the requests of Rollcall's own HTTP client; Spring's clients do it themselves. Stateless. */
+/**
+ * Adds the propagated headers to requests from Rollcall's built-in HTTP client. The integrations for Spring's clients
+ * add the headers themselves. This class is stateless.
+ */
 final class PropagatingObserver implements CallObserver {
 
     @Override

@@ -19,9 +19,12 @@ import org.springframework.core.Ordered;
 import org.springframework.web.server.WebFilter;
 
 /**
- * What balanced calls take from the request being served: {@link io.rollcall.call.Deadline#current()} is that of the
- * request, and calls end with it; the headers in {@code rollcall.propagation.headers} are copied to them, and routes
- * can match them. If the application sheds load, the priority of requests is among them.
+ * Auto-configuration that propagates the deadline and selected headers from incoming requests to load-balanced calls.
+ * {@link io.rollcall.call.Deadline#current()} returns the deadline of the incoming request, and outgoing calls time out
+ * at that deadline.
+ *
+ * <p>The headers listed in {@code rollcall.propagation.headers} are copied to outgoing calls, where routes can match
+ * them. If load shedding is enabled, the request priority header is propagated as well.
  *
  * @since 0.1
  */
@@ -30,7 +33,6 @@ import org.springframework.web.server.WebFilter;
 @Import(RollcallPropertiesConfiguration.class)
 public final class RollcallPropagationAutoConfiguration {
 
-    /** Created by Spring. */
     RollcallPropagationAutoConfiguration() {}
 
     @Bean

@@ -1,4 +1,7 @@
-/** Copies headers from the request being served to balanced calls. */
+/**
+ * Propagates deadlines and headers from incoming requests to load-balanced calls. Start with {@link
+ * io.rollcall.spring.propagation.RollcallPropagationAutoConfiguration}.
+ */
 @NullMarked
 package io.rollcall.spring.propagation;
 

@@ -13,7 +13,7 @@ import org.springframework.boot.actuate.health.NamedContributors;
 import org.springframework.boot.actuate.health.ReactiveHealthContributorRegistry;
 import org.springframework.boot.actuate.health.ReactiveHealthIndicator;
 
-/** As in the starter for Spring Boot 4, whose class of this name is not in this jar. */
+/** Lists health contributors by name. This class replaces the Spring Boot 4 version in the Spring Boot 3 starter. */
 final class Contributors {
     private Contributors() {}
 
@@ -21,7 +21,10 @@ final class Contributors {
         return byName(registry);
     }
 
-    /** Groups of reactive indicators are left out: Spring Boot 3 cannot read them without blocking itself. */
+    /**
+     * Returns the reactive indicators as blocking indicators. Composite reactive contributors are skipped, because
+     * Spring Boot 3 has no blocking adapter for them.
+     */
     static Map<String, HealthContributor> in(ReactiveHealthContributorRegistry registry) {
         return StreamSupport.stream(registry.spliterator(), false)
                 .filter(named -> named.getContributor() instanceof ReactiveHealthIndicator)

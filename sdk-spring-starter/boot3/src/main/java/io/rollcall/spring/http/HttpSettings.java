@@ -7,11 +7,11 @@ import org.springframework.boot.http.client.HttpClientSettings;
 import org.springframework.boot.http.client.HttpRedirects;
 import org.springframework.http.client.ClientHttpRequestFactory;
 
-/** As in the starter for Spring Boot 4, whose class of this name is not in this jar. */
+/** Reads the HTTP client settings. This class replaces the Spring Boot 4 version in the Spring Boot 3 starter. */
 final class HttpSettings {
     private HttpSettings() {}
 
-    /** Those of {@code spring.http.client}. */
+    /** Returns the settings from the {@code spring.http.client.*} properties. */
     static HttpClientSettings of(BeanFactory beans) {
         ClientHttpRequestFactorySettings settings = beans.getBeanProvider(ClientHttpRequestFactorySettings.class)
                 .getIfAvailable(ClientHttpRequestFactorySettings::defaults);
@@ -22,7 +22,7 @@ final class HttpSettings {
                 settings.sslBundle());
     }
 
-    /** Creates the request factory that Boot would give a RestClient. */
+    /** Creates the request factory that Spring Boot would use for a RestClient. */
     static ClientHttpRequestFactory library(BeanFactory beans) {
         ClientHttpRequestFactoryBuilder<?> library = beans.getBeanProvider(ClientHttpRequestFactoryBuilder.class)
                 .getIfAvailable(ClientHttpRequestFactoryBuilder::detect);

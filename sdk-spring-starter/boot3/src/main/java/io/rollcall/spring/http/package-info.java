@@ -1,4 +1,4 @@
-/** What differs from the starter for Spring Boot 4. */
+/** The Spring Boot 3 versions of the HTTP client classes that differ from Spring Boot 4. */
 @NullMarked
 package io.rollcall.spring.http;
 

@@ -7,12 +7,16 @@ import org.springframework.core.Ordered;
 import org.springframework.web.server.ServerWebExchange;
 import reactor.core.publisher.Mono;
 
-/** Ends an exchange's last attempt when the response was written. Before the filter that writes it. Stateless. */
+/**
+ * Closes the last attempt of an exchange after the response has been written. This filter is stateless and wraps the
+ * filter that writes the response.
+ */
 class AttemptEndFilter implements GlobalFilter, Ordered {
     private static final String ATTRIBUTE = SpringAttempt.class.getName();
 
     /**
-     * Records the exchange's newest attempt. Ends the previous one, whose response Gateway's Retry may have dropped.
+     * Records the latest attempt of the exchange. Closes the previous attempt, because Gateway's Retry filter may have
+     * discarded its response.
      */
     static void begun(ServerWebExchange exchange, SpringAttempt attempt) {
         end(exchange);

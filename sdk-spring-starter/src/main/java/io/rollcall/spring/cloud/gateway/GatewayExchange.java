@@ -35,10 +35,10 @@ import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
 /**
- * One balanced request of a gateway. An attempt is over when the response's head has arrived. An outer filter writes
- * the body, so nothing has been sent to the gateway's client until then.
+ * A load-balanced gateway request. An attempt completes when the response headers arrive. An outer filter writes the
+ * response afterward, so a retry is still possible at that point.
  *
- * @param scheme what follows {@code lb:} in the route, or null
+ * @param scheme the scheme after {@code lb:} in the route URI, or null if there is none
  */
 record GatewayExchange(
         BalancedService service,
@@ -47,7 +47,11 @@ record GatewayExchange(
         @Nullable String scheme) {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayExchange.class);
 
-    /** @param use404 whether the status is 404 instead of 503 if no instance is eligible */
+    /**
+     * Executes the request with retries.
+     *
+     * @param use404 whether to respond with 404 instead of 503 if no instance is available
+     */
     Mono<Void> execute(boolean use404) {
         return Mono.deferContextual(context -> execute(use404, context));
     }
@@ -81,13 +85,19 @@ record GatewayExchange(
                 .orElse(e);
     }
 
-    /** Gateway's reset removes the instance's headers by name, and with them the gateway's own values. */
+    /**
+     * Discards the response of a failed attempt. Restores the gateway's headers afterward, because the reset removes
+     * them if the instance sent headers with the same names.
+     */
     private void discardResponse(HttpHeaders ownHeaders) {
         ServerWebExchangeUtils.reset(exchange);
         ownHeaders.forEach((name, values) -> exchange.getResponse().getHeaders().put(name, new ArrayList<>(values)));
     }
 
-    /** A body comes from the gateway's client, once. A filter may have responded itself. */
+    /**
+     * Returns whether the request can be retried. A request body can only be read once, and a filter may already have
+     * committed the response.
+     */
     private boolean isReplayable() {
         HttpHeaders headers = exchange.getRequest().getHeaders();
         return headers.getContentLength() <= 0
@@ -111,7 +121,9 @@ record GatewayExchange(
         }));
     }
 
-    /** Tells {@code attempt} when the body is read, which Reactor Netty does once it has a connection. */
+    /**
+     * Notifies {@code attempt} when the request body is read. Reactor Netty reads the body only after it has connected.
+     */
     private static ServerWebExchange tracked(ServerWebExchange sent, SpringAttempt attempt) {
         if (HttpMethod.GET.equals(sent.getRequest().getMethod())) {
             return sent;
@@ -121,7 +133,7 @@ record GatewayExchange(
                 .request(new ServerHttpRequestDecorator(sent.getRequest()) {
                     @Override
                     public Flux<DataBuffer> getBody() {
-                        // Not WRITTEN, because a later filter may read a cached body before there is a connection.
+                        // The state is not WRITTEN, because a later filter may read a cached body before connecting.
                         return super.getBody().doOnSubscribe(started -> attempt.body(SpringAttempt.Body.UNKNOWN));
                     }
                 })

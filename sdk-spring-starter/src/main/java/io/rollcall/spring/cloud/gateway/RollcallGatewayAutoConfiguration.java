@@ -17,8 +17,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.web.reactive.DispatcherHandler;
 
 /**
- * The routes of Spring Cloud Gateway (WebFlux) to {@code lb://}: attempts are made by Rollcall. Gateway's switches for
- * the replaced filter also apply to this one.
+ * Makes Rollcall balance and retry the {@code lb://} routes of Spring Cloud Gateway for WebFlux. The properties that
+ * disable Gateway's load balancer filter also disable Rollcall's filter.
  */
 @AutoConfiguration(
         after = RollcallLoadBalancerAutoConfiguration.class,

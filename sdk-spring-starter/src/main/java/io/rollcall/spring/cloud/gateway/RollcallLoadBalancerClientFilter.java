@@ -16,8 +16,8 @@ import org.springframework.web.server.ServerWebExchange;
 import reactor.core.publisher.Mono;
 
 /**
- * Balances routes to Rollcall's services: the filters after this one run once for each attempt, like after Gateway's
- * own {@code Retry}. Routes to other services are not affected. Threadsafe.
+ * Balances gateway routes to the services that Rollcall manages. Later filters run once per attempt, as they do after
+ * Gateway's {@code Retry} filter. Routes to other services are not affected. This class is thread-safe.
  */
 class RollcallLoadBalancerClientFilter extends ReactiveLoadBalancerClientFilter {
     private static final String BALANCED = "lb";

@@ -1,4 +1,6 @@
-/** Balanced routes of Spring Cloud Gateway over WebFlux. No event loop waits. */
+/**
+ * Non-blocking load balancing for Spring Cloud Gateway on WebFlux. Start with {@code RollcallLoadBalancerClientFilter}.
+ */
 @NullMarked
 package io.rollcall.spring.cloud.gateway;
 

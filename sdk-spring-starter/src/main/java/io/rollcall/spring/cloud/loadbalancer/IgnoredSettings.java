@@ -10,7 +10,7 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
-/** Reports, when the application starts, settings of Spring Cloud LoadBalancer that Rollcall's policies replace. */
+/** Logs a warning at startup about Spring Cloud LoadBalancer properties that Rollcall ignores. */
 class IgnoredSettings implements SmartInitializingSingleton {
     private static final Logger LOG = LoggerFactory.getLogger(IgnoredSettings.class);
     private static final String PREFIX = "spring.cloud.loadbalancer.";
@@ -26,9 +26,9 @@ class IgnoredSettings implements SmartInitializingSingleton {
         List<String> ignored = ignored();
         if (!ignored.isEmpty()) {
             LOG.warn(
-                    "{}: without effect (expected: only for services that Spring still balances). Rollcall balances the"
-                            + " others by its own policies. Next: see \"Coming from Eureka, Consul or Nacos\" in"
-                            + " docs/integrations/spring-cloud.md, or list the services in rollcall.loadbalancer.exclude.",
+                    "These properties have no effect on services that Rollcall balances: {}. Next: replace them with"
+                            + " Rollcall policies as described in docs/guides/migrating.md,"
+                            + " or list the services in rollcall.loadbalancer.exclude.",
                     String.join(", ", ignored));
         }
     }

@@ -10,8 +10,9 @@ import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import reactor.core.publisher.Flux;
 
 /**
- * The instances of a service that accept traffic, for the application's own load balancers. Each list is from the
- * current snapshot; Spring Cloud's list could be 35 s old. Threadsafe; no subscriber's thread waits for the registry.
+ * Supplies the available instances of a service to custom load balancers. Each list comes from the current snapshot,
+ * whereas Spring Cloud's cached list can be 35 seconds old. This class is thread-safe and never blocks a subscriber's
+ * thread.
  */
 class InstanceListSupplier implements ServiceInstanceListSupplier {
     private final Rollcall rollcall;

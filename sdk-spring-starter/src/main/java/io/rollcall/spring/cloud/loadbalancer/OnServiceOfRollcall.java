@@ -11,8 +11,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
- * In the context of one service: whether Rollcall balances it. It does not if {@code rollcall.loadbalancer.exclude}
- * names the service, or if its addresses are set in {@code spring.cloud.discovery.client.simple.instances}.
+ * A condition that matches in the child context of a service that Rollcall balances. Rollcall does not balance services
+ * listed in {@code rollcall.loadbalancer.exclude} or {@code spring.cloud.discovery.client.simple.instances}.
  */
 final class OnServiceOfRollcall implements Condition {
     private static final String EXCLUDED = "rollcall.loadbalancer.exclude";
@@ -25,7 +25,7 @@ final class OnServiceOfRollcall implements Condition {
         return service != null && !excluded(Binder.get(environment)).contains(service);
     }
 
-    /** The services that Rollcall does not balance. */
+    /** Returns the services that Rollcall does not balance. */
     static Set<String> excluded(Binder binder) {
         Set<String> excluded = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         excluded.add(RollcallLoadBalancerClientFactory.ANY_EXCLUDED);

@@ -10,9 +10,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A chosen instance, with the request for which it was chosen.
+ * A selected instance, together with the request that it was selected for.
  *
- * <p><em>Concurrency:</em> threadsafe. Of several simultaneous calls to it, one is counted.
+ * <p><em>Concurrency:</em> this class is thread-safe. If several calls use the same object concurrently, only one call
+ * is counted as in flight.
  */
 final class PickedInstance extends BalancedInstance {
     private final DiscoveredService service;
@@ -25,7 +26,7 @@ final class PickedInstance extends BalancedInstance {
         this.request = request;
     }
 
-    /** The call to it begins. */
+    /** Records the start of a call to this instance. */
     void begin() {
         if (selection.get() == null) {
             service.select(request, registered()).ifPresent(begun -> {
@@ -36,7 +37,7 @@ final class PickedInstance extends BalancedInstance {
         }
     }
 
-    /** The selection of the call that ends, or null if none has begun. */
+    /** Records the end of the call. Returns its selection, or null if no call has started. */
     @Nullable
     Selection end() {
         return selection.getAndSet(null);

@@ -32,9 +32,9 @@ import org.springframework.web.server.ResponseStatusException;
 import reactor.core.publisher.Mono;
 
 /**
- * Chooses instances of one service for callers that make the call themselves, such as users of Spring's
- * {@code LoadBalancerClient}. A chosen instance only counts as in flight when its call starts, which is reported to
- * {@link SelectionLifecycle}. Threadsafe; no subscriber's thread waits for the registry.
+ * Selects instances of a service for code that sends the request itself, such as users of Spring's {@code
+ * LoadBalancerClient}. A call counts as in flight only after its start is reported to {@link SelectionLifecycle}. This
+ * class is thread-safe and never blocks a subscriber's thread.
  */
 class RollcallLoadBalancer implements ReactorServiceInstanceLoadBalancer, BalancedByRollcall {
     private static final Logger LOG = LoggerFactory.getLogger(RollcallLoadBalancer.class);
@@ -45,7 +45,11 @@ class RollcallLoadBalancer implements ReactorServiceInstanceLoadBalancer, Balanc
     private final Supplier<List<SelectedInstanceCallback>> callbacks;
     private final Supplier<@Nullable GatewayCallStarter> gateway;
 
-    /** @param gateway starts the calls of a gateway that chooses instances here, if there is one */
+    /**
+     * Creates the load balancer for a service.
+     *
+     * @param gateway supplies the call starter of the MVC gateway, or null if the application is not an MVC gateway
+     */
     RollcallLoadBalancer(
             Rollcall rollcall,
             String service,
@@ -57,11 +61,11 @@ class RollcallLoadBalancer implements ReactorServiceInstanceLoadBalancer, Balanc
         this.properties = properties;
         this.callbacks = callbacks;
         this.gateway = gateway;
-        rollcall.service(service); // Starts to look it up: with eager-load.clients, when the application starts.
+        rollcall.service(service); // Start the lookup now, so that eager-load.clients loads it at startup.
     }
 
     @Override
-    @SuppressWarnings("rawtypes") // as the interface has it
+    @SuppressWarnings("rawtypes") // The interface uses the raw type.
     public Mono<Response<ServiceInstance>> choose(Request request) {
         return Mono.defer(() -> {
             DiscoveredService discovered = rollcall.service(service);
@@ -102,7 +106,10 @@ class RollcallLoadBalancer implements ReactorServiceInstanceLoadBalancer, Balanc
         return e instanceof NoInstanceException || e instanceof RegistryException;
     }
 
-    /** Without an instance, Spring Cloud's gateway would answer 500, with a stack trace in its log. */
+    /**
+     * Handles a failed selection. A gateway request fails with 503, because Spring Cloud Gateway would otherwise
+     * respond with 500 and log a stack trace.
+     */
     private Mono<Response<ServiceInstance>> none(Throwable e, @Nullable Object context) {
         LOG.warn("No instance of {} was chosen: {}", service, e.getMessage());
         GatewayCallStarter calls = gateway.get();

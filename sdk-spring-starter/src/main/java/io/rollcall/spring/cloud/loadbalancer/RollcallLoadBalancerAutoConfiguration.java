@@ -25,8 +25,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
 /**
- * Lets Spring Cloud LoadBalancer, if it is on the class path, choose instances by Rollcall's strategies, routes and
- * rules, from the snapshot that the registry pushes, unless {@code rollcall.loadbalancer.enabled=false}.
+ * Auto-configuration that makes Spring Cloud LoadBalancer use Rollcall's strategies, routes and instance snapshots. Set
+ * {@code rollcall.loadbalancer.enabled=false} to disable it.
  *
  * @since 0.1
  */
@@ -54,7 +54,6 @@ import org.springframework.core.env.Environment;
 public final class RollcallLoadBalancerAutoConfiguration {
     private static final String CACHE_ADVICE = "caffeineWarnLogger";
 
-    /** Created by Spring. */
     RollcallLoadBalancerAutoConfiguration() {}
 
     @Bean
@@ -71,7 +70,9 @@ public final class RollcallLoadBalancerAutoConfiguration {
         return new BalancedServices(rollcall, factory);
     }
 
-    /** Spring Cloud advises to use Caffeine for its cache of instances, which no service of Rollcall's needs. */
+    /**
+     * Suppresses Spring Cloud's warning that recommends Caffeine, because Rollcall does not use that instance cache.
+     */
     @Bean
     static BeanDefinitionRegistryPostProcessor rollcallLoadBalancerCacheAdvice() {
         return registry -> {

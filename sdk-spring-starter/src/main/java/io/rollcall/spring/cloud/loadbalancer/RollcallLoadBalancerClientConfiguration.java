@@ -19,11 +19,11 @@ import org.springframework.context.annotation.Fallback;
 import org.springframework.core.env.Environment;
 
 /**
- * The balancer of one service, in the separate context that Spring Cloud LoadBalancer creates for each service. It
- * replaces Spring's round robin, except where the application chooses among the instances itself: its own balancer or
- * its own {@link ServiceInstanceListSupplier} takes precedence, regardless of the order of registration.
+ * Configuration for the child context that Spring Cloud LoadBalancer creates for each service. It replaces Spring's
+ * round-robin load balancer with Rollcall's load balancer. A custom load balancer or {@link
+ * ServiceInstanceListSupplier} takes precedence, regardless of the order of bean registration.
  *
- * <p>Public because code that is generated ahead of time names it; not for use by applications.
+ * <p>This class is public only because AOT-generated code refers to it. Applications should not use it.
  *
  * @since 0.1
  */
@@ -31,7 +31,6 @@ import org.springframework.core.env.Environment;
 @Conditional(OnServiceOfRollcall.class)
 public final class RollcallLoadBalancerClientConfiguration {
 
-    /** Created by Spring. */
     RollcallLoadBalancerClientConfiguration() {}
 
     @Bean
@@ -56,7 +55,9 @@ public final class RollcallLoadBalancerClientConfiguration {
                 gateway::getIfAvailable);
     }
 
-    /** With Spring Retry, Spring Cloud puts a supplier of its own before any other. */
+    /**
+     * Returns whether the supplier belongs to Rollcall. If Spring Retry is present, Spring Cloud wraps every supplier.
+     */
     private static boolean isRollcalls(@Nullable ServiceInstanceListSupplier supplier) {
         return supplier instanceof RetryAwareServiceInstanceListSupplier retrying
                 ? isRollcalls(retrying.getDelegate())

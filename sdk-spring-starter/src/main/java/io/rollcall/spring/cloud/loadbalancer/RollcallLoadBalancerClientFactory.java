@@ -9,20 +9,24 @@ import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.support.GenericApplicationContext;
 
 /**
- * Creates the context of each service, also in an application that was built ahead of time. Spring Cloud then has
- * contexts only for the services that {@code @LoadBalancerClient} names, since no other name was known. Here two more
- * were generated, and every other service gets one of them.
+ * Creates the child context of each service, including in AOT-compiled applications. In AOT mode, Spring Cloud
+ * generates contexts only for the services named in {@code @LoadBalancerClient}. Rollcall generates two template
+ * contexts and uses them for all other services.
  */
 class RollcallLoadBalancerClientFactory extends LoadBalancerClientFactory {
-    /** Stands for every service that Rollcall balances. */
+    /** The name of the template context for services that Rollcall balances. */
     static final String ANY = "any";
-    /** Stands for every service that Spring Cloud still balances. */
+    /** The name of the template context for services that Spring Cloud balances. */
     static final String ANY_EXCLUDED = "any-excluded";
 
     private final LoadBalancerClientsProperties properties;
     private final Map<String, Object> generated;
 
-    /** @param generated what sets up the context of a service, by name; none unless built ahead of time */
+    /**
+     * Creates the factory.
+     *
+     * @param generated the AOT-generated context initializers by service name, or an empty map without AOT
+     */
     RollcallLoadBalancerClientFactory(LoadBalancerClientsProperties properties, Map<String, Object> generated) {
         super(properties);
         this.properties = properties;
@@ -35,7 +39,7 @@ class RollcallLoadBalancerClientFactory extends LoadBalancerClientFactory {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // Spring's generated code has them as objects.
+    @SuppressWarnings("unchecked") // Spring's generated code passes the initializers as plain objects.
     public void registerBeans(String name, GenericApplicationContext context) {
         if (generated.isEmpty()) {
             super.registerBeans(name, context);

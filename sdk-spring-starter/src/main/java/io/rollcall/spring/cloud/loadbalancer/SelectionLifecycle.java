@@ -17,8 +17,8 @@ import org.springframework.cloud.client.loadbalancer.ResponseData;
 import org.springframework.http.HttpHeaders;
 
 /**
- * Counts calls to instances that {@link RollcallLoadBalancer} chose as in flight, and reports their outcome. Clients
- * whose attempts Rollcall makes itself do not use this. Stateless.
+ * Tracks in-flight calls to the instances that {@link RollcallLoadBalancer} selected, and reports their outcomes.
+ * Clients for which Rollcall runs the retry loop do not use this class. This class is stateless.
  */
 class SelectionLifecycle implements LoadBalancerLifecycle<Object, Object, ServiceInstance>, BalancedByRollcall {
 

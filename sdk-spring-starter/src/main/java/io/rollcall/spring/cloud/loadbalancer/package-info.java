@@ -1,4 +1,7 @@
-/** Spring Cloud LoadBalancer by Rollcall's strategies and rules, over the snapshot that the registry pushes. */
+/**
+ * Integrates Rollcall with Spring Cloud LoadBalancer. Start with {@link
+ * io.rollcall.spring.cloud.loadbalancer.RollcallLoadBalancerAutoConfiguration}.
+ */
 @NullMarked
 package io.rollcall.spring.cloud.loadbalancer;
 

@@ -14,15 +14,16 @@ import org.springframework.core.NestedExceptionUtils;
 import org.springframework.http.client.ClientHttpResponse;
 
 /**
- * Enforces an attempt's timeout on a blocking HTTP library by interrupting the caller's thread, because Spring has no
- * timeout for a single request. The interrupt is cleared before the application's code runs again.
+ * Enforces the attempt timeout on a blocking HTTP library by interrupting the calling thread. This is necessary because
+ * Spring has no per-request timeout. The interrupt flag is cleared before control returns to the application.
  *
- * <p><em>Concurrency:</em> this object's monitor ensures that the timer interrupts only while the library runs.
+ * <p><em>Concurrency:</em> this object's monitor ensures that the timer interrupts the thread only while the HTTP
+ * library is running.
  */
 public final class AttemptInterrupter {
     private static final Logger LOG = LoggerFactory.getLogger(AttemptInterrupter.class);
 
-    /** A library that returns later than this after the interrupt has ignored it. */
+    /** If the HTTP library takes longer than this to return, it is assumed to have ignored the interrupt. */
     private static final Duration GRACE = Duration.ofMillis(100);
 
     private static final Set<String> WARNED_SERVICES = ConcurrentHashMap.newKeySet();
@@ -49,7 +50,10 @@ public final class AttemptInterrupter {
         return timeout == null ? exchange.execute() : new AttemptInterrupter().run(attempt, exchange, timeout);
     }
 
-    /** Like {@link #run}, and includes the wait for the status, which HttpURLConnection defers after an upload. */
+    /**
+     * Runs the exchange like {@link #run} and also waits for the status code. HttpURLConnection reads the status lazily
+     * after an upload.
+     */
     public static ClientHttpResponse send(SpringAttempt attempt, Exchange<ClientHttpResponse> exchange)
             throws IOException {
         return run(attempt, () -> {
@@ -76,7 +80,7 @@ public final class AttemptInterrupter {
             if (!(NestedExceptionUtils.getMostSpecificCause(e) instanceof InterruptedException)) {
                 warnIfIgnored(attempt, timeout);
             }
-            // The interrupt is not the cause: some frameworks interrupt the thread again when they find one.
+            // Omit the cause, because some frameworks interrupt the thread again if they find an InterruptedException.
             throw new SocketTimeoutException("No response within " + timeout);
         } finally {
             finish();
@@ -92,7 +96,10 @@ public final class AttemptInterrupter {
         }
     }
 
-    /** Stops the timer from interrupting, clears its interrupt, and returns whether there was one. */
+    /**
+     * Disables the timer and clears the interrupt flag if the timer set it. Returns whether the timer interrupted the
+     * thread.
+     */
     private synchronized boolean finish() {
         if (!finished && interrupted) {
             Thread.interrupted();

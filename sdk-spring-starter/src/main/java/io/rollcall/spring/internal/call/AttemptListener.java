@@ -4,30 +4,30 @@ import io.rollcall.model.ServiceInstance;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 
-/** Is notified of the attempts of calls, as the application's beans are with Spring Cloud. */
+/** A listener for the attempts of a call. It is used to invoke Spring Cloud's load balancer lifecycle beans. */
 public interface AttemptListener {
-    /** Notifies nobody. */
+    /** A listener that does nothing. */
     AttemptListener NONE = new AttemptListener() {};
 
     /**
-     * An attempt begins.
+     * Called when an attempt starts.
      *
-     * @param previous the instance of the attempt before, or null for the first one
-     * @return who is notified of this attempt
+     * @param previous the instance of the previous attempt, or null for the first attempt
+     * @return the listener for the remaining events of this attempt
      */
     default AttemptListener begun(SpringRequest request, @Nullable ServiceInstance previous) {
         return this;
     }
 
-    /** No instance is eligible. */
+    /** Called if no instance is available. */
     default void discarded() {}
 
-    /** The attempt goes to {@code instance}. */
+    /** Called when an instance has been selected for the attempt. */
     default void selected(ServiceInstance instance) {}
 
-    /** The response began. */
+    /** Called when the response headers arrive. */
     default void responded(int status, HttpHeaders headers) {}
 
-    /** There is no response, or its body broke. */
+    /** Called if the attempt fails or is cancelled before the response headers arrive. */
     default void failed(Throwable cause) {}
 }

@@ -1,4 +1,4 @@
 package io.rollcall.spring.internal.call;
 
-/** Marks the beans for a service that are Rollcall's own: its load balancer, and the life cycle that this needs. */
+/** Marks the load balancer and lifecycle beans that Rollcall adds to the child context of a service. */
 public interface BalancedByRollcall {}

@@ -8,8 +8,8 @@ import java.util.function.Function;
 import org.springframework.cloud.client.DefaultServiceInstance;
 
 /**
- * An instance in Spring Cloud's form. Its host is as in a URL, IPv6 in brackets, because Spring Cloud inserts it into
- * URLs unchanged. It names no scheme, so that the request's remains: that of a WebSocket, or https.
+ * Adapts a Rollcall instance to Spring Cloud. An IPv6 host is enclosed in brackets, because Spring Cloud inserts the
+ * host into URLs unchanged. The instance has no scheme, so a request keeps its original scheme, such as ws or https.
  */
 public class BalancedInstance extends DefaultServiceInstance {
     private final ServiceInstance registered;
@@ -25,7 +25,7 @@ public class BalancedInstance extends DefaultServiceInstance {
         this.registered = registered;
     }
 
-    /** The instances in {@code snapshot} that accept traffic. */
+    /** Returns the instances in {@code snapshot} that accept traffic. */
     public static List<org.springframework.cloud.client.ServiceInstance> accepting(
             ServiceSnapshot snapshot, Function<ServiceInstance, BalancedInstance> form) {
         return snapshot.instances().stream()

@@ -7,7 +7,10 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.http.client.ClientHttpResponse;
 
-/** A response whose attempt is in flight until it is closed; a body that breaks counts against the instance. */
+/**
+ * A response that keeps its attempt in flight until the response is closed. A failure while reading the body counts as
+ * a failure of the instance.
+ */
 final class BalancedResponse implements ClientHttpResponse {
     private final ClientHttpResponse response;
     private final SpringAttempt attempt;
@@ -18,7 +21,10 @@ final class BalancedResponse implements ClientHttpResponse {
         this.attempt = attempt;
     }
 
-    /** Sets the header in a copy, because the response may not permit changes. */
+    /**
+     * Lowers the Retry-After header if another instance asked for a shorter delay. Copies the headers first, because
+     * they may be read-only.
+     */
     void shortenWait() {
         attempt.shortenWait((name, value) -> {
             HttpHeaders changed = new HttpHeaders();
@@ -44,7 +50,7 @@ final class BalancedResponse implements ClientHttpResponse {
         return changed == null ? response.getHeaders() : changed;
     }
 
-    /** Asks the response each time, because a buffered one can be read by an interceptor and then by the client. */
+    /** Returns a new stream on each call, because both an interceptor and the client can read a buffered response. */
     @Override
     public InputStream getBody() throws IOException {
         return new BalancedStream(response.getBody(), attempt);

@@ -11,18 +11,18 @@ import java.util.function.BooleanSupplier;
 import reactor.core.publisher.Mono;
 
 /**
- * A service that Rollcall balances for Spring's clients. Immutable.
+ * A service that Rollcall balances for Spring's HTTP clients. This record is immutable.
  *
- * @param service the service
- * @param listener is notified of the attempts of its calls
- * @param hint Spring Cloud's hint for it
+ * @param service the discovered service
+ * @param listener the listener for the attempts of each call
+ * @param hint the Spring Cloud load balancer hint for the service
  */
 public record BalancedService(DiscoveredService service, AttemptListener listener, Hint hint) {
 
     /**
-     * A call of a client whose URLs name the service.
+     * Prepares a call for a request whose URL contains the service name.
      *
-     * @param replayable whether the request's body can be written once more, asked after each attempt
+     * @param replayable tests after each attempt whether the request body can be replayed
      */
     public SpringCall call(RequestParts request, BooleanSupplier replayable) {
         String scheme = request.url().getScheme();
@@ -30,23 +30,23 @@ public record BalancedService(DiscoveredService service, AttemptListener listene
     }
 
     /**
-     * A call of a gateway, whose requests have its own URL.
+     * Prepares a call for a gateway request, whose URL points to the gateway itself.
      *
-     * @param secure whether only secure instances may receive the request
-     * @param replayable whether the request's body can be written once more, asked after each attempt
+     * @param secure whether only TLS instances may receive the request
+     * @param replayable tests after each attempt whether the request body can be replayed
      */
     public SpringCall call(RequestParts request, boolean secure, BooleanSupplier replayable) {
         return new SpringCall(service, new SpringRequest(service.name(), request, hint, secure, replayable), listener);
     }
 
-    /** A service whose calls notify no beans, and have no hint. */
+    /** Wraps a service without a listener or a hint. */
     public static BalancedService of(DiscoveredService service) {
         return new BalancedService(service, AttemptListener.NONE, Hint.NONE);
     }
 
     /**
-     * Like {@link DiscoveredService#ready()}, but Reactor can cancel it without affecting other callers, and the limits
-     * of a call hold: what the policy allows, and the deadline of the request being served.
+     * Waits for the first snapshot, like {@link DiscoveredService#ready()}. Cancelling the result does not affect other
+     * subscribers. The wait is limited by the policy's timeout and by the deadline of the incoming request.
      */
     public static Mono<ServiceSnapshot> ready(DiscoveredService service) {
         return Mono.deferContextual(context -> {
@@ -63,7 +63,7 @@ public record BalancedService(DiscoveredService service, AttemptListener listene
     private static RegistryException late(DiscoveredService service, Duration limit) {
         return new RegistryException(
                 RegistryException.Kind.TIMEOUT,
-                "Nothing is known of " + service.name() + " yet: the registry did not respond within " + limit
-                        + ", the limit of the call.");
+                "Failed to look up " + service.name() + ": the registry did not respond within " + limit
+                        + ", the timeout of the call.");
     }
 }

@@ -16,8 +16,8 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.util.LinkedMultiValueMap;
 
 /**
- * Decides which services of Spring Cloud LoadBalancer are balanced by Rollcall: all, unless the application has its own
- * load balancer or list of instances for a service, or excludes it. Threadsafe.
+ * Decides which Spring Cloud LoadBalancer services Rollcall balances. Rollcall balances a service unless the service is
+ * excluded or has a custom load balancer or instance supplier. This class is thread-safe.
  */
 public final class BalancedServices {
     private static final Logger LOG = LoggerFactory.getLogger(BalancedServices.class);
@@ -31,7 +31,7 @@ public final class BalancedServices {
         this.factory = factory;
     }
 
-    /** The service {@code name}, if Rollcall balances it. Never blocks. */
+    /** Returns the named service, or an empty optional if Rollcall does not balance it. Never blocks. */
     public Optional<BalancedService> find(@Nullable String name) {
         return name == null
                 ? Optional.empty()
@@ -49,7 +49,10 @@ public final class BalancedServices {
                 hints.getOrDefault(service, hints.getOrDefault(Hint.DEFAULT, Hint.DEFAULT)));
     }
 
-    /** Not computed inside the map, because the first call creates a whole context for the service. */
+    /**
+     * Returns the cached beans of a service. Avoids computeIfAbsent, because the first lookup creates a whole child
+     * context.
+     */
     private Optional<ServiceBeans> beans(String name) {
         Optional<ServiceBeans> beans = known.get(name);
         if (beans == null) {
@@ -58,15 +61,15 @@ public final class BalancedServices {
                     : Optional.empty();
             if (known.putIfAbsent(name, beans) == null && beans.isEmpty()) {
                 LOG.info(
-                        "Calls to {} go through Spring Cloud LoadBalancer, without Rollcall's policies: it is excluded, or"
-                                + " the application has its own ReactorLoadBalancer or ServiceInstanceListSupplier.",
+                        "Calls to {} go through Spring Cloud LoadBalancer, without Rollcall's policies. The service is excluded, or"
+                                + " the application defines a custom ReactorLoadBalancer or ServiceInstanceListSupplier.",
                         name);
             }
         }
         return beans;
     }
 
-    /** A request in Spring Cloud's form, as {@link RequestParts}. */
+    /** Converts Spring Cloud's request data to {@link RequestParts}. */
     public static RequestParts parts(RequestData data) {
         return new RequestParts(
                 data.getHttpMethod(),

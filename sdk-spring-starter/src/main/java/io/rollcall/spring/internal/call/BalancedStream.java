@@ -4,7 +4,10 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** The body of a response: its attempt is in flight until it is closed, and a break counts against the instance. */
+/**
+ * A response body that keeps its attempt in flight until the stream is closed. A read failure counts as a failure of
+ * the instance.
+ */
 public final class BalancedStream extends FilterInputStream {
     private final SpringAttempt attempt;
 
@@ -41,7 +44,7 @@ public final class BalancedStream extends FilterInputStream {
         }
     }
 
-    /** Counts the bytes that were read, unless {@code result} is the end. */
+    /** Records the number of bytes read, unless {@code result} signals the end of the stream. */
     private int counted(int result, int bytes) {
         if (result >= 0) {
             attempt.transferred(bytes);

@@ -9,9 +9,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps a {@code RestClient.Builder} or {@code WebClient.Builder}, so that balancing stays below whatever the
- * application adds to it. Spring's builders have no hooks for that. Copies of the builder, and the builders of its
- * clients, are wrapped, too. It is a JDK proxy, because the interfaces differ between Spring Framework 6 and 7.
+ * Wraps a {@code RestClient.Builder} or {@code WebClient.Builder} so that load balancing always runs after the
+ * application's interceptors and filters. Spring's builders offer no hook for this. Builders returned by {@code
+ * clone()} and {@code mutate()} are wrapped as well.
+ *
+ * <p>This class uses a JDK proxy, because the builder interfaces differ between Spring Framework 6 and 7.
  */
 public final class BuilderProxy<B> implements InvocationHandler {
     private static final Set<String> LIBRARY_SETTERS = Set.of("requestFactory", "clientConnector");
@@ -20,12 +22,12 @@ public final class BuilderProxy<B> implements InvocationHandler {
     private final Object target;
     private final Hooks<B> hooks;
 
-    /** Receives Spring's own builders, not the proxies. */
+    /** Callbacks for builder operations. Each callback receives the underlying builder, not the proxy. */
     public interface Hooks<B> {
-        /** Called after {@code builder} was given a request factory or a connector. */
+        /** Called after a request factory or a connector has been set on {@code builder}. */
         default void libraryChanged(B builder, Object library) {}
 
-        /** Returns the builder that builds the client. */
+        /** Called before a client is built. Returns the builder to use. */
         default B beforeBuild(B builder) {
             return builder;
         }
@@ -49,7 +51,7 @@ public final class BuilderProxy<B> implements InvocationHandler {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // apply(Consumer<Builder>)
+    @SuppressWarnings("unchecked") // The argument of apply() is a Consumer of the builder type.
     public @Nullable Object invoke(Object proxy, Method method, @Nullable Object @Nullable [] arguments)
             throws Throwable {
         String name = method.getName();
@@ -59,7 +61,7 @@ public final class BuilderProxy<B> implements InvocationHandler {
             return proxy;
         }
         if (name.equals("equals")) {
-            return proxy == argument; // The target knows no proxy.
+            return proxy == argument; // The target would never equal its proxy.
         }
         Object result;
         try {

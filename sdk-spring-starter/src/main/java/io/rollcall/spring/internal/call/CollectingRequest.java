@@ -13,8 +13,8 @@ import org.springframework.http.client.AbstractClientHttpRequest;
 import org.springframework.http.client.ClientHttpResponse;
 
 /**
- * Collects a request below all interceptors of a RestClient or RestTemplate, so that it can be sent several times. Not
- * threadsafe.
+ * Captures a RestClient or RestTemplate request after all interceptors have run, so that the request can be retried.
+ * This class is not thread-safe.
  */
 public final class CollectingRequest extends AbstractClientHttpRequest implements StreamingHttpOutputMessage {
     private final URI url;

@@ -4,18 +4,18 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.RequestData;
 
 /**
- * Begins the calls of a gateway that chooses instances with Spring's load balancer and makes the call elsewhere. The
- * attributes of the request connect the two. Threadsafe.
+ * Starts calls for a gateway that selects an instance through Spring's load balancer and sends the request in a later
+ * step. A request attribute links the two steps. Implementations are thread-safe.
  */
 public interface GatewayCallStarter {
 
-    /** Whether such a gateway requests an instance for this request. */
+    /** Returns whether the gateway is selecting an instance for this request. */
     boolean isGateways(RequestData request);
 
     /**
-     * Prepares a call, and returns the instance for its first attempt.
+     * Prepares a call and returns the instance for the first attempt.
      *
-     * @throws io.rollcall.loadbalancer.NoInstanceException if no instance may take the request
+     * @throws io.rollcall.loadbalancer.NoInstanceException if no instance is available for the request
      */
     ServiceInstance begin(BalancedService service, RequestData request);
 }

@@ -4,11 +4,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 
-/** Compiled for Spring Framework 6 as well, in sdk-spring-starter/boot3: there this method takes any object. */
+/**
+ * Reads HTTP headers. The Spring Boot 3 starter replaces this class, because {@code HttpHeaders.get} has a different
+ * signature in Spring Framework 6.
+ */
 public final class HeaderValues {
     private HeaderValues() {}
 
-    /** The values of a header, one for each of its lines; null if there is none. */
+    /** Returns all values of a header, or null if the header is absent. */
     public static @Nullable List<String> of(HttpHeaders headers, String name) {
         return headers.get(name);
     }

@@ -3,16 +3,19 @@ package io.rollcall.spring.internal.call;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spring Cloud's hint for a service, {@code spring.cloud.loadbalancer.hint.<service>}. Immutable.
+ * The load balancer hint of a service, from {@code spring.cloud.loadbalancer.hint.<service>}. This record is immutable.
  *
- * @param header the header that overrides it
- * @param value the hint
+ * @param header the name of the request header that overrides the hint
+ * @param value the configured hint
  */
 public record Hint(String header, String value) {
     static final String DEFAULT = "default";
     static final Hint NONE = new Hint("", DEFAULT);
 
-    /** The value, if the attribute is the header and a hint was given. */
+    /**
+     * Returns the configured hint if {@code name} is the hint header. Returns null for other names, or if no hint is
+     * configured.
+     */
     @Nullable
     String attribute(String name) {
         return !value.equals(DEFAULT) && name.equalsIgnoreCase(header) ? value : null;

@@ -16,10 +16,10 @@ import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.ClientHttpResponse;
 
 /**
- * The body of a blocking request. Up to {@link BodyRecorder#MAX_BYTES} are kept in memory for retries. A larger body is
- * streamed, and is replayable only if Spring can write it again, as it can a file.
+ * The body of a blocking request. A body of up to {@link BodyRecorder#MAX_BYTES} bytes is buffered in memory for
+ * retries. A larger body is streamed, and can be replayed only if its source is repeatable, such as a file.
  *
- * <p><em>Concurrency:</em> attempts follow each other, but a library may write the body on another thread.
+ * <p><em>Concurrency:</em> attempts run sequentially, but the HTTP library may write the body on another thread.
  */
 public final class RequestContent {
     private final byte @Nullable [] bytes;
@@ -36,7 +36,10 @@ public final class RequestContent {
         return new RequestContent(bytes, out -> out.write(bytes));
     }
 
-    /** Buffers {@code body} now if it is known to be small, or if it can be written again should it prove large. */
+    /**
+     * Wraps a streaming body. The body is buffered immediately if it is small. A body of unknown length is buffered
+     * only if it is repeatable, because it may overflow the buffer.
+     */
     static RequestContent of(Body body, HttpHeaders headers) throws IOException {
         long length = headers.getContentLength();
         if (length > BodyRecorder.MAX_BYTES || (length < 0 && !body.repeatable())) {
@@ -45,7 +48,7 @@ public final class RequestContent {
         BoundedBuffer buffer = new BoundedBuffer();
         try {
             body.writeTo(buffer);
-        } catch (IOException | RuntimeException e) { // Converters wrap the buffer's exception.
+        } catch (IOException | RuntimeException e) { // Message converters wrap the buffer's exception.
             if (!buffer.overflowed || !body.repeatable()) {
                 throw e;
             }
@@ -53,7 +56,7 @@ public final class RequestContent {
         return buffer.overflowed ? new RequestContent(null, body) : of(buffer.bytes.toByteArray());
     }
 
-    /** Returns the body if it is in memory, or else an empty array. */
+    /** Returns the buffered body, or an empty array if the body is streamed. */
     public byte[] bytes() {
         return bytes == null ? new byte[0] : bytes;
     }
@@ -107,7 +110,7 @@ public final class RequestContent {
         }
     }
 
-    /** Reports how far a library got with the body. */
+    /** Reports whether the HTTP library has started to write the body. */
     private final class TrackedBody implements Body {
         private final Consumer<SpringAttempt.Body> progress;
 
@@ -122,7 +125,7 @@ public final class RequestContent {
 
         @Override
         public void writeTo(OutputStream out) throws IOException {
-            // Jetty asks for the body before it connects, so only a write that was flushed shows a connection.
+            // Jetty asks for the body before connecting. Only a successful flush proves that a connection exists.
             progress.accept(SpringAttempt.Body.UNKNOWN);
             write(new FilterOutputStream(out) {
                 private boolean delivered;

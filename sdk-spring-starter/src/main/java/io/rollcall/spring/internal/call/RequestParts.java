@@ -7,10 +7,11 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 
 /**
- * What routes and retries read of a request, whatever client sends it. Immutable.
+ * The parts of a request that routing and retries need, independent of the HTTP client. This record is immutable.
  *
- * @param cookies those that the client keeps separately from the headers
- * @param attributes may have a {@link io.rollcall.model.RequestContext} by the name of that class
+ * @param cookies the cookies that the client stores separately from the headers
+ * @param attributes the request attributes, which may contain a {@link io.rollcall.model.RequestContext} under its
+ *     class name
  */
 public record RequestParts(
         HttpMethod method,

@@ -10,9 +10,9 @@ import org.springframework.http.HttpRequest;
 import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.http.client.support.HttpRequestWrapper;
 
-/** Makes the balanced calls of a RestClient or RestTemplate, on the caller's thread. Stateless. */
+/** Executes the load-balanced calls of a RestClient or RestTemplate on the calling thread. This class is stateless. */
 public final class RestExchange {
-    /** Sends {@code request}, which has the address and headers of {@code attempt}. */
+    /** Sends the request of one attempt. The request already has the instance's address and the attempt's headers. */
     public interface Sender {
         ClientHttpResponse send(HttpRequest request, SpringAttempt attempt) throws IOException;
     }
@@ -20,9 +20,9 @@ public final class RestExchange {
     private RestExchange() {}
 
     /**
-     * Returns the response to the last attempt.
+     * Executes the request with retries and returns the response of the last attempt.
      *
-     * @param replayable whether the request's body can be written once more, asked after each attempt
+     * @param replayable tests after each attempt whether the request body can be replayed
      */
     public static ClientHttpResponse execute(
             BalancedService service, HttpRequest request, BooleanSupplier replayable, Sender sender)
@@ -39,13 +39,17 @@ public final class RestExchange {
         return response;
     }
 
-    /** Adds the propagated headers of the request being served, except for those that {@code request} has. */
+    /**
+     * Copies the propagated headers of the incoming request to {@code request}. Existing headers are not overwritten.
+     */
     public static void addPropagatedHeaders(HttpRequest request) {
         HttpHeaders headers = request.getHeaders();
         PropagatedHeaders.current().addTo(name -> headers.getFirst(name) != null, headers::set);
     }
 
-    /** The request of one attempt. Headers that transformers add to it do not reach the next attempt. */
+    /**
+     * The request of one attempt. Its headers are a copy, so changes by transformers do not affect the next attempt.
+     */
     private static final class AttemptRequest extends HttpRequestWrapper {
         private final HttpHeaders headers = new HttpHeaders();
         private final URI url;

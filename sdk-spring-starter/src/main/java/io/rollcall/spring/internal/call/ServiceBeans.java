@@ -25,13 +25,13 @@ import org.springframework.util.CollectionUtils;
 import org.springframework.util.LinkedMultiValueMap;
 
 /**
- * The application's beans that are notified of the calls to one service. They may be for all services or only for this
- * one. Immutable.
+ * Notifies the application's Spring Cloud beans about calls to one service. The beans may be global or specific to the
+ * service. This record is immutable.
  *
- * @param lifecycles are called for each attempt, as they are where Spring retries
- * @param callbacks receive each instance that was selected
+ * @param lifecycles the lifecycle beans, which are called for each attempt
+ * @param callbacks the callbacks that receive each selected instance
  */
-@SuppressWarnings({"rawtypes", "unchecked"}) // as in Spring Cloud, which does not know a lifecycle's type parameters
+@SuppressWarnings({"rawtypes", "unchecked"}) // Spring Cloud also uses raw lifecycle types.
 record ServiceBeans(Collection<LoadBalancerLifecycle> lifecycles, List<SelectedInstanceCallback> callbacks)
         implements AttemptListener {
 
@@ -59,7 +59,7 @@ record ServiceBeans(Collection<LoadBalancerLifecycle> lifecycles, List<SelectedI
         lifecycles.forEach(call);
     }
 
-    /** One attempt in Spring Cloud's form. */
+    /** Reports the events of one attempt using Spring Cloud's types. */
     private final class Attempt implements AttemptListener {
         private final RequestData data;
         private final Request<RetryableRequestContext> request;

@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 
 /**
- * One attempt of a call: reported to Rollcall, and to the application's beans. Close it when the response was read.
+ * One attempt of a call. Its events are reported to Rollcall and to the application's lifecycle beans. Close the
+ * attempt after reading the response.
  *
- * <p><em>Concurrency:</em> threadsafe; the first result counts.
+ * <p><em>Concurrency:</em> this class is thread-safe. Only the first reported outcome is recorded.
  */
 public final class SpringAttempt implements AutoCloseable {
     private final CallAttempt attempt;
@@ -27,7 +28,8 @@ public final class SpringAttempt implements AutoCloseable {
     private volatile Body body = Body.UNKNOWN;
 
     /**
-     * What the HTTP library did with the request's body. After a connection failure, this shows whether it was sent.
+     * Describes how far the HTTP library got with the request body. After a connection failure, this state shows
+     * whether the request may have been sent.
      */
     public enum Body {
         /** The body is empty, or Rollcall does not supply it. */
@@ -36,7 +38,7 @@ public final class SpringAttempt implements AutoCloseable {
         /** The library has not asked for the body, so no instance can have processed the request. */
         UNTOUCHED,
 
-        /** The library has taken at least part of the body, which it does only when it has a connection. */
+        /** The HTTP library has read at least part of the body, which means that it had a connection. */
         WRITTEN
     }
 
@@ -57,7 +59,7 @@ public final class SpringAttempt implements AutoCloseable {
 
     /** Returns {@code url} with the given scheme and the address of this attempt's instance. */
     public URI url(String scheme, URI url) {
-        // Spring's UriComponentsBuilder would encode the query again, join slashes and reorder parameters.
+        // Spring's UriComponentsBuilder would encode the query again, merge repeated slashes and reorder parameters.
         return URI.create(scheme + "://"
                 + (url.getRawUserInfo() == null ? "" : url.getRawUserInfo() + "@")
                 + instance().authority()
@@ -70,19 +72,19 @@ public final class SpringAttempt implements AutoCloseable {
         return attempt.timeout();
     }
 
-    /** Records what happened to the request's body. {@link Body#WRITTEN} is final. */
+    /** Records the state of the request body. The state cannot change after {@link Body#WRITTEN}. */
     public void body(Body state) {
         if (body != Body.WRITTEN) {
             body = state;
         }
     }
 
-    /** Headers to set on this attempt's request, by name. */
+    /** Returns the headers to set on the request of this attempt. */
     public Map<String, String> headers() {
         return attempt.headers();
     }
 
-    /** The response began. */
+    /** Reports that the response headers have arrived. */
     public void responded(int status, HttpHeaders headers) {
         attempt.responded(status, headers::getFirst);
         if (complete.compareAndSet(false, true)) {
@@ -90,15 +92,15 @@ public final class SpringAttempt implements AutoCloseable {
         }
     }
 
-    /** Bytes of a body were sent or received. */
+    /** Reports that body bytes were sent or received. */
     public void transferred(long bytes) {
         attempt.transferred(bytes);
     }
 
     /**
-     * Sets {@code Retry-After} of the call's response if another instance asked for a shorter wait than the last one.
+     * Lowers the {@code Retry-After} header of the final response if an earlier instance asked for a shorter delay.
      *
-     * @param headers sets a header of the response
+     * @param headers sets a response header
      */
     public void shortenWait(BiConsumer<String, String> headers) {
         String shorter = attempt.shorterRetryAfter();
@@ -107,12 +109,15 @@ public final class SpringAttempt implements AutoCloseable {
         }
     }
 
-    /** Reports that the response's body broke off. */
+    /** Reports a failure while reading the response body. */
     public void bodyFailed(Throwable cause) {
         attempt.failed(ConnectionFailures.of(cause), cause);
     }
 
-    /** Reports that the client threw {@code cause}. Without evidence from the body, the SDK classifies it. */
+    /**
+     * Reports an exception from the HTTP client. If the body state does not show whether the request was sent, the SDK
+     * classifies the exception.
+     */
     void failed(Throwable cause) {
         if (body != Body.UNKNOWN
                 && ConnectionFailures.of(cause) == AttemptFailure.NOT_SENT
@@ -124,14 +129,14 @@ public final class SpringAttempt implements AutoCloseable {
         }
     }
 
-    /** Ends the attempt; without a result it was cancelled. */
+    /** Closes the attempt. An attempt that has no outcome yet is reported as cancelled. */
     @Override
     public void close() {
         attempt.close();
         cancelled();
     }
 
-    /** The SDK ended the attempt, or the caller. */
+    /** Reports that the SDK or the application cancelled the attempt. */
     void cancelled() {
         if (complete.compareAndSet(false, true)) {
             listener.failed(new CancellationException("The call was cancelled."));

@@ -18,9 +18,10 @@ import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
 /**
- * One call of a client of Spring's: the application's beans are notified of its attempts.
+ * A load-balanced call from one of Spring's HTTP clients. The application's lifecycle beans are notified of each
+ * attempt.
  *
- * <p><em>Concurrency:</em> attempts follow each other, on any thread.
+ * <p><em>Concurrency:</em> attempts run sequentially, possibly on different threads.
  */
 public final class SpringCall {
     private static final Logger LOG = LoggerFactory.getLogger(SpringCall.class);
@@ -30,7 +31,7 @@ public final class SpringCall {
     private final AttemptListener listener;
     private volatile @Nullable ServiceInstance previous;
 
-    /** Sends the request to the instance of an attempt. */
+    /** Sends the request to the instance that was selected for an attempt. */
     public interface Sender<R> {
         R send(SpringAttempt attempt) throws Exception;
     }
@@ -41,12 +42,12 @@ public final class SpringCall {
         this.listener = listener;
     }
 
-    /** Chooses the instance for the first attempt, before the call is made. */
+    /** Selects the instance for the first attempt before the call is executed. */
     public ServiceInstance choose() {
         return request.choose(service);
     }
 
-    /** Makes the call as {@link DiscoveredService#call} does. */
+    /** Executes the call through {@link DiscoveredService#call}. */
     public <R> R execute(Sender<R> sender) throws IOException {
         try {
             return service.call(request, attempt -> {
@@ -64,7 +65,9 @@ public final class SpringCall {
         }
     }
 
-    /** Makes the call as {@link DiscoveredService#callAsync} does, for the caller in {@code context}. */
+    /**
+     * Executes the call through {@link DiscoveredService#callAsync}, using the deadline and headers in {@code context}.
+     */
     public <R> Mono<R> execute(ContextView context, Function<SpringAttempt, Mono<R>> sender) {
         try (PropagatedHeaders.Scope caller = ReactiveCaller.open(context)) {
             return Mono.fromFuture(service.callAsync(request, attempt -> {
@@ -92,16 +95,18 @@ public final class SpringCall {
         }
     }
 
-    /** Returns whether {@code thrown} means that there was no instance to call. Spring Cloud responds with 503 then. */
+    /**
+     * Returns whether {@code thrown} means that no instance was available. Spring Cloud responds with 503 in that case.
+     */
     public static boolean hasNoInstance(Throwable thrown) {
         return thrown instanceof ServiceCallException call
                 && (call.reason() == Reason.NO_INSTANCE || call.reason() == Reason.REGISTRY_UNAVAILABLE);
     }
 
     /**
-     * Returns the error that a gateway responds with after {@code thrown}. Its message has no addresses.
+     * Converts a failed call to the gateway's error response. The error message does not expose instance addresses.
      *
-     * @param call what happened, as found in {@code thrown}
+     * @param call the call failure that was found in the cause chain of {@code thrown}
      */
     public static ResponseStatusException gatewayError(ServiceCallException call, Throwable thrown) {
         LOG.warn("{}", call.getMessage());

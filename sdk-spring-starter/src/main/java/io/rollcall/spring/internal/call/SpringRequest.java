@@ -14,10 +14,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request of Spring's clients, for routes and retries: the attributes of the {@link RequestContext} among its own
- * attributes, then method, path, query parameters and headers. A header that is sent several times is joined by commas,
- * as Envoy does; a query parameter without a value is empty. Spring Cloud's hint for the service is the value of the
- * hint's header, where the request does not have that.
+ * Exposes a Spring request to Rollcall's routing and retry logic. An attribute is first looked up in the attached
+ * {@link RequestContext}, if there is one. Otherwise, it comes from the method, path, query parameters or headers.
+ *
+ * <p>Multiple values of a header are joined with commas, as in Envoy. A query parameter without a value is an empty
+ * string. If the request has no hint header, the configured Spring Cloud hint is used as the value of that header.
  */
 public final class SpringRequest implements CallRequest, RequestContext {
     private static final String COOKIE = "cookie";
@@ -31,9 +32,11 @@ public final class SpringRequest implements CallRequest, RequestContext {
     private @Nullable ServiceInstance chosen;
 
     /**
-     * @param hint the service's hint in Spring Cloud's properties
-     * @param secure whether only secure instances may receive it
-     * @param replayable whether the body can be written once more
+     * Creates the request.
+     *
+     * @param hint the configured Spring Cloud hint for the service
+     * @param secure whether only TLS instances may receive the request
+     * @param replayable tests whether the body can be replayed
      */
     public SpringRequest(String service, RequestParts parts, Hint hint, boolean secure, BooleanSupplier replayable) {
         this.service = service;
@@ -77,7 +80,7 @@ public final class SpringRequest implements CallRequest, RequestContext {
         return secure;
     }
 
-    /** Chooses the instance for the first attempt. */
+    /** Selects the instance for the first attempt. */
     ServiceInstance choose(DiscoveredService from) {
         ServiceInstance instance = from.choose(this);
         chosen = instance;
@@ -132,7 +135,7 @@ public final class SpringRequest implements CallRequest, RequestContext {
         try {
             return URLDecoder.decode(encoded, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            return encoded; // A percent sign that encodes nothing.
+            return encoded; // The value has an invalid percent escape.
         }
     }
 
@@ -144,7 +147,7 @@ public final class SpringRequest implements CallRequest, RequestContext {
         return values.size() == 1 ? values.get(0) : String.join(",", values);
     }
 
-    /** The cookies that the client keeps separately from the headers. */
+    /** Formats the client's cookies as a Cookie header value, or returns null if there are no cookies. */
     private @Nullable String cookies() {
         return parts.cookies().isEmpty()
                 ? null
@@ -166,7 +169,10 @@ public final class SpringRequest implements CallRequest, RequestContext {
         return tag == null ? null : tag.key();
     }
 
-    /** Without user, path and query, which may hold secrets. */
+    /**
+     * Returns the method and the service name. The user info, path and query are omitted, because they may contain
+     * secrets.
+     */
     @Override
     public String toString() {
         return parts.method() + (secure ? " https://" : " http://") + service + "/...";

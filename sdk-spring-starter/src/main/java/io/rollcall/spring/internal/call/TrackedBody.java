@@ -13,10 +13,11 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * A body that can be sent again. One that is a single buffer is kept as it was sent: its source, such as a
- * {@link Mono}, may only work once, and the client releases the buffer. A stream can be sent until it is read.
+ * Tracks whether a WebClient request body can be replayed. A body that consists of a single buffer is copied, because
+ * its source may only emit once and the HTTP client releases the buffer. A streaming body can be replayed only until it
+ * has been read.
  *
- * <p><em>Concurrency:</em> attempts follow each other; the fields are volatile.
+ * <p><em>Concurrency:</em> attempts run sequentially. The mutable fields are volatile.
  */
 final class TrackedBody {
     private final BodyInserter<?, ? super ClientHttpRequest> body;
@@ -28,16 +29,16 @@ final class TrackedBody {
         this.body = body;
     }
 
-    /** Whether the body can be written once more. */
+    /** Returns whether the body can be replayed. */
     boolean isReplayable() {
         return !read;
     }
 
-    /** Returns the inserter for {@code attempt}, which it tells how far the HTTP library got with the body. */
+    /** Returns a body inserter that reports to {@code attempt} whether the HTTP library has read the body. */
     BodyInserter<Object, ClientHttpRequest> forAttempt(SpringAttempt attempt) {
         attempt.body(SpringAttempt.Body.UNTOUCHED);
         return (request, context) -> {
-            attempt.body(SpringAttempt.Body.UNKNOWN); // Some libraries connect only now, and the body may be empty.
+            attempt.body(SpringAttempt.Body.UNKNOWN); // Some libraries connect only at this point, and the body may be empty.
             Tracked tracked = new Tracked(request, attempt);
             byte[] known = kept;
             if (known == null) {

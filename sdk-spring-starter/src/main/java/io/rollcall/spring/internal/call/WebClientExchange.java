@@ -16,10 +16,10 @@ import org.springframework.web.reactive.function.client.WebClientRequestExceptio
 import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
-/** One balanced call of a WebClient. Each subscription is a call of its own. */
+/** A load-balanced WebClient call. Each subscription starts a separate call. */
 public final class WebClientExchange {
     private static final Logger LOG = LoggerFactory.getLogger(WebClientExchange.class);
-    /** After a whole body, the connection serves further calls. */
+    /** The maximum time to drain a discarded response. Draining the body allows the connection to be reused. */
     private static final Duration REST_OF_BODY = Duration.ofSeconds(1);
 
     private final BalancedService service;
@@ -28,7 +28,11 @@ public final class WebClientExchange {
     private final ExchangeFunction exchange;
 
     public interface Requests {
-        /** @param request the request with the attempt's address, headers and body */
+        /**
+         * Returns the request to send for an attempt.
+         *
+         * @param request the request, which already has the attempt's address, headers and body
+         */
         ClientRequest to(SpringAttempt attempt, ClientRequest request);
     }
 
@@ -40,7 +44,7 @@ public final class WebClientExchange {
         this.exchange = exchange;
     }
 
-    /** {@code request} with the propagated headers of its caller, except for those that it has already. */
+    /** Returns {@code request} with the propagated headers added. Existing headers are not overwritten. */
     public static ClientRequest withHeaders(ContextView context, ClientRequest request) {
         PropagatedHeaders propagated = ReactiveCaller.headers(context);
         return propagated.values().isEmpty()
@@ -50,7 +54,7 @@ public final class WebClientExchange {
                         .build();
     }
 
-    /** The response to the caller in {@code context}; like with Spring Cloud, 503 if there is no instance. */
+    /** Executes the call with retries. If no instance is available, returns a 503 response, as Spring Cloud does. */
     public Mono<ClientResponse> execute(ContextView context) {
         TrackedBody body = new TrackedBody(request.body());
         RequestParts parts = new RequestParts(
@@ -78,13 +82,13 @@ public final class WebClientExchange {
                         .headers(headers -> attempt.headers().forEach(headers::set))
                         .body(tracked)
                         .build());
-        if (sent.body() != tracked) { // A transformer has replaced it.
+        if (sent.body() != tracked) { // A request transformer has replaced the body.
             attempt.body(SpringAttempt.Body.UNKNOWN);
         }
         return sent;
     }
 
-    /** Converts a failure to WebClient's own exception. */
+    /** Wraps a failure in WebClient's exception type. */
     private WebClientRequestException failure(Throwable cause) {
         return new WebClientRequestException(cause, request.method(), request.url(), request.headers());
     }
@@ -99,10 +103,10 @@ public final class WebClientExchange {
                 .build());
     }
 
-    /** The response to an attempt. */
+    /** An attempt and its response. */
     private record Sent(ClientResponse received, SpringAttempt attempt) implements AutoCloseable {
 
-        /** For the caller. The attempt ends with the body. */
+        /** Returns the response for the application. The attempt is closed when the response body completes. */
         private ClientResponse response() {
             ClientResponse.Builder balanced = received.mutate()
                     .body(body -> body.doOnNext(part -> attempt.transferred(part.readableByteCount()))
@@ -112,7 +116,7 @@ public final class WebClientExchange {
             return balanced.build();
         }
 
-        /** Nobody waits for the rest of the body, which a stuck instance may never send. */
+        /** Drains the discarded response in the background, because a stuck instance may never finish the body. */
         @Override
         public void close() {
             received.releaseBody().timeout(REST_OF_BODY).onErrorComplete().subscribe();

@@ -1,4 +1,4 @@
-/** The common part of balancing for all of Spring's HTTP clients. */
+/** The load balancing and retry code that all of Spring's HTTP clients share. Start with {@code SpringCall}. */
 @NullMarked
 package io.rollcall.spring.internal.call;
 

@@ -5,8 +5,8 @@ import io.rollcall.call.Deadline;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets Micrometer's context propagation, where the application has it, carry the deadline as it carries
- * {@link PropagatedHeaders}. Found by {@link java.util.ServiceLoader}. Stateless.
+ * Lets Micrometer Context Propagation transfer the deadline between threads and reactive contexts. This class is
+ * stateless and is loaded by {@link java.util.ServiceLoader}.
  */
 public final class DeadlineAccessor implements ThreadLocalAccessor<Deadline> {
 
@@ -23,7 +23,7 @@ public final class DeadlineAccessor implements ThreadLocalAccessor<Deadline> {
 
     @Override
     public void setValue(Deadline deadline) {
-        deadline.open(); // Micrometer restores the previous one itself.
+        deadline.open(); // Micrometer restores the previous deadline.
     }
 
     @Override

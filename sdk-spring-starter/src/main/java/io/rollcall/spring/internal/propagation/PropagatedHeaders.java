@@ -8,16 +8,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Headers that balanced calls copy from the request being served. They belong to a thread, or to a reactive context.
- * Threads do not inherit them, because a pool's thread would keep the headers of the request that started it.
- * Micrometer's context propagation hands them to other threads, by {@link PropagatedHeadersAccessor}.
+ * The headers that are copied from an incoming request to outgoing load-balanced calls. The headers are stored in a
+ * thread-local variable or in a reactive context.
  *
- * <p>Immutable.
+ * <p>Child threads do not inherit the headers, because a pooled thread would keep the headers of the request that
+ * created it. Micrometer Context Propagation can transfer them through {@link PropagatedHeadersAccessor}. This record
+ * is immutable.
  *
- * @param values by name
+ * @param values the header values by name
  */
 public record PropagatedHeaders(Map<String, String> values) {
-    /** The key in reactive contexts and for Micrometer. */
+    /** The key of the headers in reactive contexts and in Micrometer Context Propagation. */
     public static final String KEY = "rollcall.propagated-headers";
 
     public static final PropagatedHeaders NONE = new PropagatedHeaders(Map.of());
@@ -28,13 +29,13 @@ public record PropagatedHeaders(Map<String, String> values) {
         values = Map.copyOf(values);
     }
 
-    /** The headers of this thread. */
+    /** Returns the headers that are bound to the current thread. */
     public static PropagatedHeaders current() {
         PropagatedHeaders headers = CURRENT.get();
         return headers == null ? NONE : headers;
     }
 
-    /** Binds these headers to this thread until the scope is closed, which restores the previous headers. */
+    /** Binds these headers to the current thread. Closing the returned scope restores the previous headers. */
     public Scope open() {
         PropagatedHeaders before = CURRENT.get();
         CURRENT.set(this);
@@ -45,18 +46,18 @@ public record PropagatedHeaders(Map<String, String> values) {
         CURRENT.remove();
     }
 
-    /** The names of the headers that are propagated. */
+    /** Defines which headers are propagated. */
     public interface Names {
         /**
-         * The propagated headers of a request. One that it does not have may be an entry of its W3C baggage, which
-         * passes through applications without Rollcall.
+         * Extracts the propagated headers from a request. Multiple values are joined with commas. If a header is
+         * missing, its value is read from the W3C baggage, which applications without Rollcall also forward.
          *
-         * @param request the values of a header, or null; several are joined by commas
+         * @param request returns the values of a request header, or null if the header is absent
          */
         PropagatedHeaders of(Function<String, @Nullable List<String>> request);
     }
 
-    /** While it is open, something is bound to the thread that opened it, which must also close it. */
+    /** A binding of values to a thread. The thread that opened the scope must close it. */
     public interface Scope extends AutoCloseable {
         @Override
         void close();
@@ -65,7 +66,7 @@ public record PropagatedHeaders(Map<String, String> values) {
     /**
      * Adds the headers to a request.
      *
-     * @param present whether the request already has a header with this name, which is then kept
+     * @param present tests whether the request already has a header, in which case the header is not overwritten
      */
     public void addTo(Predicate<String> present, BiConsumer<String, String> request) {
         values.forEach((name, value) -> {

@@ -4,8 +4,8 @@ import io.micrometer.context.ThreadLocalAccessor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets Micrometer's context propagation, where the application has it, carry the headers from thread to thread and
- * between threads and reactive contexts. Found by {@link java.util.ServiceLoader}. Stateless.
+ * Lets Micrometer Context Propagation transfer the propagated headers between threads and reactive contexts. This class
+ * is stateless and is loaded by {@link java.util.ServiceLoader}.
  */
 public final class PropagatedHeadersAccessor implements ThreadLocalAccessor<PropagatedHeaders> {
 
@@ -22,7 +22,7 @@ public final class PropagatedHeadersAccessor implements ThreadLocalAccessor<Prop
 
     @Override
     public void setValue(PropagatedHeaders headers) {
-        headers.open(); // Micrometer restores the previous ones itself.
+        headers.open(); // Micrometer restores the previous headers.
     }
 
     @Override

@@ -5,14 +5,14 @@ import io.rollcall.call.Deadline;
 import reactor.util.context.ContextView;
 
 /**
- * The observation, deadline and headers that a reactive call takes from its caller: from the reactive context, or else
- * from the thread, for example if a blocking application subscribes.
+ * Provides the observation, deadline and propagated headers for a reactive call. The values come from the reactive
+ * context. If a blocking application subscribes, the values come from the current thread instead.
  */
 public final class ReactiveCaller {
-    /** The key of the deadline in reactive contexts and for Micrometer. */
+    /** The key of the deadline in reactive contexts and in Micrometer Context Propagation. */
     public static final String DEADLINE = "rollcall.deadline";
 
-    /** Where Micrometer and Spring keep the observation: {@code ObservationThreadLocalAccessor.KEY}. */
+    /** The context key of the current observation. The value equals {@code ObservationThreadLocalAccessor.KEY}. */
     private static final String OBSERVATION = "micrometer.observation";
 
     private ReactiveCaller() {}
@@ -21,12 +21,14 @@ public final class ReactiveCaller {
         return context.<PropagatedHeaders>getOrEmpty(PropagatedHeaders.KEY).orElseGet(PropagatedHeaders::current);
     }
 
-    /** The deadline of the request being served. */
+    /** Returns the deadline of the incoming request. */
     public static Deadline deadline(ContextView context) {
         return context.<Deadline>getOrEmpty(DEADLINE).orElseGet(Deadline::current);
     }
 
-    /** Binds what {@code context} has of these to this thread until the scope is closed. */
+    /**
+     * Binds the observation, deadline and headers in {@code context} to the current thread until the scope is closed.
+     */
     public static PropagatedHeaders.Scope open(ContextView context) {
         Observation.Scope observation = context.<Observation>getOrEmpty(OBSERVATION)
                 .map(Observation::openScope)

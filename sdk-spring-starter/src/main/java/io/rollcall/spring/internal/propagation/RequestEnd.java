@@ -9,9 +9,13 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.function.IntConsumer;
 
-/** Notifies once when a request is complete, an asynchronous one too. Immutable. */
+/** Invokes a callback once when a synchronous or asynchronous servlet request completes. This record is immutable. */
 public record RequestEnd(HttpServletResponse response, IntConsumer ended) implements AsyncListener {
-    /** @param ended receives the status when the request is complete */
+    /**
+     * Runs the filter chain.
+     *
+     * @param ended receives the response status when the request completes
+     */
     public static void serve(
             HttpServletRequest request, HttpServletResponse response, FilterChain chain, IntConsumer ended)
             throws ServletException, IOException {
@@ -28,7 +32,10 @@ public record RequestEnd(HttpServletResponse response, IntConsumer ended) implem
         }
     }
 
-    /** Also after an error or a timeout. Containers were seen not to call it: who counts must not rely on it. */
+    /**
+     * Invokes the callback, also after an error or a timeout. Some servlet containers occasionally skip this method, so
+     * counters must not depend on it.
+     */
     @Override
     public void onComplete(AsyncEvent event) {
         ended.accept(response.getStatus());

@@ -1,4 +1,4 @@
-/** The headers and observations that calls take from the request being served. */
+/** Holds the headers, deadline and observation of the incoming request. Start with {@code PropagatedHeaders}. */
 @NullMarked
 package io.rollcall.spring.internal.propagation;
 

@@ -10,8 +10,8 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.test.context.TestPropertySource;
 
 /**
- * Gives the application in a Spring test its own registry, in this process, and ignores {@code rollcall.registry}. The
- * registry is a bean of the context, and ends with it.
+ * An annotation that starts an in-process mock registry for a Spring test. The application uses the mock registry and
+ * ignores {@code rollcall.registry}. The registry is a bean and stops when the context closes.
  *
  * <pre>{@code
  * @SpringBootTest
@@ -28,10 +28,11 @@ import org.springframework.test.context.TestPropertySource;
  * }
  * }</pre>
  *
- * <p>Tests whose context Spring caches share the registry with it. After each test it is reset: only what the
- * application itself has registered remains, and it stays registered. The application also discards what it has learned
- * from calls, such as ejections. So add what a test needs in the test or in {@code @BeforeEach}. A bean of type
- * {@link io.rollcall.mock.MockRegistry} in the test's configuration is used instead of one with defaults.
+ * <p>Tests that share a cached context also share the registry. After each test, the registry removes everything except
+ * the application's registrations. The application also discards its load balancing state, such as ejections. Add the
+ * instances that a test needs in the test itself or in {@code @BeforeEach}.
+ *
+ * <p>To customize the registry, define an {@link io.rollcall.mock.MockRegistry} bean in the test configuration.
  *
  * @since 0.1
  */
@@ -40,9 +41,12 @@ import org.springframework.test.context.TestPropertySource;
 @Documented
 @Inherited
 @ImportAutoConfiguration(MockRegistryAutoConfiguration.class)
-@TestPropertySource(properties = "rollcall.enabled=true") // Also where the test switches off another registry's client.
+@TestPropertySource(properties = "rollcall.enabled=true") // Applies even if the test disables the old registry client.
 public @interface AutoConfigureMockRegistry {
 
-    /** Whether the registry is reset after each test. Turn it off if tests run in parallel. */
+    /**
+     * Specifies whether to reset the registry after each test. Defaults to true. Disable the reset if tests run in
+     * parallel.
+     */
     boolean reset() default true;
 }

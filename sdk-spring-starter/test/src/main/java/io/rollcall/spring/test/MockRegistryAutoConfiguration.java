@@ -12,17 +12,19 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
 /**
- * The beans that {@link AutoConfigureMockRegistry} adds to a context.
+ * Auto-configuration for the beans that {@link AutoConfigureMockRegistry} adds to a test context.
  *
  * @since 0.1
  */
 @AutoConfiguration(before = RollcallAutoConfiguration.class)
 public final class MockRegistryAutoConfiguration {
 
-    /** Created by Spring. */
     MockRegistryAutoConfiguration() {}
 
-    /** Closed after the application's {@link io.rollcall.Rollcall}, whose deregistration still reaches it. */
+    /**
+     * Starts the registry. Spring closes the registry after the {@link io.rollcall.Rollcall} bean, so the application
+     * can still deregister.
+     */
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
     MockRegistry mockRegistry() {
@@ -35,8 +37,8 @@ public final class MockRegistryAutoConfiguration {
     }
 
     /**
-     * The application gets no calls after its test, so it does not wait for callers, unless a test sets another drain
-     * delay.
+     * Sets the drain delay to zero, because the application receives no calls after its tests. An explicit {@code
+     * rollcall.drain-delay} takes precedence.
      */
     @Bean
     RollcallBuilderCustomizer mockRegistryDrainDelay(Environment environment) {

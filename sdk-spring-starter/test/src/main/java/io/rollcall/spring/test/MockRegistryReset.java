@@ -11,7 +11,10 @@ import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestContextAnnotationUtils;
 import org.springframework.test.context.TestExecutionListener;
 
-/** Resets the registry after each test, except for the application's own registrations. Found by Spring. Stateless. */
+/**
+ * Resets the mock registry after each test but keeps the application's registrations. This listener is stateless and is
+ * loaded from spring.factories.
+ */
 final class MockRegistryReset implements TestExecutionListener {
 
     @Override

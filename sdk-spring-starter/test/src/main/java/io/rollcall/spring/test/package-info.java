@@ -1,4 +1,4 @@
-/** A registry for the context of a Spring test. */
+/** A mock registry for Spring tests. Start with {@link io.rollcall.spring.test.AutoConfigureMockRegistry}. */
 @NullMarked
 package io.rollcall.spring.test;
 

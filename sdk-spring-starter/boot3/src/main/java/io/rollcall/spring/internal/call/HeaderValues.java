@@ -4,11 +4,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 
-/** As in the starter for Spring Boot 4, whose class of this name is not in this jar. */
+/** Reads HTTP headers. This class replaces the Spring Boot 4 version in the Spring Boot 3 starter. */
 public final class HeaderValues {
     private HeaderValues() {}
 
-    /** The values of a header, one for each of its lines; null if there is none. */
+    /** Returns all values of a header, or null if the header is absent. */
     public static @Nullable List<String> of(HttpHeaders headers, String name) {
         return headers.get(name);
     }

@@ -15,8 +15,8 @@ import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
 
 /**
- * Opens the WebSockets of balanced routes: a failed connection is tried on another instance, and the attempt is in
- * flight until the WebSocket is closed. Threadsafe.
+ * Opens WebSocket connections for load-balanced routes. If a connection fails, the client tries another instance. The
+ * attempt counts as in flight until the WebSocket closes. This class is thread-safe.
  */
 class BalancedWebSocketClient implements WebSocketClient {
     private final WebSocketClient client;

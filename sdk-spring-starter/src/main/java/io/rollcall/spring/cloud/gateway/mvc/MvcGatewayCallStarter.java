@@ -11,15 +11,12 @@ import org.springframework.cloud.client.loadbalancer.RequestData;
 import org.springframework.cloud.gateway.server.mvc.common.MvcUtils;
 
 /**
- * Begins a call when Gateway's {@code lb} filter requests an instance. That filter is a static method, so this is only
- * possible in the load balancer, which receives the attributes of the request. Stateless.
+ * Starts a call when Gateway's {@code lb} filter asks for an instance. The filter is a static method and cannot be
+ * replaced, so Rollcall's load balancer invokes this class instead. This class is stateless.
  */
 final class MvcGatewayCallStarter implements GatewayCallStarter {
 
-    /**
-     * Whether the filter, which has set the first of these attributes, requests an instance for a request to the
-     * gateway.
-     */
+    /** Returns whether the request comes from the {@code lb} filter, which sets the original URL attribute. */
     @Override
     public boolean isGateways(RequestData data) {
         return data.getAttributes().containsKey(MvcUtils.GATEWAY_ORIGINAL_REQUEST_URL_ATTR)

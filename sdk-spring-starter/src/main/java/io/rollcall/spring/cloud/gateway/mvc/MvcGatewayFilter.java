@@ -7,7 +7,9 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import org.springframework.web.filter.OncePerRequestFilter;
 
-/** Tracks the body of each request to the gateway, and ends its balanced call when the response was written. */
+/**
+ * Tracks the body of each gateway request, and completes the load-balanced call after the response has been written.
+ */
 final class MvcGatewayFilter extends OncePerRequestFilter {
 
     @Override

@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.web.context.request.RequestContextHolder;
 
 /**
- * A request to the gateway: whether its body was read, and its balanced call. The body arrives only once, so it can be
- * sent until it is read. This object is an attribute of the request, and shared by the copies that Gateway's filters
- * create.
+ * Wraps a gateway request to track its body and its load-balanced call. The body can only be read once, so the request
+ * can be retried only while the body is unread. The wrapper is stored as a request attribute, so copies made by
+ * Gateway's filters share it.
  *
- * <p><em>Concurrency:</em> used by one thread at a time; the fields are volatile.
+ * <p><em>Concurrency:</em> only one thread uses the wrapper at a time. The fields are volatile.
  */
 final class MvcGatewayRequest extends HttpServletRequestWrapper {
     private static final String ATTRIBUTE = MvcGatewayRequest.class.getName();
@@ -33,18 +33,18 @@ final class MvcGatewayRequest extends HttpServletRequestWrapper {
         request.setAttribute(ATTRIBUTE, this);
     }
 
-    /** The object in the attributes of a request, or null if there is none. */
+    /** Returns the wrapper from the request attributes, or null if there is none. */
     static @Nullable MvcGatewayRequest of(Map<String, Object> attributes) {
         return attributes.get(ATTRIBUTE) instanceof MvcGatewayRequest request ? request : null;
     }
 
-    /** The balanced call of the request that this thread serves, or null if it has none. */
+    /** Returns the load-balanced call of the current thread's request, or null if the request has no call. */
     static @Nullable SpringCall currentCall() {
         Object served = RequestContextHolder.currentRequestAttributes().getAttribute(ATTRIBUTE, SCOPE_REQUEST);
         return served instanceof MvcGatewayRequest request ? request.call : null;
     }
 
-    /** A body that notices when it is read. */
+    /** Returns a stream that records whether the body has been read. */
     @Override
     public ServletInputStream getInputStream() throws IOException {
         if (body == null) {
@@ -53,35 +53,35 @@ final class MvcGatewayRequest extends HttpServletRequestWrapper {
         return body;
     }
 
-    /** Whether the request can be sent again. An empty body is always at its end. */
+    /** Returns whether the request can be retried, which is true until the first byte of the body is read. */
     boolean isReplayable() {
         return !read;
     }
 
-    /** Returns whether the client asked for the body, which is not empty, but has not read it. */
+    /** Returns whether the HTTP client has opened a non-empty body without reading from it. */
     boolean hasUnreadBody() {
         ServletInputStream known = body;
         return known != null && !read && !known.isFinished();
     }
 
-    /** It will be sent by {@code prepared}. A filter may prepare another one: the last counts. */
+    /** Sets the call that will send this request. If several filters prepare a call, the last call is used. */
     void call(SpringCall prepared) {
         call = prepared;
     }
 
-    /** Its balanced call, or null if it has none. */
+    /** Returns the load-balanced call, or null if the request has no call. */
     @Nullable
     SpringCall call() {
         return call;
     }
 
-    /** {@code next} is the newest attempt of its call. */
+    /** Records the latest attempt and closes the previous attempt. */
     void begun(SpringAttempt next) {
         end();
         attempt = next;
     }
 
-    /** The response was written, or there will be none. */
+    /** Closes the current attempt after the response has been written or the request has failed. */
     void end() {
         if (attempt != null) {
             attempt.close();

@@ -14,8 +14,8 @@ import org.springframework.cloud.gateway.server.mvc.handler.ProxyExchange;
 import org.springframework.context.annotation.Bean;
 
 /**
- * The routes of Spring Cloud Gateway Server MVC to {@code lb://}, and routes with its {@code lb} filter: attempts are
- * made by Rollcall, each through the application's {@link ProxyExchange}.
+ * Makes Rollcall balance and retry the routes of Spring Cloud Gateway Server MVC that use {@code lb://} or the {@code
+ * lb} filter. Each attempt is sent through the application's {@link ProxyExchange}.
  */
 @AutoConfiguration(after = {RollcallLoadBalancerAutoConfiguration.class, GatewayServerMvcAutoConfiguration.class})
 @ConditionalOnClass({ProxyExchange.class, FilterRegistrationBean.class})
@@ -38,7 +38,7 @@ final class RollcallGatewayMvcAutoConfiguration {
         };
     }
 
-    /** The last filter: others replace the body, as Gateway's own does with forms. */
+    /** Registers the filter last, because other filters, such as Gateway's form filter, replace the request body. */
     @Bean
     FilterRegistrationBean<MvcGatewayFilter> rollcallMvcGatewayFilter() {
         FilterRegistrationBean<MvcGatewayFilter> registration = new FilterRegistrationBean<>(new MvcGatewayFilter());

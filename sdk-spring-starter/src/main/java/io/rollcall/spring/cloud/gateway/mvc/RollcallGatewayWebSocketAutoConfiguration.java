@@ -17,13 +17,13 @@ import org.springframework.web.socket.client.standard.StandardWebSocketClient;
 import org.springframework.web.socket.server.support.DefaultHandshakeHandler;
 import org.springframework.web.socket.server.support.OriginHandshakeInterceptor;
 
-/** The WebSockets of Spring Cloud Gateway Server MVC, which do not pass its ProxyExchange. */
+/** Balances the WebSocket routes of Spring Cloud Gateway Server MVC, which bypass the ProxyExchange. */
 @AutoConfiguration(after = {RollcallGatewayMvcAutoConfiguration.class, GatewayMvcWebSocketAutoConfiguration.class})
 @ConditionalOnClass({WebSocketProxyHandlerFunction.class, StandardWebSocketClient.class})
 @ConditionalOnBean(value = MvcGatewayCallStarter.class, name = "webSocketProxyHandlerFunction")
 final class RollcallGatewayWebSocketAutoConfiguration {
 
-    /** Like Gateway's own, which has no other way to give it a client. */
+    /** Recreates Gateway's handler bean, because Gateway offers no other way to replace the WebSocket client. */
     @Bean
     @Primary
     WebSocketProxyHandlerFunction rollcallWebSocketHandlerFunction(

@@ -18,8 +18,8 @@ import org.springframework.web.servlet.function.ServerRequest;
 import org.springframework.web.servlet.function.ServerResponse;
 
 /**
- * Makes the exchanges of routes whose instance Rollcall chose: a failed connection is tried on another instance. The
- * application's own ProxyExchange makes each attempt, and all other exchanges. Threadsafe.
+ * Adds retries on other instances to the gateway routes that Rollcall balances. The application's ProxyExchange sends
+ * each attempt and handles all other routes. This class is thread-safe.
  */
 class RollcallProxyExchange implements ProxyExchange {
     private final ProxyExchange exchange;
@@ -48,7 +48,7 @@ class RollcallProxyExchange implements ProxyExchange {
             return sent.response();
         } catch (IOException e) {
             throw error(e, new UncheckedIOException(e));
-        } catch (RuntimeException e) { // The client's own timeout.
+        } catch (RuntimeException e) { // For example, the HTTP client's read timeout.
             throw error(e, e);
         }
     }
@@ -72,7 +72,7 @@ class RollcallProxyExchange implements ProxyExchange {
             track(request.getServerRequest(), attempt);
             return new Sent(response, received, attempt);
         } catch (RuntimeException e) {
-            if (!balanced.isReplayable()) { // Even if a client only buffered it, the body is gone.
+            if (!balanced.isReplayable()) { // The body is consumed, even if the HTTP client only buffered it.
                 attempt.body(SpringAttempt.Body.WRITTEN);
             } else if (balanced.hasUnreadBody()) {
                 attempt.body(SpringAttempt.Body.UNTOUCHED);
@@ -81,7 +81,7 @@ class RollcallProxyExchange implements ProxyExchange {
         }
     }
 
-    /** The same request to the attempt's instance. */
+    /** Returns a copy of the request that targets the instance of the attempt. */
     private Request requestTo(Request request, SpringAttempt attempt) {
         HttpHeaders headers = new HttpHeaders();
         request.getHeaders().forEach(headers::addAll);
@@ -102,7 +102,7 @@ class RollcallProxyExchange implements ProxyExchange {
         }
     }
 
-    /** The response to an attempt, and what it was made of, which another attempt needs no more. */
+    /** The result of an attempt. Closing it releases the upstream response before a retry. */
     private record Sent(ServerResponse response, @Nullable ClientHttpResponse received, SpringAttempt attempt)
             implements AutoCloseable {
 

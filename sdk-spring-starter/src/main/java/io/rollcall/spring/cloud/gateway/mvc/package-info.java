@@ -1,4 +1,4 @@
-/** Balanced routes of Spring Cloud Gateway Server MVC. */
+/** Load balancing for Spring Cloud Gateway Server MVC. Start with {@code RollcallProxyExchange}. */
 @NullMarked
 package io.rollcall.spring.cloud.gateway.mvc;
 

@@ -19,12 +19,12 @@ import org.springframework.http.client.InterceptingClientHttpRequestFactory;
 import org.springframework.web.client.RestTemplate;
 
 /**
- * Balances the calls of one RestTemplate in its request factory, and so below all interceptors, including those that
- * the application adds later. This interceptor only marks the requests for Rollcall's services.
+ * Balances the calls of a RestTemplate. Balancing happens in the request factory, so it runs after all interceptors,
+ * including interceptors that are added later. The interceptor itself only marks the requests that Rollcall should
+ * balance.
  *
- * <p>If the application replaces the request factory after startup, as {@code MockRestServiceServer} does, this
- * interceptor makes the attempts itself. It also hands the services that Spring Cloud balances to Spring Cloud.
- * Threadsafe.
+ * <p>If the request factory is replaced after startup, as {@code MockRestServiceServer} does, the interceptor balances
+ * the calls itself. Requests for excluded services are passed to Spring Cloud. This class is thread-safe.
  */
 class BalancedRestTemplate implements ClientHttpRequestInterceptor {
     private static final String MARK = BalancedRestTemplate.class.getName();
@@ -41,7 +41,7 @@ class BalancedRestTemplate implements ClientHttpRequestInterceptor {
         this.library = requestFactory();
     }
 
-    /** Balances the calls of {@code template}. Doing so again has no effect. */
+    /** Enables load balancing for {@code template}. Repeated calls have no effect. */
     static void balance(RestTemplate template, Supplier<RollcallLoadBalancerInterceptor> balancer) {
         List<ClientHttpRequestInterceptor> interceptors = new ArrayList<>(template.getInterceptors());
         if (interceptors.stream().noneMatch(BalancedRestTemplate.class::isInstance)) {
@@ -53,7 +53,7 @@ class BalancedRestTemplate implements ClientHttpRequestInterceptor {
         }
     }
 
-    /** Returns the template's request factory below its interceptors. */
+    /** Returns the template's underlying request factory, without the interceptors. */
     private ClientHttpRequestFactory requestFactory() {
         ClientHttpRequestFactory factory = template.getRequestFactory();
         return !template.getInterceptors().isEmpty() && factory instanceof InterceptingClientHttpRequestFactory outer

@@ -14,15 +14,15 @@ import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.web.client.RestClient;
 
 /**
- * Runs all interceptors of a {@code @LoadBalanced} RestClient, with the balancing one last. So the application's
- * interceptors run once per call, and attempts happen below them.
+ * Runs the interceptors of a {@code @LoadBalanced} RestClient with the load balancing interceptor last. The
+ * application's interceptors therefore run once per call, not once per attempt.
  *
- * <p>Sorting the interceptors is not enough. In Spring Framework 6, an interceptor that executes a request a second
- * time, for example with a new token, skips all later ones. Threadsafe.
+ * <p>Sorting the interceptors is not enough. In Spring Framework 6, an interceptor that executes a request twice, for
+ * example with a new token, skips all later interceptors the second time. This class is thread-safe.
  */
 record InterceptorChain(List<ClientHttpRequestInterceptor> interceptors) implements ClientHttpRequestInterceptor {
 
-    /** Returns a builder like {@code builder} whose clients have such a chain. */
+    /** Wraps {@code builder} so that its clients use an interceptor chain. */
     static RestClient.Builder proxy(RestClient.Builder builder) {
         return BuilderProxy.of(RestClient.Builder.class, builder, new BuilderProxy.Hooks<>() {
             @Override
@@ -37,9 +37,9 @@ record InterceptorChain(List<ClientHttpRequestInterceptor> interceptors) impleme
         });
     }
 
-    /** Gives {@code builder} such a chain, if it has a balancing interceptor. */
+    /** Installs an interceptor chain if {@code builder} has a load balancing interceptor. */
     static void applyTo(RestClient.Builder builder) {
-        // Even an empty list of interceptors would make Spring buffer all bodies, so this looks at a copy.
+        // Inspect a copy, because even an empty interceptor list makes Spring buffer every request body.
         AtomicBoolean balanced = new AtomicBoolean();
         builder.clone().requestInterceptors(all -> balanced.set(all.stream().anyMatch(InterceptorChain::balances)));
         if (balanced.get()) {

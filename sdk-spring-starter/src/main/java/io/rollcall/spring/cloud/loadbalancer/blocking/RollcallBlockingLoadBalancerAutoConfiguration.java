@@ -28,8 +28,8 @@ import org.springframework.web.client.RestTemplate;
 import org.springframework.web.client.support.RestClientHttpServiceGroupConfigurer;
 
 /**
- * The calls of {@code @LoadBalanced} RestClients and RestTemplates, and of HTTP service groups over RestClient:
- * attempts are made by Rollcall, with and without Spring Retry on the class path.
+ * Makes Rollcall balance and retry the calls of {@code @LoadBalanced} RestClients and RestTemplates, and of HTTP
+ * service groups that use RestClient. Spring Retry is not required.
  */
 @AutoConfiguration(
         after = {RollcallLoadBalancerAutoConfiguration.class, BlockingLoadBalancerClientAutoConfiguration.class},
@@ -38,7 +38,10 @@ import org.springframework.web.client.support.RestClientHttpServiceGroupConfigur
 @ConditionalOnBean({BalancedServices.class, LoadBalancerClient.class})
 final class RollcallBlockingLoadBalancerAutoConfiguration {
 
-    /** Primary, because Spring Cloud always adds its own; not created if the application has one. */
+    /**
+     * Creates the interceptor, unless the application defines one. The bean is primary because Spring Cloud always adds
+     * its interceptor as well.
+     */
     @Bean
     @Primary
     @ConditionalOnMissingBean(BlockingLoadBalancerInterceptor.class)

@@ -19,15 +19,19 @@ import org.springframework.http.client.ClientHttpRequestExecution;
 import org.springframework.http.client.ClientHttpResponse;
 
 /**
- * Balances calls to Rollcall's services, whose body Spring has buffered: a failed connection is tried on another
- * instance. Calls to other services are not affected. Threadsafe.
+ * Balances requests whose bodies Spring has buffered, and retries failed connections on another instance. Requests for
+ * excluded services are passed to Spring Cloud. This class is thread-safe.
  */
 class RollcallLoadBalancerInterceptor extends LoadBalancerInterceptor {
     private final BalancedServices services;
     private final LoadBalancerRequestFactory requests;
     private final Supplier<@Nullable BlockingLoadBalancerInterceptor> retrying;
 
-    /** @param retrying Spring Cloud's retrying interceptor, if there is one, for services that Spring still balances */
+    /**
+     * Creates the interceptor.
+     *
+     * @param retrying supplies Spring Cloud's retrying interceptor for excluded services, or null if there is none
+     */
     RollcallLoadBalancerInterceptor(
             BalancedServices services,
             LoadBalancerClient client,
@@ -58,12 +62,14 @@ class RollcallLoadBalancerInterceptor extends LoadBalancerInterceptor {
                         (sent, bytes) -> AttemptInterrupter.send(attempt, () -> execution.execute(sent, bytes))));
     }
 
-    /** Returns the service that {@code request} is for, if Rollcall balances it. */
+    /**
+     * Returns the target service of {@code request}, or an empty optional if Rollcall does not balance that service.
+     */
     Optional<BalancedService> serviceOf(HttpRequest request) {
         return services.find(request.getURI().getHost());
     }
 
-    /** Applies Spring Cloud's request transformers, and executes the request of {@code attempt}. */
+    /** Applies Spring Cloud's request transformers and sends the request for one attempt. */
     ClientHttpResponse transformed(
             HttpRequest request, byte[] body, SpringAttempt attempt, ClientHttpRequestExecution execution)
             throws IOException {

@@ -1,4 +1,7 @@
-/** Balanced calls of Spring's blocking clients: RestClient, RestTemplate, and HTTP service groups over RestClient. */
+/**
+ * Load balancing for {@code @LoadBalanced} RestClients and RestTemplates. Start with {@code
+ * RollcallLoadBalancerInterceptor}.
+ */
 @NullMarked
 package io.rollcall.spring.cloud.loadbalancer.blocking;
 

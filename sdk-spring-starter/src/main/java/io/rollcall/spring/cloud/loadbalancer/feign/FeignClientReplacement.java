@@ -11,13 +11,17 @@ import org.springframework.cloud.openfeign.loadbalancer.LoadBalancerFeignRequest
 import org.springframework.cloud.openfeign.loadbalancer.RetryableFeignBlockingLoadBalancerClient;
 
 /**
- * Replaces Spring Cloud's client by Rollcall's, for every HTTP client, with and without Spring Retry. The application's
- * own client is kept.
+ * Replaces Spring Cloud's load-balancing Feign clients with {@link RollcallFeignClient}. Custom Feign clients are not
+ * replaced.
  */
 class FeignClientReplacement implements BeanPostProcessor {
     private final BeanFactory beans;
 
-    /** @param beans asked for what the client needs when there is one: this is created before other beans */
+    /**
+     * Creates the post-processor.
+     *
+     * @param beans used to look up dependencies lazily, because post-processors are created before other beans
+     */
     FeignClientReplacement(BeanFactory beans) {
         this.beans = beans;
     }

@@ -16,13 +16,16 @@ import java.util.TreeMap;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 
-/** One balanced call of Feign's, whose bodies are arrays of bytes. Runs on the caller's thread. */
+/**
+ * A load-balanced Feign call, which runs on the calling thread. Feign buffers request bodies, so they can always be
+ * replayed.
+ */
 final class FeignExchange {
     private final BalancedService service;
     private final Request request;
     private final Sender sender;
 
-    /** Sends the request to the instance of an attempt. */
+    /** Sends the request to the instance that was selected for an attempt. */
     interface Sender {
         Response send(SpringAttempt attempt) throws IOException;
     }
@@ -33,7 +36,11 @@ final class FeignExchange {
         this.sender = sender;
     }
 
-    /** @param url the request's, which names the service */
+    /**
+     * Executes the call with retries.
+     *
+     * @param url the request URL, whose host is the service name
+     */
     Response execute(URI url) throws IOException {
         RequestParts parts = new RequestParts(
                 HttpMethod.valueOf(request.httpMethod().name()), url, headers(request.headers()), Map.of(), Map.of());
@@ -53,10 +60,10 @@ final class FeignExchange {
         return new Sent(response, attempt);
     }
 
-    /** The response to an attempt. */
+    /** An attempt and its response. */
     private record Sent(Response received, SpringAttempt attempt) implements Closeable {
 
-        /** For the caller. The attempt ends with the body. */
+        /** Returns the response for the application. Closing the response body closes the attempt. */
         private Response response() throws IOException {
             Response.Builder returned = received.toBuilder();
             attempt.shortenWait((name, value) -> {

@@ -13,7 +13,7 @@ import org.springframework.cloud.openfeign.loadbalancer.FeignBlockingLoadBalance
 import org.springframework.cloud.openfeign.loadbalancer.FeignLoadBalancerAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 
-/** The calls of OpenFeign's clients: attempts are made by Rollcall. */
+/** Makes Rollcall balance and retry the calls of OpenFeign clients. */
 @AutoConfiguration(
         after = {RollcallLoadBalancerAutoConfiguration.class, BlockingLoadBalancerClientAutoConfiguration.class},
         before = FeignLoadBalancerAutoConfiguration.class)

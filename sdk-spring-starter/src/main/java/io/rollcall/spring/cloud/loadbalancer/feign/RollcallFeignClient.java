@@ -31,9 +31,9 @@ import org.springframework.cloud.openfeign.loadbalancer.LoadBalancerFeignRequest
 import org.springframework.http.HttpStatus;
 
 /**
- * Balances calls to Rollcall's services: a failed connection is tried on another instance. Calls to other services go
- * through the replaced client. OpenFeign takes the {@linkplain #getDelegate() delegate} for clients with a fixed URL.
- * Threadsafe.
+ * A Feign client that balances calls and retries failed connections on another instance. Calls to excluded services go
+ * through Spring Cloud's client. OpenFeign uses the {@linkplain #getDelegate() delegate} directly for clients that have
+ * a fixed URL. This class is thread-safe.
  */
 final class RollcallFeignClient extends FeignBlockingLoadBalancerClient {
     private static final Logger LOG = LoggerFactory.getLogger(RollcallFeignClient.class);
@@ -42,8 +42,10 @@ final class RollcallFeignClient extends FeignBlockingLoadBalancerClient {
     private final Client springs;
 
     /**
-     * @param springs Spring Cloud's client
-     * @param delegate the HTTP client behind Spring Cloud's client
+     * Creates the client.
+     *
+     * @param springs Spring Cloud's load-balancing client
+     * @param delegate the underlying HTTP client
      */
     RollcallFeignClient(
             Client springs,
@@ -99,7 +101,7 @@ final class RollcallFeignClient extends FeignBlockingLoadBalancerClient {
                 request.requestTemplate());
     }
 
-    /** How a header is added that the request may have already. */
+    /** Defines whether an added header replaces an existing header with the same name. */
     private interface Addition {
         @Nullable
         Object add(Map<String, Collection<String>> headers, String name, Collection<String> value);
@@ -112,13 +114,13 @@ final class RollcallFeignClient extends FeignBlockingLoadBalancerClient {
         return getDelegate().execute(buildRequest(request, address, instance), options);
     }
 
-    /** Returns {@code options} with timeouts that do not exceed the attempt's. */
+    /** Returns a copy of {@code options} whose timeouts do not exceed the attempt's timeout. */
     private static Request.Options limited(Request.Options options, SpringAttempt attempt, ServicePolicy policy) {
         Duration left = attempt.timeout();
         if (left == null) {
             return options;
         }
-        // A constant, because Feign creates one JDK client for each connect timeout.
+        // Use a fixed value, because Feign creates a new JDK client for each distinct connect timeout.
         Duration configured = policy.attemptTimeout() == null ? policy.timeout() : policy.attemptTimeout();
         return new Request.Options(
                 shorter(options.connectTimeoutMillis(), configured),
@@ -126,7 +128,11 @@ final class RollcallFeignClient extends FeignBlockingLoadBalancerClient {
                 options.isFollowRedirects());
     }
 
-    /** @param millis Feign's timeout, or 0 for none */
+    /**
+     * Returns the shorter of two timeouts.
+     *
+     * @param millis Feign's timeout in milliseconds, or 0 for no timeout
+     */
     private static Duration shorter(int millis, @Nullable Duration limit) {
         Duration own = Duration.ofMillis(millis);
         if (limit == null) {
@@ -136,7 +142,7 @@ final class RollcallFeignClient extends FeignBlockingLoadBalancerClient {
         return millis == 0 || roundedUp.compareTo(own) < 0 ? roundedUp : own;
     }
 
-    /** Like Spring Cloud, returns 503 if there is no instance. */
+    /** Returns a 503 response if no instance is available, as Spring Cloud does. Rethrows other failures. */
     private static Response unavailable(Request request, ServiceCallException e) throws ServiceCallException {
         if (!SpringCall.hasNoInstance(e)) {
             throw e;

@@ -1,4 +1,4 @@
-/** Balanced calls of OpenFeign. */
+/** Load balancing for OpenFeign clients. Start with {@code RollcallFeignClient}. */
 @NullMarked
 package io.rollcall.spring.cloud.loadbalancer.feign;
 

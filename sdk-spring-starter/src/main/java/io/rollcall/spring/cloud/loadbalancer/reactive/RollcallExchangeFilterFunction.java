@@ -18,15 +18,19 @@ import org.springframework.web.reactive.function.client.ExchangeFunction;
 import reactor.core.publisher.Mono;
 
 /**
- * Balances calls to Rollcall's services: a failed connection is tried on another instance. Calls to other services are
- * not affected. Threadsafe, and never blocks.
+ * Balances WebClient calls and retries failed connections on another instance. Calls to excluded services are passed to
+ * Spring Cloud. This filter is thread-safe and never blocks.
  */
 class RollcallExchangeFilterFunction extends ReactorLoadBalancerExchangeFilterFunction {
     private final BalancedServices services;
     private final AttemptRequests requests;
     private final Supplier<@Nullable LoadBalancedExchangeFilterFunction> retrying;
 
-    /** @param retrying Spring Cloud's retrying filter, if there is one, for services that Spring still balances */
+    /**
+     * Creates the filter.
+     *
+     * @param retrying supplies Spring Cloud's retrying filter for excluded services, or null if there is none
+     */
     RollcallExchangeFilterFunction(
             BalancedServices services,
             ReactiveLoadBalancer.Factory<ServiceInstance> factory,

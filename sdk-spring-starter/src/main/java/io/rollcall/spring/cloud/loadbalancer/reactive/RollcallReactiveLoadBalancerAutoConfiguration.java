@@ -26,8 +26,8 @@ import org.springframework.web.reactive.function.client.WebClient;
 import org.springframework.web.reactive.function.client.support.WebClientHttpServiceGroupConfigurer;
 
 /**
- * The calls of {@code @LoadBalanced} WebClients, and of HTTP service groups over WebClient: attempts are made by
- * Rollcall.
+ * Makes Rollcall balance and retry the calls of {@code @LoadBalanced} WebClients, and of HTTP service groups that use
+ * WebClient.
  */
 @AutoConfiguration(
         after = RollcallLoadBalancerAutoConfiguration.class,
@@ -36,7 +36,10 @@ import org.springframework.web.reactive.function.client.support.WebClientHttpSer
 @ConditionalOnBean(BalancedServices.class)
 final class RollcallReactiveLoadBalancerAutoConfiguration {
 
-    /** Replaces Spring Cloud's filter, except for the retrying one; not created if the application has its own. */
+    /**
+     * Creates the filter, unless the application defines one. Spring Cloud's retrying filter remains available for
+     * excluded services.
+     */
     @Bean
     @Primary
     @ConditionalOnMissingBean(LoadBalancedExchangeFilterFunction.class)
@@ -69,7 +72,7 @@ final class RollcallReactiveLoadBalancerAutoConfiguration {
                 }));
     }
 
-    /** Moves Spring Cloud's filter behind the application's, so that these run once per call. */
+    /** Moves the load balancing filter to the end, so that the application's filters run once per call. */
     private static WebClient.Builder balanceLast(WebClient.Builder builder) {
         return builder.filters(
                 all -> all.sort(Comparator.comparing(DeferringLoadBalancerExchangeFilterFunction.class::isInstance)));

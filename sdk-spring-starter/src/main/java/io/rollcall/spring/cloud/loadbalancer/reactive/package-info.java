@@ -1,4 +1,6 @@
-/** Balanced calls of WebClient, and of HTTP service groups over it. No event loop waits. */
+/**
+ * Non-blocking load balancing for {@code @LoadBalanced} WebClients. Start with {@code RollcallExchangeFilterFunction}.
+ */
 @NullMarked
 package io.rollcall.spring.cloud.loadbalancer.reactive;
 
