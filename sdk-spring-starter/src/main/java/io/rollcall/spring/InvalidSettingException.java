@@ -25,30 +25,13 @@ public final class InvalidSettingException extends RuntimeException {
         this.nextStep = nextStep;
     }
 
-    /**
-     * Creates an exception from a validation error of the SDK. The property name replaces the parameter name in the
-     * message, which has the form {@code name: value (expected: rule)}.
-     */
-    InvalidSettingException(String property, IllegalArgumentException refusal) {
-        this(property, refusal, "Correct " + property + ".");
-    }
-
-    /** Creates an exception from a validation error of the SDK, with custom instructions for fixing the problem. */
-    InvalidSettingException(String property, IllegalArgumentException refusal, String nextStep) {
-        this(property, withoutName(String.valueOf(refusal.getMessage())), nextStep);
-        initCause(refusal);
-    }
-
-    private static String withoutName(String refusal) {
-        int colon = refusal.indexOf(": ");
-        return colon < 0 ? refusal : refusal.substring(colon + 2);
-    }
-
-    String property() {
+    /** Returns the name of the invalid or missing property. */
+    public String property() {
         return property;
     }
 
-    String nextStep() {
+    /** Returns instructions for fixing the problem. */
+    public String nextStep() {
         return nextStep;
     }
 }

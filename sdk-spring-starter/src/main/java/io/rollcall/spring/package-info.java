@@ -1,7 +1,7 @@
 /**
- * Spring Boot auto-configuration for Rollcall, and the beans and callbacks that applications use. Start with {@link
- * io.rollcall.spring.RollcallAutoConfiguration}, which creates the Rollcall bean. {@link
- * io.rollcall.spring.RollcallRegistration} registers the application.
+ * The Spring Boot properties, beans and callbacks that applications use. Start with {@link
+ * io.rollcall.spring.RollcallProperties} for the settings and {@link io.rollcall.spring.RollcallRegistration} for the
+ * registration. The {@code autoconfigure} package creates the beans.
  */
 @NullMarked
 package io.rollcall.spring;

@@ -21,6 +21,7 @@ import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.security.Tls;
 import io.rollcall.rules.RuleWatcher;
 import io.rollcall.server.LoadShedder;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -11,6 +11,9 @@ import com.sun.net.httpserver.HttpsServer;
 import io.rollcall.Rollcall;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.registry.security.Credentials;
+import io.rollcall.spring.autoconfigure.PropertyRefreshListener;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallRefreshAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.testing.Certificate;
 import io.rollcall.testing.HttpInstance;
@@ -127,7 +130,7 @@ class ConnectionSettingsTest {
                 .withInitializer(context -> context.getEnvironment()
                         .getPropertySources()
                         .addFirst(new MapPropertySource("test", Map.of("rollcall.token-file", file))))
-                .run(context -> assertThat(context).hasSingleBean(SettingsRefresh.class));
+                .run(context -> assertThat(context).hasSingleBean(PropertyRefreshListener.class));
     }
 
     @Test

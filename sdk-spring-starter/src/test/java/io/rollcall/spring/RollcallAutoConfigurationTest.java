@@ -8,6 +8,10 @@ import com.sun.net.httpserver.HttpServer;
 import io.rollcall.Rollcall;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.mock.MockRegistry;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
+import io.rollcall.spring.internal.diagnostics.BootVersionCheck;
+import io.rollcall.spring.internal.diagnostics.InvalidSettingFailureAnalyzer;
 import io.rollcall.spring.testing.Fleet;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -269,7 +273,7 @@ class RollcallAutoConfigurationTest {
 
     @Test
     void theStarterForAnotherSpringBootSaysWhichOneToTake() {
-        FailureAnalysis analysis = analysis(catchThrowable(() -> StarterLine.check("3.5.16")));
+        FailureAnalysis analysis = analysis(catchThrowable(() -> BootVersionCheck.check("3.5.16")));
 
         assertThat(analysis.getDescription()).contains("Spring Boot 3.5.16");
         assertThat(analysis.getAction()).contains("rollcall-spring-boot3-starter");

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.loadbalancer.policy.RetryPolicy;
 import io.rollcall.loadbalancer.policy.ServicePolicies;
+import io.rollcall.spring.autoconfigure.RollcallPropertiesConfiguration;
+import io.rollcall.spring.internal.config.ConfiguredPolicies;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -101,6 +103,6 @@ class RollcallPropertiesTest {
     }
 
     private static ServicePolicies policies(ApplicationContext context) {
-        return StatedPolicies.of(context.getBean(RollcallProperties.class)).policies();
+        return ConfiguredPolicies.of(context.getBean(RollcallProperties.class)).policies();
     }
 }

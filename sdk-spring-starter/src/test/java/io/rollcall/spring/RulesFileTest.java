@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.Rollcall;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
+import io.rollcall.spring.internal.config.PolicyManager;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,7 +91,7 @@ class RulesFileTest {
     @Test
     void aChangedFileThatIsRefusedChangesNothing() {
         ruled.run(context -> {
-            RollcallPolicies policies = context.getBean(RollcallPolicies.class);
+            PolicyManager policies = context.getBean(PolicyManager.class);
             Files.writeString(file, "services: {users: {strategy: fastest}}");
 
             await().atMost(SOON).until(() -> policies.problem().isPresent());

@@ -3,7 +3,7 @@ package io.rollcall.spring.actuate;
 import io.rollcall.Rollcall;
 import io.rollcall.model.RequestContext;
 import io.rollcall.registry.RegistryException;
-import io.rollcall.spring.RollcallPolicies;
+import io.rollcall.spring.internal.config.PolicyManager;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,14 +27,14 @@ public final class RollcallEndpoint {
     private static final String EXPLAIN = "explain";
 
     private final Rollcall rollcall;
-    private final @Nullable RollcallPolicies policies;
+    private final @Nullable PolicyManager policies;
 
     /**
      * Creates the endpoint.
      *
      * @param policies the policies, or null if the application defines a custom {@link Rollcall} bean
      */
-    RollcallEndpoint(Rollcall rollcall, @Nullable RollcallPolicies policies) {
+    RollcallEndpoint(Rollcall rollcall, @Nullable PolicyManager policies) {
         this.rollcall = rollcall;
         this.policies = policies;
     }
@@ -59,7 +59,7 @@ public final class RollcallEndpoint {
         return state;
     }
 
-    private static Map<String, Object> rules(String location, RollcallPolicies policies) {
+    private static Map<String, Object> rules(String location, PolicyManager policies) {
         Map<String, Object> rules = new LinkedHashMap<>();
         rules.put("location", location);
         policies.problem().ifPresent(problem -> rules.put("problem", problem));

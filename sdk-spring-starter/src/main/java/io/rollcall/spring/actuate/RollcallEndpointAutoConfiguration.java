@@ -1,8 +1,8 @@
 package io.rollcall.spring.actuate;
 
 import io.rollcall.Rollcall;
-import io.rollcall.spring.RollcallAutoConfiguration;
-import io.rollcall.spring.RollcallPolicies;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
+import io.rollcall.spring.internal.config.PolicyManager;
 import java.util.regex.Pattern;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
@@ -29,7 +29,7 @@ final class RollcallEndpointAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     @ConditionalOnAvailableEndpoint(endpoint = RollcallEndpoint.class)
-    RollcallEndpoint rollcallEndpoint(Rollcall rollcall, ObjectProvider<RollcallPolicies> policies) {
+    RollcallEndpoint rollcallEndpoint(Rollcall rollcall, ObjectProvider<PolicyManager> policies) {
         return new RollcallEndpoint(rollcall, policies.getIfAvailable());
     }
 

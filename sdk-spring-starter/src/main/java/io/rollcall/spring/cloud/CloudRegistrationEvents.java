@@ -18,12 +18,12 @@ import org.springframework.core.ResolvableType;
  * listeners and lifecycle beans can change the metadata before the application registers.
  */
 final class CloudRegistrationEvents implements RegistrationListener {
-    private final OwnCloudRegistration own;
+    private final ApplicationCloudRegistration own;
     private final ApplicationEventPublisher events;
     private final ObjectProvider<RegistrationLifecycle<?>> lifecycles;
 
     CloudRegistrationEvents(
-            OwnCloudRegistration own,
+            ApplicationCloudRegistration own,
             ApplicationEventPublisher events,
             ObjectProvider<RegistrationLifecycle<?>> lifecycles) {
         this.own = own;
@@ -64,14 +64,14 @@ final class CloudRegistrationEvents implements RegistrationListener {
     }
 
     @SuppressWarnings("unchecked") // The type is checked before the cast.
-    private void each(Consumer<RegistrationLifecycle<OwnCloudRegistration>> call) {
+    private void each(Consumer<RegistrationLifecycle<ApplicationCloudRegistration>> call) {
         List<RegistrationLifecycle<?>> all = lifecycles.orderedStream().toList();
         for (RegistrationLifecycle<?> lifecycle : all) {
             Class<?> type = ResolvableType.forClass(RegistrationLifecycle.class, AopUtils.getTargetClass(lifecycle))
                     .getGeneric(0)
                     .resolve(Object.class);
             if (type.isInstance(own)) {
-                call.accept((RegistrationLifecycle<OwnCloudRegistration>) lifecycle);
+                call.accept((RegistrationLifecycle<ApplicationCloudRegistration>) lifecycle);
             }
         }
     }

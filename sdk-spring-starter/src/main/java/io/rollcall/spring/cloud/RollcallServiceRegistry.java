@@ -35,7 +35,7 @@ class RollcallServiceRegistry implements ServiceRegistry<Registration> {
 
     @Override
     public void register(@Nullable Registration registration) {
-        if (registration instanceof OwnCloudRegistration) {
+        if (registration instanceof ApplicationCloudRegistration) {
             own.ifAvailable(RollcallRegistration::start);
         } else if (registration != null) {
             others.computeIfAbsent(registration, added -> rollcall.register(instance(added)));
@@ -44,7 +44,7 @@ class RollcallServiceRegistry implements ServiceRegistry<Registration> {
 
     @Override
     public void deregister(@Nullable Registration registration) {
-        if (registration instanceof OwnCloudRegistration) {
+        if (registration instanceof ApplicationCloudRegistration) {
             own.ifAvailable(RollcallRegistration::stop);
         } else if (registration != null) {
             io.rollcall.registration.Registration removed = others.remove(registration);
@@ -93,7 +93,7 @@ class RollcallServiceRegistry implements ServiceRegistry<Registration> {
     }
 
     private Optional<io.rollcall.registration.Registration> find(Registration registration) {
-        return registration instanceof OwnCloudRegistration
+        return registration instanceof ApplicationCloudRegistration
                 ? Optional.ofNullable(own.getIfAvailable()).flatMap(RollcallRegistration::current)
                 : Optional.ofNullable(others.get(registration));
     }

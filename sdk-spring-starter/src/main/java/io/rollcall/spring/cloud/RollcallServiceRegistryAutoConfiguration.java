@@ -1,9 +1,9 @@
 package io.rollcall.spring.cloud;
 
 import io.rollcall.Rollcall;
-import io.rollcall.spring.RollcallAutoConfiguration;
 import io.rollcall.spring.RollcallRegistration;
-import io.rollcall.spring.RollcallRegistrationAutoConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -62,13 +62,13 @@ final class RollcallServiceRegistryAutoConfiguration {
     static class OwnRegistrationConfiguration {
 
         @Bean
-        OwnCloudRegistration rollcallCloudRegistration(RollcallRegistration registration) {
-            return new OwnCloudRegistration(registration);
+        ApplicationCloudRegistration rollcallCloudRegistration(RollcallRegistration registration) {
+            return new ApplicationCloudRegistration(registration);
         }
 
         @Bean
         CloudRegistrationEvents rollcallRegistrationEvents(
-                OwnCloudRegistration own,
+                ApplicationCloudRegistration own,
                 ApplicationEventPublisher events,
                 ObjectProvider<RegistrationLifecycle<?>> lifecycles) {
             return new CloudRegistrationEvents(own, events, lifecycles);

@@ -1,9 +1,9 @@
 package io.rollcall.spring.health;
 
 import io.rollcall.Rollcall;
-import io.rollcall.spring.RollcallAutoConfiguration;
 import io.rollcall.spring.RollcallRegistration;
-import io.rollcall.spring.RollcallRegistrationAutoConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
 import java.util.Optional;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;

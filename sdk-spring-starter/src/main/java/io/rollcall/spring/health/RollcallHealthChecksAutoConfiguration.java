@@ -2,7 +2,7 @@ package io.rollcall.spring.health;
 
 import io.rollcall.spring.RollcallProperties;
 import io.rollcall.spring.RollcallRegistration;
-import io.rollcall.spring.RollcallRegistrationAutoConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

@@ -35,8 +35,8 @@ record BalancedRestCalls(BalancedCalls calls, ClientHttpRequestFactory library, 
      * Checks whether the application's OkHttp version supports the built-in client. Logs once if the version is too
      * old.
      */
-    static final class OwnClient {
-        static final boolean IS_POSSIBLE = Library.OKHTTP
+    static final class BuiltInClient {
+        static final boolean IS_SUPPORTED = Library.OKHTTP
                 .incompatibility()
                 .map(old -> logged(old.problem()))
                 .isEmpty();

@@ -47,7 +47,7 @@ class BalancedServiceGroups {
     @ConditionalOnMissingClass("org.springframework.boot.http.client.autoconfigure.HttpClientProperties")
     BalancedGroups rollcallGroups(Rollcall rollcall, BeanFactory beans) {
         return group -> Optional.of(
-                new BalancedGroups.Group(BALANCED + group, () -> OwnHttpClient.of(BalancedCalls.of(rollcall, beans))));
+                new BalancedGroups.Group(BALANCED + group, () -> BuiltInHttpClient.of(BalancedCalls.of(rollcall, beans))));
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -100,7 +100,7 @@ class BalancedServiceGroups {
             return groups ->
                     groups.forEachClient((group, builder) -> balanced.of(group).ifPresent(own -> {
                         builder.baseUrl(own.url());
-                        if (BalancedRestCalls.OwnClient.IS_POSSIBLE) {
+                        if (BalancedRestCalls.BuiltInClient.IS_SUPPORTED) {
                             builder.requestFactory(BalancedRestCalls.own(own.client()));
                         }
                     }));

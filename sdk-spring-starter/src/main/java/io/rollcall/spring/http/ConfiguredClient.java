@@ -20,7 +20,7 @@ final class ConfiguredClient {
         boolean isUsual = Stream.of(settings.connectTimeout(), settings.readTimeout(), settings.sslBundle())
                 .allMatch(Objects::isNull);
         if (isUsual && settings.redirects() != HttpRedirects.DONT_FOLLOW) {
-            return OwnHttpClient.of(calls);
+            return BuiltInHttpClient.of(calls);
         }
         OkHttpClient.Builder client = calls.rollcall().httpClient().newBuilder();
         if (settings.connectTimeout() != null) {
@@ -33,7 +33,7 @@ final class ConfiguredClient {
             client.followRedirects(false);
         }
         tls(settings.sslBundle(), client);
-        return OwnHttpClient.of(calls, client);
+        return BuiltInHttpClient.of(calls, client);
     }
 
     private static void tls(@Nullable SslBundle bundle, OkHttpClient.Builder client) {

@@ -1,7 +1,7 @@
 package io.rollcall.spring.http;
 
 import io.rollcall.Rollcall;
-import io.rollcall.spring.RollcallAutoConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import java.net.http.HttpClient;
 import okhttp3.OkHttpClient;
 import org.springframework.beans.factory.BeanFactory;
@@ -81,7 +81,7 @@ final class RollcallHttpClientsAutoConfiguration {
             HttpClientSettings settings = HttpSettings.of(beans);
             RestClient.Builder builder = BalancedRestCalls.builder(calls)
                     .requestFactory(
-                            BalancedRestCalls.OwnClient.IS_POSSIBLE
+                            BalancedRestCalls.BuiltInClient.IS_SUPPORTED
                                     ? BalancedRestCalls.own(() -> ConfiguredClient.of(calls, settings))
                                     : HttpSettings.library(beans));
             customizers.orderedStream().forEach(customizer -> customizer.customize(builder));

@@ -5,7 +5,7 @@ import io.rollcall.metrics.LoadShedderMetrics;
 import io.rollcall.server.LoadShedder;
 import io.rollcall.spring.InvalidSettingException;
 import io.rollcall.spring.RollcallProperties;
-import io.rollcall.spring.RollcallPropertiesConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallPropertiesConfiguration;
 import io.rollcall.time.TimeSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,8 +61,8 @@ public final class RollcallLoadSheddingAutoConfiguration {
         return new ShedderGate(shedder, List.copyOf(neverRefused), properties.reportLoad());
     }
 
-    private static String path(Environment environment, String property, String byDefault) {
-        return environment.getProperty(property, byDefault).replaceAll("/+$", "");
+    private static String path(Environment environment, String property, String defaultValue) {
+        return environment.getProperty(property, defaultValue).replaceAll("/+$", "");
     }
 
     @Configuration(proxyBeanMethods = false)

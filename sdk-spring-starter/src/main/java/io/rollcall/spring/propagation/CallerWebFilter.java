@@ -55,7 +55,7 @@ class CallerWebFilter implements WebFilter, Ordered {
         return deadline.isPassed()
                 ? refused(response)
                 : served.contextWrite(context -> context.put(ReactiveCaller.DEADLINE, deadline))
-                        .takeUntilOther(Mono.delay(left).flatMap(now -> isBegun(response)))
+                        .takeUntilOther(Mono.delay(left).flatMap(now -> cancelUnlessCommitted(response)))
                         .then(Mono.defer(() -> deadline.isPassed() ? refused(response) : Mono.empty()))
                         .doOnSuccess(complete -> deadline.responseCompleted(isServerError(response)))
                         .doOnError(e -> deadline.responseCompleted(true))
@@ -71,7 +71,7 @@ class CallerWebFilter implements WebFilter, Ordered {
      * Emits a cancellation signal unless the response is committed. A client may keep reading a committed response
      * after the deadline.
      */
-    private static Mono<Boolean> isBegun(ServerHttpResponse response) {
+    private static Mono<Boolean> cancelUnlessCommitted(ServerHttpResponse response) {
         return response.isCommitted() ? Mono.never() : Mono.just(false);
     }
 

@@ -3,7 +3,7 @@ package io.rollcall.spring.propagation;
 import io.rollcall.server.Priority;
 import io.rollcall.spring.RollcallBuilderCustomizer;
 import io.rollcall.spring.RollcallProperties;
-import io.rollcall.spring.RollcallPropertiesConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallPropertiesConfiguration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.rollcall.spring.actuate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.spring.RollcallAutoConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.actuate.context.properties.ConfigurationPropertiesReportEndpoint;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.request.Operation;
-import io.rollcall.spring.RollcallAutoConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
 import java.time.Duration;
 import java.util.List;

@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.rollcall.Rollcall;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegistrationRequest;
-import io.rollcall.spring.RollcallAutoConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.testing.Certificate;
 import io.rollcall.testing.HttpInstance;

@@ -10,6 +10,10 @@ import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.request.RecordedRequest;
 import io.rollcall.mock.request.RequestPattern;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
+import io.rollcall.spring.internal.dev.EmbeddedRegistry;
+import io.rollcall.spring.internal.diagnostics.InvalidSettingFailureAnalyzer;
 import io.rollcall.testing.process.ServerProcess;
 import java.time.Duration;
 import java.util.List;
@@ -91,8 +95,8 @@ class DevRegistryTest {
         app.withPropertyValues("rollcall.dev-registry.enabled=true")
                 .withBean(RollcallBuilderCustomizer.class, () -> builder -> builder.registry("http://localhost:9"))
                 .run(context -> assertThat(analysis(context).getDescription())
-                        .isEqualTo("rollcall.dev-registry.enabled: true (expected: not true beside a"
-                                + " RollcallBuilderCustomizer that names a registry)"));
+                        .isEqualTo("rollcall.dev-registry.enabled: true (expected: false if a"
+                                + " RollcallBuilderCustomizer sets a registry)"));
     }
 
     @Test
@@ -146,7 +150,7 @@ class DevRegistryTest {
         ConfigurableApplicationContext shop = start("shop");
         MockRegistry registry = registry(shop);
         await().atMost(SOON).until(() -> services(registry).equals(List.of("shop")));
-        assertThat(output).contains("Started a registry for development").contains(registry.uri() + "/");
+        assertThat(output).contains("Started a development registry").contains(registry.uri() + "/");
 
         shop.close();
 

@@ -7,6 +7,10 @@ import static org.awaitility.Awaitility.await;
 import io.rollcall.Rollcall;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegisteredInstance;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallRefreshAutoConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
+import io.rollcall.spring.internal.registration.ApplicationInstance;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
@@ -121,7 +125,7 @@ class OldSettingsTest {
 
             app.publishEvent(new EnvironmentChangeEvent(Set.of("eureka.instance.metadata-map.zone")));
 
-            assertThat(app.getBean(OwnInstance.class).metadata()).containsEntry("zone", "eu-1b");
+            assertThat(app.getBean(ApplicationInstance.class).metadata()).containsEntry("zone", "eu-1b");
             assertThat(app.getEnvironment().getProperty("rollcall.instance.id"))
                     .startsWith("orders-")
                     .isEqualTo(app.getBean(RollcallProperties.class).instance().id());

@@ -8,6 +8,9 @@ import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.registration.Registration;
+import io.rollcall.spring.autoconfigure.PropertyRefreshListener;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallRefreshAutoConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -150,7 +153,7 @@ class RefreshTest {
         assertThat(policy("users").strategy().name()).isEqualTo("random");
         assertThat(registered().metadata()).containsEntry("version", "1.0.0");
         assertThat(output)
-                .contains("Changed properties were refused, the previous ones stay in force.")
+                .contains("Rejected the changed properties. The previous values remain active.")
                 .contains("rollcall.services.users.strategy: \"fastest\" (expected: one of");
 
         refresh("""
@@ -186,7 +189,7 @@ class RefreshTest {
                 .withConfiguration(
                         AutoConfigurations.of(RollcallAutoConfiguration.class, RollcallRefreshAutoConfiguration.class))
                 .withPropertyValues("rollcall.registry=" + registry.uri())
-                .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(SettingsRefresh.class));
+                .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(PropertyRefreshListener.class));
     }
 
     @ImportAutoConfiguration({

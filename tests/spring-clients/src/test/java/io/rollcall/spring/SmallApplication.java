@@ -1,5 +1,7 @@
 package io.rollcall.spring;
 
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
 import io.rollcall.spring.load.RollcallLoadReportAutoConfiguration;
 import io.rollcall.spring.load.RollcallLoadSheddingAutoConfiguration;
 import io.rollcall.spring.propagation.RollcallPropagationAutoConfiguration;

@@ -22,7 +22,7 @@ import org.springframework.core.env.Environment;
  * for model servers, except for settings that the application's properties override.
  */
 // The class is referenced by name, because an application may use Spring AI without Rollcall's starter.
-@AutoConfiguration(afterName = "io.rollcall.spring.RollcallAutoConfiguration")
+@AutoConfiguration(afterName = "io.rollcall.spring.autoconfigure.RollcallAutoConfiguration")
 @ConditionalOnClass(RollcallBuilderCustomizer.class)
 final class RollcallModelsAutoConfiguration {
 

@@ -32,7 +32,7 @@ import org.springframework.core.env.Environment;
  * server are listed independently.
  */
 @AutoConfiguration(
-        afterName = "io.rollcall.spring.RollcallAutoConfiguration",
+        afterName = "io.rollcall.spring.autoconfigure.RollcallAutoConfiguration",
         beforeName = "org.springframework.ai.mcp.client.common.autoconfigure.McpToolCallbackAutoConfiguration")
 @ConditionalOnClass({McpClientCustomizer.class, McpClientCommonProperties.class})
 @ConditionalOnBean(Rollcall.class)

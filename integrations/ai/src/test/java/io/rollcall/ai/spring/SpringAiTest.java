@@ -6,7 +6,7 @@ import io.rollcall.Rollcall;
 import io.rollcall.ai.ModelServers;
 import io.rollcall.ai.Models;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
-import io.rollcall.spring.RollcallAutoConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

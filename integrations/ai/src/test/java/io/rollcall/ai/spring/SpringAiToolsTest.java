@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.modelcontextprotocol.client.transport.customizer.McpSyncHttpClientRequestCustomizer;
 import io.rollcall.mock.MockRegistry;
-import io.rollcall.spring.RollcallAutoConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

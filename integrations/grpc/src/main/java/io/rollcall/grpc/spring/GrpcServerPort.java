@@ -1,8 +1,8 @@
 package io.rollcall.grpc.spring;
 
 import io.rollcall.model.Metadata;
-import io.rollcall.spring.ListeningPorts;
 import io.rollcall.spring.RollcallRegistration;
+import io.rollcall.spring.internal.registration.ListeningPorts;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.rollcall.grpc.spring;
 
 import io.grpc.ManagedChannelBuilder;
 import io.rollcall.Rollcall;
-import io.rollcall.spring.RollcallAutoConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;

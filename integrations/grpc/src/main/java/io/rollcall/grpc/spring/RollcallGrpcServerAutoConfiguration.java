@@ -1,8 +1,8 @@
 package io.rollcall.grpc.spring;
 
-import io.rollcall.spring.ListeningPorts;
 import io.rollcall.spring.RollcallRegistration;
-import io.rollcall.spring.RollcallRegistrationAutoConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
+import io.rollcall.spring.internal.registration.ListeningPorts;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AbstractDependsOnBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

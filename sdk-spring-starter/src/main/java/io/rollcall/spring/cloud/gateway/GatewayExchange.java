@@ -150,7 +150,7 @@ record GatewayExchange(
 
     private void responded(SpringAttempt last) {
         if (!exchange.getResponse().isCommitted()) {
-            last.shortenWait(exchange.getResponse().getHeaders()::set);
+            last.shortenRetryAfter(exchange.getResponse().getHeaders()::set);
         }
     }
 }

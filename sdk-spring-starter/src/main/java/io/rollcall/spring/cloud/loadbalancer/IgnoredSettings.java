@@ -27,7 +27,7 @@ class IgnoredSettings implements SmartInitializingSingleton {
         if (!ignored.isEmpty()) {
             LOG.warn(
                     "These properties have no effect on services that Rollcall balances: {}. Next: replace them with"
-                            + " Rollcall policies as described in docs/guides/migrating.md,"
+                            + " Rollcall policies as described in docs/integrations/spring-cloud.md,"
                             + " or list the services in rollcall.loadbalancer.exclude.",
                     String.join(", ", ignored));
         }

@@ -91,7 +91,7 @@ class RollcallLoadBalancer implements ReactorServiceInstanceLoadBalancer, Balanc
         }
         Hint hint = new Hint(properties.get().getHintHeaderName(), http.getHint());
         GatewayCallStarter calls = gateway.get();
-        return calls != null && calls.isGateways(request)
+        return calls != null && calls.isGatewayRequest(request)
                 ? calls.begin(new BalancedService(discovered, AttemptListener.NONE, hint), request)
                 : picked(
                         discovered,
@@ -116,7 +116,7 @@ class RollcallLoadBalancer implements ReactorServiceInstanceLoadBalancer, Balanc
         return calls != null
                         && context instanceof RequestDataContext http
                         && http.getClientRequest() != null
-                        && calls.isGateways(http.getClientRequest())
+                        && calls.isGatewayRequest(http.getClientRequest())
                 ? Mono.error(new ResponseStatusException(
                         HttpStatus.SERVICE_UNAVAILABLE, "Unable to find instance for " + service))
                 : Mono.just(new EmptyResponse());

@@ -1,7 +1,7 @@
 package io.rollcall.spring.cloud.loadbalancer;
 
 import io.rollcall.Rollcall;
-import io.rollcall.spring.RollcallAutoConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.internal.call.BalancedServices;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;

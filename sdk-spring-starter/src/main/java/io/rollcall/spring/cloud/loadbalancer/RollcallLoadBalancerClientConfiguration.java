@@ -28,7 +28,7 @@ import org.springframework.core.env.Environment;
  * @since 0.1
  */
 @Configuration(proxyBeanMethods = false)
-@Conditional(OnServiceOfRollcall.class)
+@Conditional(OnRollcallServiceCondition.class)
 public final class RollcallLoadBalancerClientConfiguration {
 
     RollcallLoadBalancerClientConfiguration() {}
@@ -44,7 +44,7 @@ public final class RollcallLoadBalancerClientConfiguration {
             ObjectProvider<SelectedInstanceCallback> callbacks,
             ObjectProvider<GatewayCallStarter> gateway) {
         String service = LoadBalancerClientFactory.getName(environment);
-        if (!isRollcalls(suppliers.getIfUnique())) {
+        if (!isRollcallSupplier(suppliers.getIfUnique())) {
             return new RoundRobinLoadBalancer(suppliers, service);
         }
         return new RollcallLoadBalancer(
@@ -58,9 +58,9 @@ public final class RollcallLoadBalancerClientConfiguration {
     /**
      * Returns whether the supplier belongs to Rollcall. If Spring Retry is present, Spring Cloud wraps every supplier.
      */
-    private static boolean isRollcalls(@Nullable ServiceInstanceListSupplier supplier) {
+    private static boolean isRollcallSupplier(@Nullable ServiceInstanceListSupplier supplier) {
         return supplier instanceof RetryAwareServiceInstanceListSupplier retrying
-                ? isRollcalls(retrying.getDelegate())
+                ? isRollcallSupplier(retrying.getDelegate())
                 : supplier instanceof InstanceListSupplier;
     }
 

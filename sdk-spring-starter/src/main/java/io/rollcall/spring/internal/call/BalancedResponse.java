@@ -25,8 +25,8 @@ final class BalancedResponse implements ClientHttpResponse {
      * Lowers the Retry-After header if another instance asked for a shorter delay. Copies the headers first, because
      * they may be read-only.
      */
-    void shortenWait() {
-        attempt.shortenWait((name, value) -> {
+    void shortenRetryAfter() {
+        attempt.shortenRetryAfter((name, value) -> {
             HttpHeaders changed = new HttpHeaders();
             response.getHeaders().forEach(changed::addAll);
             changed.set(name, value);

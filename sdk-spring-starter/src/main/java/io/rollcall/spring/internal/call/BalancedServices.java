@@ -24,7 +24,7 @@ public final class BalancedServices {
 
     private final Rollcall rollcall;
     private final ReactiveLoadBalancer.Factory<ServiceInstance> factory;
-    private final Map<String, Optional<ServiceBeans>> known = new ConcurrentHashMap<>();
+    private final Map<String, Optional<LifecycleNotifier>> known = new ConcurrentHashMap<>();
 
     public BalancedServices(Rollcall rollcall, ReactiveLoadBalancer.Factory<ServiceInstance> factory) {
         this.rollcall = rollcall;
@@ -53,11 +53,11 @@ public final class BalancedServices {
      * Returns the cached beans of a service. Avoids computeIfAbsent, because the first lookup creates a whole child
      * context.
      */
-    private Optional<ServiceBeans> beans(String name) {
-        Optional<ServiceBeans> beans = known.get(name);
+    private Optional<LifecycleNotifier> beans(String name) {
+        Optional<LifecycleNotifier> beans = known.get(name);
         if (beans == null) {
             beans = factory.getInstance(name) instanceof BalancedByRollcall
-                    ? Optional.of(ServiceBeans.of(name, factory))
+                    ? Optional.of(LifecycleNotifier.of(name, factory))
                     : Optional.empty();
             if (known.putIfAbsent(name, beans) == null && beans.isEmpty()) {
                 LOG.info(

@@ -10,7 +10,7 @@ import org.springframework.cloud.client.loadbalancer.RequestData;
 public interface GatewayCallStarter {
 
     /** Returns whether the gateway is selecting an instance for this request. */
-    boolean isGateways(RequestData request);
+    boolean isGatewayRequest(RequestData request);
 
     /**
      * Prepares a call and returns the instance for the first attempt.

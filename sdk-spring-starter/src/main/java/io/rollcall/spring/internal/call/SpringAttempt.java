@@ -102,7 +102,7 @@ public final class SpringAttempt implements AutoCloseable {
      *
      * @param headers sets a response header
      */
-    public void shortenWait(BiConsumer<String, String> headers) {
+    public void shortenRetryAfter(BiConsumer<String, String> headers) {
         String shorter = attempt.shorterRetryAfter();
         if (shorter != null) {
             headers.accept(HttpHeaders.RETRY_AFTER, shorter);

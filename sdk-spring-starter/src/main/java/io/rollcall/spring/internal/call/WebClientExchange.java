@@ -20,7 +20,7 @@ import reactor.util.context.ContextView;
 public final class WebClientExchange {
     private static final Logger LOG = LoggerFactory.getLogger(WebClientExchange.class);
     /** The maximum time to drain a discarded response. Draining the body allows the connection to be reused. */
-    private static final Duration REST_OF_BODY = Duration.ofSeconds(1);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(1);
 
     private final BalancedService service;
     private final Requests requests;
@@ -112,14 +112,14 @@ public final class WebClientExchange {
                     .body(body -> body.doOnNext(part -> attempt.transferred(part.readableByteCount()))
                             .doOnError(attempt::bodyFailed)
                             .doFinally(signal -> attempt.close()));
-            attempt.shortenWait((name, value) -> balanced.headers(headers -> headers.set(name, value)));
+            attempt.shortenRetryAfter((name, value) -> balanced.headers(headers -> headers.set(name, value)));
             return balanced.build();
         }
 
         /** Drains the discarded response in the background, because a stuck instance may never finish the body. */
         @Override
         public void close() {
-            received.releaseBody().timeout(REST_OF_BODY).onErrorComplete().subscribe();
+            received.releaseBody().timeout(DRAIN_TIMEOUT).onErrorComplete().subscribe();
         }
     }
 }

@@ -31,12 +31,12 @@ class BalancedServiceTest {
             assertThatThrownBy(() ->
                             BalancedService.ready(rollcall.service("bounded")).block())
                     .isInstanceOf(RegistryException.class)
-                    .hasMessageContaining("did not respond within PT0.3S, the limit of the call");
+                    .hasMessageContaining("did not respond within PT0.3S, the timeout of the call");
             assertThatThrownBy(() -> BalancedService.ready(rollcall.service("orders"))
                             .contextWrite(served)
                             .block())
                     .isInstanceOf(RegistryException.class)
-                    .hasMessageContaining("the limit of the call");
+                    .hasMessageContaining("the timeout of the call");
         }
     }
 }

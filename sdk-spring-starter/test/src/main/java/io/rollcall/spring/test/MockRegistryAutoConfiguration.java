@@ -1,9 +1,9 @@
 package io.rollcall.spring.test;
 
 import io.rollcall.mock.MockRegistry;
-import io.rollcall.spring.RollcallAutoConfiguration;
 import io.rollcall.spring.RollcallBuilderCustomizer;
 import io.rollcall.spring.RollcallConnectionDetails;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import java.time.Duration;
 import java.util.List;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

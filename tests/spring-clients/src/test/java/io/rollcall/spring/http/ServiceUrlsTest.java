@@ -3,7 +3,7 @@ package io.rollcall.spring.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.mock.MockRegistry;
-import io.rollcall.spring.RollcallAutoConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;

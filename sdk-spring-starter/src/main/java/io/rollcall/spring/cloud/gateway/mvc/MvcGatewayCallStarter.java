@@ -18,7 +18,7 @@ final class MvcGatewayCallStarter implements GatewayCallStarter {
 
     /** Returns whether the request comes from the {@code lb} filter, which sets the original URL attribute. */
     @Override
-    public boolean isGateways(RequestData data) {
+    public boolean isGatewayRequest(RequestData data) {
         return data.getAttributes().containsKey(MvcUtils.GATEWAY_ORIGINAL_REQUEST_URL_ATTR)
                 && MvcGatewayRequest.of(data.getAttributes()) != null;
     }

@@ -44,7 +44,7 @@ class RollcallProxyExchange implements ProxyExchange {
     private ServerResponse balanced(Request request, MvcGatewayRequest balanced, SpringCall call) {
         try {
             Sent sent = call.execute(attempt -> send(request, balanced, attempt));
-            sent.attempt().shortenWait(sent.response().headers()::set);
+            sent.attempt().shortenRetryAfter(sent.response().headers()::set);
             return sent.response();
         } catch (IOException e) {
             throw error(e, new UncheckedIOException(e));

@@ -84,9 +84,9 @@ class RollcallLoadBalancerInterceptor extends LoadBalancerInterceptor {
 
     private ClientHttpResponse notBalanced(HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
             throws IOException {
-        BlockingLoadBalancerInterceptor springs = retrying.get();
-        return springs == null
+        BlockingLoadBalancerInterceptor springDelegate = retrying.get();
+        return springDelegate == null
                 ? super.intercept(request, body, execution)
-                : springs.intercept(request, body, execution);
+                : springDelegate.intercept(request, body, execution);
     }
 }

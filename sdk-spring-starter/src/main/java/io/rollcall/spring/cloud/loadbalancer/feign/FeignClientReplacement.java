@@ -28,17 +28,17 @@ class FeignClientReplacement implements BeanPostProcessor {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        if (bean instanceof FeignBlockingLoadBalancerClient springs && !(bean instanceof RollcallFeignClient)) {
-            return balanced(springs, springs.getDelegate());
+        if (bean instanceof FeignBlockingLoadBalancerClient springDelegate && !(bean instanceof RollcallFeignClient)) {
+            return balanced(springDelegate, springDelegate.getDelegate());
         }
-        return bean instanceof RetryableFeignBlockingLoadBalancerClient springs
-                ? balanced(springs, springs.getDelegate())
+        return bean instanceof RetryableFeignBlockingLoadBalancerClient springDelegate
+                ? balanced(springDelegate, springDelegate.getDelegate())
                 : bean;
     }
 
-    private Client balanced(Client springs, Client delegate) {
+    private Client balanced(Client springDelegate, Client delegate) {
         return new RollcallFeignClient(
-                springs,
+                springDelegate,
                 delegate,
                 beans.getBean(BalancedServices.class),
                 beans.getBean(LoadBalancerClient.class),

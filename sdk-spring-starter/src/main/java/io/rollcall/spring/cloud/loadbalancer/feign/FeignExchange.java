@@ -66,7 +66,7 @@ final class FeignExchange {
         /** Returns the response for the application. Closing the response body closes the attempt. */
         private Response response() throws IOException {
             Response.Builder returned = received.toBuilder();
-            attempt.shortenWait((name, value) -> {
+            attempt.shortenRetryAfter((name, value) -> {
                 Map<String, Collection<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
                 headers.putAll(received.headers());
                 headers.put(name, List.of(value));

@@ -39,23 +39,23 @@ final class RollcallFeignClient extends FeignBlockingLoadBalancerClient {
     private static final Logger LOG = LoggerFactory.getLogger(RollcallFeignClient.class);
 
     private final BalancedServices services;
-    private final Client springs;
+    private final Client springDelegate;
 
     /**
      * Creates the client.
      *
-     * @param springs Spring Cloud's load-balancing client
+     * @param springDelegate Spring Cloud's load-balancing client
      * @param delegate the underlying HTTP client
      */
     RollcallFeignClient(
-            Client springs,
+            Client springDelegate,
             Client delegate,
             BalancedServices services,
             LoadBalancerClient client,
             LoadBalancerClientFactory factory,
             List<LoadBalancerFeignRequestTransformer> transformers) {
         super(delegate, client, factory, transformers);
-        this.springs = springs;
+        this.springDelegate = springDelegate;
         this.services = services;
     }
 
@@ -65,7 +65,7 @@ final class RollcallFeignClient extends FeignBlockingLoadBalancerClient {
         URI url = URI.create(request.url());
         Optional<BalancedService> service = services.find(url.getHost());
         if (service.isEmpty()) {
-            return springs.execute(request, options);
+            return springDelegate.execute(request, options);
         }
         try {
             return new FeignExchange(

@@ -54,7 +54,7 @@ class RollcallExchangeFilterFunction extends ReactorLoadBalancerExchangeFilterFu
     }
 
     private Mono<ClientResponse> notBalanced(ClientRequest request, ExchangeFunction next) {
-        LoadBalancedExchangeFilterFunction springs = retrying.get();
-        return springs == null ? super.filter(request, next) : springs.filter(request, next);
+        LoadBalancedExchangeFilterFunction springDelegate = retrying.get();
+        return springDelegate == null ? super.filter(request, next) : springDelegate.filter(request, next);
     }
 }

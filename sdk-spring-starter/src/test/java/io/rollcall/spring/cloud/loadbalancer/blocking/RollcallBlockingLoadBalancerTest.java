@@ -7,7 +7,7 @@ import com.sun.net.httpserver.HttpExchange;
 import io.rollcall.http.ServiceCallException;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.RequestContext;
-import io.rollcall.spring.RollcallAutoConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.cloud.loadbalancer.RollcallLoadBalancerAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.spring.testing.RecordedLifecycle;

@@ -8,7 +8,7 @@ import feign.Response;
 import feign.RetryableException;
 import io.rollcall.http.ServiceCallException;
 import io.rollcall.mock.MockRegistry;
-import io.rollcall.spring.RollcallAutoConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.cloud.loadbalancer.RollcallLoadBalancerAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.spring.testing.RecordedLifecycle;

@@ -106,7 +106,7 @@ class SpringAppsTest {
                     .isNotEmpty()
                     .isSubsetOf(Poms.dependencies(Poms.read("boot-4.1-new-okhttp")));
             assertThat(app.lines())
-                    .filteredOn(line -> line.contains("which sends no hedged requests"))
+                    .filteredOn(line -> line.contains("which does not support hedging"))
                     .hasSize(1);
         }
     }

@@ -1,0 +1,135 @@
+package io.rollcall.spring.autoconfigure;
+
+import io.rollcall.Rollcall;
+import io.rollcall.RollcallBuilder;
+import io.rollcall.mock.MockRegistry;
+import io.rollcall.spring.InvalidSettingException;
+import io.rollcall.spring.RollcallBuilderCustomizer;
+import io.rollcall.spring.RollcallConnectionDetails;
+import io.rollcall.spring.RollcallProperties;
+import io.rollcall.spring.internal.config.BuilderConfigurer;
+import io.rollcall.spring.internal.config.ConnectionConfigurer;
+import io.rollcall.spring.internal.config.PolicyManager;
+import io.rollcall.spring.internal.config.PropertyApplier;
+import io.rollcall.spring.internal.config.Resilience4jConfigurer;
+import io.rollcall.spring.internal.config.UnknownPropertyReporter;
+import io.rollcall.spring.internal.dev.DevRegistry;
+import io.rollcall.spring.internal.dev.EmbeddedRegistry;
+import io.rollcall.spring.internal.diagnostics.BootVersionCheck;
+import io.rollcall.spring.internal.migration.OldSettingsPropertySource;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.SpringBootVersion;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
+import org.springframework.core.io.ResourceLoader;
+
+/**
+ * Auto-configuration that creates a {@link Rollcall} bean, unless the application defines one. The bean is configured
+ * by the {@code rollcall.*} properties and by {@link RollcallBuilderCustomizer} beans.
+ *
+ * <p>Spring closes the bean after the web server has stopped, so in-flight requests can still call other services. The
+ * bean has no JVM shutdown hook, because a hook would not wait for the web server.
+ *
+ * <p>A {@link RollcallConnectionDetails} bean takes precedence over the registry connection properties.
+ *
+ * <p>If no registry is configured and rollcall-mock-registry is on the class path, a development registry starts in
+ * this process. The {@code rollcall.dev-registry.*} properties configure the development registry.
+ *
+ * <p>Rollcall does not use the application's HTTP clients or client builders.
+ *
+ * @since 0.1
+ */
+@AutoConfiguration(after = SslAutoConfiguration.class)
+@ConditionalOnBooleanProperty(name = "rollcall.enabled", matchIfMissing = true)
+@Import(RollcallPropertiesConfiguration.class)
+public final class RollcallAutoConfiguration {
+
+    RollcallAutoConfiguration() {
+        BootVersionCheck.check(SpringBootVersion.getVersion());
+    }
+
+    @Bean(destroyMethod = "close")
+    @ConditionalOnMissingBean
+    Rollcall rollcall(
+            ConfigurableEnvironment environment,
+            RollcallProperties properties,
+            PolicyManager policies,
+            BeanFactory beans,
+            ObjectProvider<SslBundles> bundles,
+            ObjectProvider<RollcallConnectionDetails> connections,
+            ObjectProvider<DevRegistry> devRegistry) {
+        RollcallBuilder builder = Rollcall.builder().closeOnShutdown(false);
+        BuilderConfigurer.apply(properties, builder);
+        Resilience4jConfigurer.apply(properties.resilience4j(), beans, builder);
+        RollcallConnectionDetails connection = connections.getIfAvailable();
+        if (connection != null) {
+            ConnectionConfigurer.apply(connection, builder);
+            policies.applyTo(builder);
+        } else {
+            if (!Boolean.TRUE.equals(properties.devRegistry().enabled())) {
+                OldSettingsPropertySource.check(
+                        environment, properties.migration().ignore());
+            }
+            ConnectionConfigurer.apply(properties, environment, bundles.getIfUnique(), builder);
+            policies.applyTo(builder);
+            DevRegistry.apply(properties.devRegistry().enabled(), devRegistry.getIfAvailable(), builder);
+        }
+        Rollcall rollcall = build(builder);
+        policies.follow(rollcall);
+        return rollcall;
+    }
+
+    @Bean(destroyMethod = "close")
+    PolicyManager rollcallPolicies(
+            RollcallProperties properties,
+            ResourceLoader resources,
+            ObjectProvider<RollcallBuilderCustomizer> customizers) {
+        return new PolicyManager(properties, resources, customizers);
+    }
+
+    @Bean
+    static UnknownPropertyReporter rollcallUnknownKeys(Environment environment) {
+        return new UnknownPropertyReporter(environment);
+    }
+
+    private static Rollcall build(RollcallBuilder builder) {
+        try {
+            return builder.build();
+        } catch (IllegalArgumentException e) {
+            throw invalidProperty(e);
+        }
+    }
+
+    private static InvalidSettingException invalidProperty(IllegalArgumentException cause) {
+        String message = String.valueOf(cause.getMessage());
+        return message.startsWith("preferredNetworks")
+                ? PropertyApplier.invalid("rollcall.preferred-networks", cause)
+                : PropertyApplier.invalid(
+                        "rollcall.registry",
+                        cause,
+                        "Set rollcall.registry to the URL of your registry. For development, you can instead add "
+                                + DevRegistry.ARTIFACT
+                                + " to the class path, unless rollcall.dev-registry.enabled is false. To disable"
+                                + " Rollcall, set rollcall.enabled=false.");
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MockRegistry.class)
+    static class DevRegistryConfiguration {
+
+        @Bean(destroyMethod = "close")
+        EmbeddedRegistry rollcallDevRegistry(RollcallProperties properties) {
+            return new EmbeddedRegistry(properties.devRegistry().port());
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package io.rollcall.spring.autoconfigure;
+
+import io.rollcall.spring.RollcallProperties;
+import io.rollcall.spring.internal.config.ShorthandBindHandler;
+import io.rollcall.spring.internal.migration.OldSettingsPropertySource;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.ConfigurableEnvironment;
+
+/**
+ * Configuration that declares the {@link RollcallProperties} bean. Auto-configurations that need the bean import this
+ * class.
+ *
+ * @since 0.1
+ */
+@Configuration(proxyBeanMethods = false)
+@EnableConfigurationProperties(RollcallProperties.class)
+public final class RollcallPropertiesConfiguration {
+
+    RollcallPropertiesConfiguration() {}
+
+    @Bean
+    static ConfigurationPropertiesBindHandlerAdvisor rollcallShorthands() {
+        return ShorthandBindHandler::new;
+    }
+
+    @Bean
+    static BeanFactoryPostProcessor rollcallOldSettings(ConfigurableEnvironment environment) {
+        return beans -> OldSettingsPropertySource.beforeBinding(environment);
+    }
+}

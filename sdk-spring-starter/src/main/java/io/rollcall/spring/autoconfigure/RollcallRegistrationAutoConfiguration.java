@@ -1,0 +1,176 @@
+package io.rollcall.spring.autoconfigure;
+
+import io.rollcall.Rollcall;
+import io.rollcall.model.InstanceStatus;
+import io.rollcall.spring.InvalidSettingException;
+import io.rollcall.spring.RegistrationListener;
+import io.rollcall.spring.RegistrationOptionsCustomizer;
+import io.rollcall.spring.RollcallBuilderCustomizer;
+import io.rollcall.spring.RollcallProperties;
+import io.rollcall.spring.internal.config.ConfiguredPolicies;
+import io.rollcall.spring.internal.config.PolicyManager;
+import io.rollcall.spring.internal.migration.DoubleRegistrationCheck;
+import io.rollcall.spring.internal.migration.OldSettings;
+import io.rollcall.spring.internal.registration.ApplicationInstance;
+import io.rollcall.spring.internal.registration.BuildMetadata;
+import io.rollcall.spring.internal.registration.DefaultRollcallRegistration;
+import io.rollcall.spring.internal.registration.ListeningPorts;
+import io.rollcall.spring.internal.registration.ReadinessListener;
+import io.rollcall.spring.internal.registration.WebServerPorts;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.autoconfigure.info.ProjectInfoAutoConfiguration;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.info.BuildProperties;
+import org.springframework.boot.info.GitProperties;
+import org.springframework.boot.web.server.autoconfigure.ServerProperties;
+import org.springframework.boot.web.server.context.WebServerInitializedEvent;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Auto-configuration that registers this application in the registry. Set {@code rollcall.registration.enabled=false}
+ * to disable registration.
+ *
+ * <p>Setting one of the following properties to false also disables registration, even without Spring Cloud on the
+ * class path:
+ *
+ * <ul>
+ *   <li>{@code spring.cloud.discovery.enabled}
+ *   <li>{@code spring.cloud.service-registry.enabled}
+ *   <li>{@code spring.cloud.service-registry.auto-registration.enabled}
+ * </ul>
+ *
+ * @since 0.1
+ */
+@AutoConfiguration(after = {RollcallAutoConfiguration.class, ProjectInfoAutoConfiguration.class})
+@ConditionalOnSingleCandidate(Rollcall.class)
+@ConditionalOnBooleanProperty(
+        name = {
+            "rollcall.enabled",
+            "rollcall.registration.enabled",
+            "spring.cloud.discovery.enabled",
+            "spring.cloud.service-registry.enabled",
+            "spring.cloud.service-registry.auto-registration.enabled"
+        },
+        matchIfMissing = true)
+@Import(RollcallPropertiesConfiguration.class)
+public final class RollcallRegistrationAutoConfiguration {
+    private static final Logger LOG = LoggerFactory.getLogger(RollcallRegistrationAutoConfiguration.class);
+    private static final String PHASE_TIMEOUT = "spring.lifecycle.timeout-per-shutdown-phase";
+    private static final String HEALTH_INDICATOR = "org.springframework.boot.health.contributor.HealthIndicator";
+    private static final Duration DEFAULT_DRAIN_DELAY = Duration.ofSeconds(1);
+    private static final Duration DEFAULT_PHASE_TIMEOUT = Duration.ofSeconds(30);
+
+    RollcallRegistrationAutoConfiguration() {}
+
+    @Bean
+    DefaultRollcallRegistration rollcallRegistration(
+            Rollcall rollcall,
+            RollcallProperties properties,
+            ApplicationInstance own,
+            ObjectProvider<RegistrationListener> listeners,
+            ObjectProvider<RegistrationOptionsCustomizer> customizers,
+            ApplicationContext context) {
+        Environment environment = context.getEnvironment();
+        checkDrainDelay(Objects.requireNonNullElse(properties.drainDelay(), DEFAULT_DRAIN_DELAY), environment);
+        checkHealthIndicators(properties.registration().healthIndicators());
+        DoubleRegistrationCheck.warn(
+                Stream.of(properties.registry(), properties.alsoRegisterIn())
+                        .filter(Objects::nonNull)
+                        .flatMap(List::stream)
+                        .toList(),
+                new OldSettings(Binder.get(environment)));
+        return new DefaultRollcallRegistration(
+                rollcall,
+                own,
+                listeners,
+                customizers,
+                properties.registration().followReadiness() ? ReadinessListener.initialStatus(context) : InstanceStatus.UP);
+    }
+
+    @Bean
+    ApplicationInstance rollcallOwnInstance(
+            RollcallProperties properties,
+            Environment environment,
+            ObjectProvider<ListeningPorts> ports,
+            ObjectProvider<BuildProperties> build,
+            ObjectProvider<GitProperties> git) {
+        return new ApplicationInstance(
+                properties.instance(),
+                environment.getProperty("spring.application.name"),
+                ports.getIfAvailable(() -> ListeningPorts.NONE),
+                BuildMetadata.of(build.getIfUnique(), git.getIfUnique()));
+    }
+
+    /**
+     * Makes the application watch its own service, because zone-aware routing needs the number of clients in each zone.
+     */
+    @Bean
+    @ConditionalOnBean(PolicyManager.class)
+    RollcallBuilderCustomizer rollcallZonesCustomizer(
+            PolicyManager policies, RollcallProperties properties, ObjectProvider<ApplicationInstance> own) {
+        ConfiguredPolicies stated = policies.stated();
+        if (!stated.usesAutoLocality() || properties.discovery().ownService() != null) {
+            return builder -> {};
+        }
+        if (stated.caller().zone() == null) {
+            LOG.info(
+                    "locality: auto has no effect, because this application has no zone. Next: set rollcall.instance.zone"
+                            + " if your instances run in several zones.");
+            return builder -> {};
+        }
+        return builder -> builder.ownService(own.getObject().service());
+    }
+
+    @Bean
+    @ConditionalOnBooleanProperty(name = "rollcall.registration.follow-readiness", matchIfMissing = true)
+    ReadinessListener rollcallReadiness(DefaultRollcallRegistration registration, ApplicationContext context) {
+        return new ReadinessListener(registration, context);
+    }
+
+    private static void checkDrainDelay(Duration drainDelay, Environment environment) {
+        Duration phaseTimeout =
+                Binder.get(environment).bind(PHASE_TIMEOUT, Duration.class).orElse(DEFAULT_PHASE_TIMEOUT);
+        if (drainDelay.compareTo(phaseTimeout) >= 0) {
+            throw new InvalidSettingException(
+                    "rollcall.drain-delay",
+                    drainDelay + " (expected: less than " + PHASE_TIMEOUT + ", which is " + phaseTimeout + ")",
+                    "Shorten the drain delay or increase the timeout. When the timeout expires, Spring stops the web server even if"
+                            + " this application is still registered.");
+        }
+    }
+
+    private static void checkHealthIndicators(List<String> names) {
+        if (!names.isEmpty() && !ClassUtils.isPresent(HEALTH_INDICATOR, null)) {
+            throw new InvalidSettingException(
+                    "rollcall.registration.health-indicators",
+                    names + " (expected: none without org.springframework.boot:spring-boot-health on the class path)",
+                    "Add org.springframework.boot:spring-boot-starter-actuator, or remove the property.");
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(WebServerInitializedEvent.class)
+    static class WebServerPortsConfiguration {
+
+        @Bean
+        WebServerPorts rollcallWebServerPorts(ApplicationContext context, ObjectProvider<ServerProperties> server) {
+            return new WebServerPorts(context, server.getIfAvailable());
+        }
+    }
+}

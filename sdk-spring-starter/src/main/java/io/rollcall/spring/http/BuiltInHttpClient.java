@@ -1,0 +1,51 @@
+package io.rollcall.spring.http;
+
+import io.rollcall.internal.jdkclient.BalancedHttpClient;
+import io.rollcall.model.ServiceInstance;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import okhttp3.Headers;
+import okhttp3.Interceptor;
+import okhttp3.OkHttpClient;
+import okhttp3.Request;
+import okhttp3.Response;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpMethod;
+
+/**
+ * Creates Rollcall's built-in client for a RestClient and installs the {@link AttemptCustomizer} beans. This class is
+ * stateless.
+ */
+final class BuiltInHttpClient {
+    private BuiltInHttpClient() {}
+
+    static HttpClient of(BalancedCalls calls) {
+        OkHttpClient client = calls.rollcall().httpClient();
+        // Prefer the original client, because a derived client initializes TLS even for http:// URLs.
+        return calls.hasCustomizers()
+                ? of(calls, client.newBuilder())
+                : BalancedHttpClient.over(client).blocking();
+    }
+
+    static HttpClient of(BalancedCalls calls, OkHttpClient.Builder client) {
+        if (calls.hasCustomizers()) {
+            client.addNetworkInterceptor(chain -> customized(calls, chain));
+        }
+        return BalancedHttpClient.over(client.build()).blocking();
+    }
+
+    private static Response customized(BalancedCalls calls, Interceptor.Chain chain) throws IOException {
+        Request request = chain.request();
+        ServiceInstance instance = request.tag(ServiceInstance.class);
+        if (instance == null) {
+            return chain.proceed(request);
+        }
+        HttpHeaders headers = new HttpHeaders();
+        request.headers().toMultimap().forEach(headers::addAll);
+        calls.customize(
+                instance, HttpMethod.valueOf(request.method()), request.url().uri(), headers);
+        Headers.Builder changed = new Headers.Builder();
+        headers.forEach((name, values) -> values.forEach(value -> changed.add(name, value)));
+        return chain.proceed(request.newBuilder().headers(changed.build()).build());
+    }
+}

@@ -1,0 +1,113 @@
+package io.rollcall.spring.internal.config;
+
+import io.rollcall.loadbalancer.policy.ServicePolicies;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.rules.CallerIdentity;
+import io.rollcall.rules.RuleDocument;
+import io.rollcall.rules.RuleException;
+import io.rollcall.rules.RuleProblem;
+import io.rollcall.spring.InvalidSettingException;
+import io.rollcall.spring.RollcallProperties;
+import io.rollcall.spring.ServiceProperties;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+
+/**
+ * The service policies from {@code rollcall.defaults} and {@code rollcall.services}, before the rule file is applied.
+ * The policy of a service overrides the defaults. This record is immutable.
+ *
+ * @param caller the identity of this client, which the rule parser needs
+ * @param rules the location of the rule file, or null if none is configured
+ * @param usesAutoLocality whether any policy uses {@code locality: auto}
+ */
+public record ConfiguredPolicies(
+        ServicePolicies policies,
+        CallerIdentity caller,
+        @Nullable String rules,
+        boolean usesAutoLocality) {
+    private static final String DEFAULTS = "rollcall.defaults";
+    private static final String SERVICES = "rollcall.services.";
+
+    /**
+     * Creates the policies from the properties.
+     *
+     * @throws InvalidSettingException if a value is invalid
+     */
+    public static ConfiguredPolicies of(RollcallProperties properties) {
+        CallerIdentity caller = new CallerIdentity(
+                properties.instance().zone(), properties.instance().id());
+        ServicePolicy base =
+                ServicePolicy.builder().laneHeader(properties.lanes().header()).build();
+        Map<String, Object> defaults = properties.defaults() == null ? Map.of() : keys(DEFAULTS, properties.defaults());
+        ServicePolicy others = policy(DEFAULTS, defaults, caller, base);
+        Map<String, ServicePolicy> named = new LinkedHashMap<>();
+        boolean usesAutoLocality = isAuto(defaults);
+        for (Map.Entry<String, ServiceProperties> service :
+                properties.services().entrySet()) {
+            String property = SERVICES + service.getKey();
+            Map<String, Object> keys = keys(property, service.getValue());
+            PropertyApplier.apply(property, service.getKey(), ServiceInstance::named);
+            named.put(service.getKey(), policy(property, keys, caller, others));
+            usesAutoLocality |= isAuto(keys);
+        }
+        return new ConfiguredPolicies(new ServicePolicies(others, named), caller, properties.rules(), usesAutoLocality);
+    }
+
+    private static Map<String, Object> keys(String property, ServiceProperties service) {
+        ServiceProperties.Retry retry = service.retry();
+        if (retry != null && retry.totalTimeout() != null) {
+            throw moved(property, "total-timeout", "timeout");
+        }
+        if (retry != null && retry.perAttemptTimeout() != null) {
+            throw moved(property, "per-attempt-timeout", "attempt-timeout");
+        }
+        return RuleTree.of(service);
+    }
+
+    private static InvalidSettingException moved(String property, String oldKey, String newKey) {
+        return new InvalidSettingException(
+                property + ".retry." + oldKey,
+                "no longer supported (expected: " + property + "." + newKey + ")",
+                "Rename it to " + property + "." + newKey + ".");
+    }
+
+    private static boolean isAuto(Map<String, Object> keys) {
+        return RuleTree.AUTO.equals(keys.get("locality"));
+    }
+
+    private static ServicePolicy policy(
+            String property, Map<String, Object> keys, CallerIdentity caller, ServicePolicy base) {
+        try {
+            return RuleDocument.policy(keys, property, caller, base);
+        } catch (RuleException e) {
+            throw refusal(property, e.problems());
+        }
+    }
+
+    private static InvalidSettingException refusal(String property, List<RuleProblem> problems) {
+        String first = property + documented(problems.get(0).path());
+        String others = problems.stream()
+                .skip(1)
+                .map(problem -> "\n" + property + documented(problem.path()) + ": " + problem.message())
+                .collect(Collectors.joining());
+        return new InvalidSettingException(
+                first,
+                problems.get(0).message() + others,
+                "Correct " + first + (others.isEmpty() ? "." : " and the other listed properties.")
+                        + " docs/reference/rule-files.md describes all keys.");
+    }
+
+    /**
+     * Converts a path in a rule file, such as {@code retry.onStatus[0]}, to the suffix of the matching property name.
+     */
+    private static String documented(String path) {
+        ConfigurationPropertyName name =
+                ConfigurationPropertyName.adapt(path.isEmpty() ? DEFAULTS : DEFAULTS + "." + path, '.');
+        return KnownProperty.longestPrefixOf(name).name().toString().substring(DEFAULTS.length());
+    }
+}

@@ -1,0 +1,131 @@
+package io.rollcall.spring.internal.config;
+
+import io.rollcall.RollcallBuilder;
+import io.rollcall.registry.security.Tls;
+import io.rollcall.spring.InvalidSettingException;
+import io.rollcall.spring.RollcallConnectionDetails;
+import io.rollcall.spring.RollcallProperties;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.ssl.NoSuchSslBundleException;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.core.env.PropertyResolver;
+
+/** Applies the registry URLs, credentials and TLS settings to a {@link RollcallBuilder}. */
+public final class ConnectionConfigurer {
+    private static final String DETAILS = "rollcall.registry";
+    private static final String TOKEN = "rollcall.token";
+
+    private ConnectionConfigurer() {}
+
+    /** Applies the values of a connection details bean. */
+    public static void apply(RollcallConnectionDetails from, RollcallBuilder to) {
+        from.registry().forEach(url -> PropertyApplier.apply(DETAILS, url, to::registry));
+        PropertyApplier.apply(DETAILS, from.token(), to::token);
+        PropertyApplier.apply(DETAILS, from.sslBundle(), bundle -> to.tls(new SslBundleTls(bundle).tls()));
+    }
+
+    /**
+     * Applies the connection properties.
+     *
+     * @param source the source from which credentials are read for each request
+     * @param bundles the application's SSL bundles, or null if there are none
+     */
+    public static void apply(
+            RollcallProperties from, PropertyResolver source, @Nullable SslBundles bundles, RollcallBuilder to) {
+        if (!Boolean.TRUE.equals(from.devRegistry().enabled())) {
+            urls("rollcall.registry", from.registry(), to::registry);
+        }
+        urls("rollcall.also-register-in", from.alsoRegisterIn(), to::alsoRegisterIn);
+        urls("rollcall.also-discover-from", from.alsoDiscoverFrom(), to::alsoDiscoverFrom);
+        urls("rollcall.fallback", from.fallback(), to::fallback);
+        credentials(from, source, to);
+        tls(from.tls(), bundles, to);
+    }
+
+    /** Rejoins the list, because Spring splits the value at every comma, even inside a URL. */
+    private static void urls(String property, @Nullable List<String> parts, Consumer<String> to) {
+        if (parts != null && !parts.isEmpty()) {
+            PropertyApplier.apply(property, String.join(",", parts), to);
+        }
+    }
+
+    private static void credentials(RollcallProperties from, PropertyResolver source, RollcallBuilder to) {
+        PropertyApplier.apply(TOKEN, from.token(), token -> to.token(present(source, TOKEN, token)));
+        PropertyApplier.apply("rollcall.token-file", from.tokenFile(), to::tokenFile);
+        String user = from.username();
+        String password = from.password();
+        if ((user == null) != (password == null)) {
+            throw new InvalidSettingException(
+                    user == null ? "rollcall.username" : "rollcall.password",
+                    "not set (expected: rollcall.username and rollcall.password, or neither)",
+                    "Set both properties, or remove both.");
+        }
+        if (user != null && password != null) {
+            PropertyApplier.apply("rollcall.username", user, valid -> to.basic(valid, password));
+            to.basic(present(source, "rollcall.username", user), present(source, "rollcall.password", password));
+        }
+    }
+
+    /**
+     * Returns a supplier of a credential's current value, which a secret store may rotate. If the property is
+     * temporarily missing, the supplier returns the previous value.
+     */
+    private static Supplier<String> present(PropertyResolver source, String name, String first) {
+        AtomicReference<String> last = new AtomicReference<>(first);
+        return () -> last.updateAndGet(before -> {
+            try {
+                String now = source.getProperty(name);
+                return now == null || now.isEmpty() ? before : now;
+            } catch (RuntimeException e) { // The value may contain a placeholder that cannot be resolved right now.
+                return before;
+            }
+        });
+    }
+
+    private static void tls(RollcallProperties.Tls from, @Nullable SslBundles bundles, RollcallBuilder to) {
+        PropertyApplier.apply("rollcall.tls.bundle", from.bundle(), name -> to.tls(tls(name, bundles)));
+        Path certificate = from.certificate();
+        Path privateKey = from.privateKey();
+        if ((certificate == null) != (privateKey == null)) {
+            throw new InvalidSettingException(
+                    certificate == null ? "rollcall.tls.certificate" : "rollcall.tls.private-key",
+                    "not set (expected: rollcall.tls.certificate and rollcall.tls.private-key, or neither)",
+                    "Set both properties, or remove both.");
+        }
+        if (from.bundle() != null && (from.trust() != null || certificate != null)) {
+            throw new InvalidSettingException(
+                    "rollcall.tls.bundle",
+                    "\"" + from.bundle() + "\" (expected: a bundle or files, not both)",
+                    "Remove rollcall.tls.bundle or the files.");
+        }
+        if (from.trust() != null || certificate != null) {
+            Tls.Builder tls = Tls.builder();
+            PropertyApplier.apply("rollcall.tls.trust", from.trust(), tls::trust);
+            if (certificate != null && privateKey != null) {
+                PropertyApplier.apply("rollcall.tls.certificate", certificate, chain -> tls.identity(chain, privateKey));
+            }
+            PropertyApplier.apply("rollcall.tls", tls, files -> to.tls(files.build()));
+        }
+    }
+
+    private static Tls tls(String name, @Nullable SslBundles bundles) {
+        if (bundles == null) {
+            throw new IllegalArgumentException("bundle: \"" + name + "\" (expected: none, there are no SSL bundles)");
+        }
+        try {
+            SslBundle bundle = bundles.getBundle(name);
+            SslBundleTls tls = new SslBundleTls(bundle);
+            bundles.addBundleUpdateHandler(name, tls::reloaded);
+            return tls.tls();
+        } catch (NoSuchSslBundleException e) {
+            throw new IllegalArgumentException(
+                    "bundle: \"" + name + "\" (expected: one of " + bundles.getBundleNames() + ")", e);
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package io.rollcall.spring.internal.config;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.boot.origin.Origin;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+
+/**
+ * Logs a warning for each unknown {@code rollcall.*} property and suggests the closest valid name.
+ *
+ * <p>Unknown properties do not fail startup, because applications with different Rollcall versions may share a
+ * configuration. Environment variables are not checked, because other programs use the same prefix.
+ */
+public class UnknownPropertyReporter implements SmartInitializingSingleton {
+    private static final Logger LOG = LoggerFactory.getLogger(UnknownPropertyReporter.class);
+    private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("rollcall");
+
+    private final Environment environment;
+
+    public UnknownPropertyReporter(Environment environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        warnings().forEach(LOG::warn);
+    }
+
+    /**
+     * Returns one warning per unknown property. Properties nested under an unknown property are not reported
+     * separately.
+     */
+    public List<String> warnings() {
+        Map<ConfigurationPropertyName, String> warnings = new TreeMap<>();
+        for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+            if (source instanceof IterableConfigurationPropertySource iterable
+                    && !(source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource)) {
+                iterable.stream().filter(PREFIX::isAncestorOf).forEach(name -> {
+                    KnownProperty known = KnownProperty.longestPrefixOf(name);
+                    if (known.length() < name.getNumberOfElements()) {
+                        warnings.putIfAbsent(name.chop(known.length() + 1), warning(name, iterable, known));
+                    }
+                });
+            }
+        }
+        return new ArrayList<>(warnings.values());
+    }
+
+    private static String warning(
+            ConfigurationPropertyName name, IterableConfigurationPropertySource source, KnownProperty known) {
+        ConfigurationProperty property = source.getConfigurationProperty(name);
+        Origin origin = property == null ? null : property.getOrigin();
+        return name + ": unknown property" + (origin == null ? "" : " in " + origin)
+                + " (expected: a property listed in docs/reference/configuration.md"
+                + known.nearest(name)
+                        .map(nearest -> "; did you mean " + nearest + "?).")
+                        .orElse(").")
+                + " The property has no effect. Next: correct or remove it.";
+    }
+}

@@ -1,0 +1,51 @@
+package io.rollcall.spring.internal.dev;
+
+import io.rollcall.RollcallBuilder;
+import io.rollcall.spring.InvalidSettingException;
+import java.net.URI;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An in-process registry for development. This interface avoids references to rollcall-mock-registry, which is an
+ * optional dependency.
+ */
+public interface DevRegistry {
+    /** The Maven coordinates of the library that provides the development registry. */
+    String ARTIFACT = "io.rollcall:rollcall-mock-registry";
+
+    URI start();
+
+    /**
+     * Starts the development registry and points the builder to it, if the properties ask for that. By default, the
+     * development registry starts only if no other registry is configured.
+     *
+     * <p>A bean condition would not work here, because AOT processing evaluates conditions at build time.
+     *
+     * @param enabled the value of {@code rollcall.dev-registry.enabled}, or null if the property is not set
+     * @param available the development registry, or null if its library is missing
+     */
+    static void apply(@Nullable Boolean enabled, @Nullable DevRegistry available, RollcallBuilder to) {
+        if (Boolean.TRUE.equals(enabled)) {
+            to.registry(required(available, to).start().toString());
+        } else if (enabled == null && available != null && !to.hasRegistry()) {
+            to.registry(available.start().toString());
+        }
+    }
+
+    private static DevRegistry required(@Nullable DevRegistry available, RollcallBuilder to) {
+        if (available == null) {
+            throw new InvalidSettingException(
+                    "rollcall.dev-registry.enabled",
+                    "true (expected: false unless " + ARTIFACT + " is on the class path)",
+                    "Add " + ARTIFACT + " to the dependencies, or remove the property.");
+        }
+        if (to.hasRegistry()) {
+            throw new InvalidSettingException(
+                    "rollcall.dev-registry.enabled",
+                    "true (expected: false if a RollcallBuilderCustomizer sets a registry)",
+                    "Remove rollcall.dev-registry.enabled, or set the registry with rollcall.registry instead of"
+                            + " the customizer.");
+        }
+        return available;
+    }
+}

@@ -1,0 +1,24 @@
+package io.rollcall.spring.internal.diagnostics;
+
+import io.rollcall.spring.InvalidSettingException;
+
+/** Checks that the application runs on Spring Boot 4. The Spring Boot 3 starter replaces this class. */
+public final class BootVersionCheck {
+    private BootVersionCheck() {}
+
+    /**
+     * Checks the major version of Spring Boot.
+     *
+     * @param found the version of Spring Boot on the class path
+     * @throws InvalidSettingException if the major version is not 4, because most auto-configurations would silently be
+     *     skipped
+     */
+    public static void check(String found) {
+        if (!found.startsWith("4.")) {
+            throw new InvalidSettingException(
+                    "rollcall-spring-boot-starter",
+                    "on the class path of Spring Boot " + found + " (expected: Spring Boot 4)",
+                    "Replace this dependency with io.rollcall:rollcall-spring-boot3-starter.");
+        }
+    }
+}

@@ -1,0 +1,18 @@
+package io.rollcall.spring.internal.diagnostics;
+
+import io.rollcall.registry.RegistryException;
+import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
+import org.springframework.boot.diagnostics.FailureAnalysis;
+
+/** Explains a startup failure caused by a failed registry request. */
+final class RegistryFailureAnalyzer extends AbstractFailureAnalyzer<RegistryException> {
+
+    @Override
+    protected FailureAnalysis analyze(Throwable rootFailure, RegistryException cause) {
+        return new FailureAnalysis(
+                "A registry request failed, and this application requires the registry to start. " + cause.getMessage(),
+                "Check that the registry at rollcall.registry is running and reachable. To start while the registry is down"
+                        + " and register later, remove rollcall.fail-fast.",
+                cause);
+    }
+}

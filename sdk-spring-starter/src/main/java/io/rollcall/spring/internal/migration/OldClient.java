@@ -1,0 +1,144 @@
+package io.rollcall.spring.internal.migration;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Describes a Spring Cloud discovery client that an application used before migrating to Rollcall. A subclass
+ * classifies the client's properties and translates them to {@code rollcall.*} properties. Subclasses are immutable.
+ */
+public abstract class OldClient {
+    /** Defines how Rollcall handles a property of the old client. */
+    enum Treatment {
+        APPLIED,
+        /**
+         * The property is ignored. Ignoring it does not affect the registered address, instance selection or security.
+         */
+        HARMLESS,
+        /** Startup fails if the key has a value that had an effect on the old client. */
+        UNSUPPORTED,
+        UNKNOWN
+    }
+
+    private final String name;
+    private final String autoRegistration;
+    private final Map<Treatment, List<String>> keys;
+
+    /**
+     * Creates the description of a client.
+     *
+     * @param name the registry's name, spelled as in the class names of its Rollcall backend
+     * @param autoRegistration the name of the class that registers the application in the old starter
+     * @param keys the property keys for each treatment
+     */
+    OldClient(String name, String autoRegistration, Map<Treatment, List<String>> keys) {
+        this.name = name;
+        this.autoRegistration = autoRegistration;
+        this.keys = keys;
+    }
+
+    /** Returns the prefixes of the client's properties. */
+    abstract List<String> prefixes();
+
+    /** Returns the property keys that have the given treatment. A key that ends with {@code .*} is a map or a list. */
+    final List<String> keys(Treatment treatment) {
+        return keys.getOrDefault(treatment, List.of());
+    }
+
+    abstract boolean isEnabled(OldSettings settings);
+
+    /** Returns whether the old client would register the application, assuming that the client is enabled. */
+    abstract boolean registers(OldSettings settings);
+
+    /** Translates the registry connection and discovery settings. */
+    abstract void translateConnection(OldSettings from, PropertyTranslation to);
+
+    /** Translates the settings that describe the registered instance. */
+    abstract void translateInstance(OldSettings from, PropertyTranslation to);
+
+    final String scheme() {
+        return name.toLowerCase(Locale.ROOT);
+    }
+
+    public final String backendClass() {
+        return "io.rollcall." + scheme() + "." + name + "RegistryProvider";
+    }
+
+    final boolean hasBackend() {
+        return ClassUtils.isPresent(backendClass(), null);
+    }
+
+    public final String starterClass() {
+        return autoRegistration;
+    }
+
+    /** Returns whether the old starter is still on the class path. */
+    final boolean hasStarter() {
+        return ClassUtils.isPresent(autoRegistration, null);
+    }
+
+    /** Returns the client's properties that are set. Properties of Consul Config and Nacos Config are excluded. */
+    final List<String> setKeys(OldSettings settings) {
+        String config = "spring.cloud." + scheme() + ".config.";
+        return prefixes().stream()
+                .flatMap(settings::keysBelow)
+                .filter(key -> !key.startsWith(config))
+                .toList();
+    }
+
+    /** Returns whether the application sets a property that only the discovery client reads. */
+    final boolean hasDiscoveryKeys(OldSettings settings) {
+        return setKeys(settings).stream().anyMatch(key -> key.startsWith("eureka.") || key.contains(".discovery."));
+    }
+
+    /** Returns how {@code key} is treated. The key may have any spelling that Spring Boot accepts. */
+    final Treatment treatment(String key) {
+        String plain = OldSettings.plain(key);
+        return Stream.of(Treatment.APPLIED, Treatment.HARMLESS, Treatment.UNSUPPORTED)
+                .filter(treatment -> Stream.concat(keys(treatment).stream(), InetUtilsSettings.keys(treatment).stream())
+                        .anyMatch(known -> known.endsWith(".*")
+                                ? plain.startsWith(OldSettings.plain(known))
+                                : plain.equals(OldSettings.plain(known))))
+                .findFirst()
+                .orElse(Treatment.UNKNOWN);
+    }
+
+    /** Converts a comma-separated list of HTTP URLs to Rollcall registry URLs. */
+    final String registryUrls(String urls, String query) {
+        return Stream.of(urls.split(","))
+                .map(String::strip)
+                .filter(url -> !url.isEmpty())
+                // Add the default HTTP port explicitly, because the backend has a different default port.
+                .map(url -> url.replaceFirst("^(http://(?:.*@)?[^/:]+)(?=/|$)", "$1:80")
+                                .replaceFirst("^(https://(?:.*@)?[^/:]+)(?=/|$)", "$1:443")
+                                .replaceFirst("^(?:http(s?)://)?", scheme() + "$1://")
+                        + query)
+                .collect(Collectors.joining(","));
+    }
+
+    /**
+     * Parses a table of property keys. A word that ends with a colon is the prefix of the following words. For example,
+     * {@code a.b: c d} expands to {@code a.b.c} and {@code a.b.d}.
+     */
+    static List<String> table(String text) {
+        Stream.Builder<String> keys = Stream.builder();
+        String prefix = "";
+        for (String word : text.strip().split("\\s+", -1)) {
+            if (word.endsWith(":")) {
+                prefix = word.replace(':', '.');
+            } else {
+                keys.add(prefix + word);
+            }
+        }
+        return keys.build().toList();
+    }
+
+    @Override
+    public final String toString() {
+        return name;
+    }
+}

@@ -1,0 +1,135 @@
+package io.rollcall.spring.internal.migration;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.springframework.util.StringUtils;
+
+/** Translates the properties of spring-cloud-starter-consul-discovery. */
+final class OldConsulClient extends OldClient {
+    private static final String CONSUL = "spring.cloud.consul.";
+    private static final String DISCOVERY = CONSUL + "discovery.";
+
+    private static final List<String> APPLIED = table("""
+            spring.cloud.consul: enabled host path port scheme service-registry.auto-registration.enabled
+                service-registry.enabled token
+            spring.cloud.consul.discovery: acl-token consistency-mode default-query-tag default-zone-metadata-name
+                enabled hostname instance-group instance-zone ip-address lifecycle.enabled metadata.* order port
+                prefer-ip-address register scheme service-name tags.*
+            """);
+    /** Includes {@code instance-id}, because that ID is only unique per Consul agent and all instances may share it. */
+    private static final List<String> HARMLESS = table("""
+            spring.cloud.consul: retry.enabled retry.initial-interval retry.max-attempts retry.max-interval
+                retry.multiplier ribbon.enabled tls.certificate-password tls.key-store-instance-type
+                tls.key-store-password
+            spring.cloud.consul.discovery: catalog-services-watch-delay catalog-services-watch-timeout
+                catalog-services-watch.enabled deregister fail-fast health-check-critical-timeout health-check-headers.*
+                health-check-interval health-check-path health-check-timeout health-check-tls-skip-verify
+                health-check-url heartbeat.actuator-health-group heartbeat.enabled heartbeat.interval-ratio
+                heartbeat.reregister-service-on-failure heartbeat.ttl heartbeat.use-actuator-health
+                include-hostname-in-instance-id instance-id management-enable-tag-override management-metadata.*
+                management-port management-suffix management-tags.* query-passing register-health-check
+            """);
+
+    private static final List<String> UNSUPPORTED = table("""
+            spring.cloud.consul: tls.certificate-path tls.key-store-path
+            spring.cloud.consul.discovery: datacenters.* enable-tag-override prefer-agent-address
+                server-list-query-tags.*
+            """);
+
+    OldConsulClient() {
+        super("Consul", "org.springframework.cloud.consul.serviceregistry.ConsulAutoServiceRegistration", Map.of(Treatment.APPLIED, APPLIED, Treatment.HARMLESS, HARMLESS, Treatment.UNSUPPORTED, UNSUPPORTED));
+    }
+
+    @Override
+    List<String> prefixes() {
+        return List.of("spring.cloud.consul");
+    }
+
+    @Override
+    boolean isEnabled(OldSettings settings) {
+        return settings.flag(CONSUL + "enabled", true) && settings.flag(DISCOVERY + "enabled", true);
+    }
+
+    @Override
+    boolean registers(OldSettings settings) {
+        return Stream.of(
+                        "discovery.register",
+                        "discovery.lifecycle.enabled",
+                        "service-registry.enabled",
+                        "service-registry.auto-registration.enabled")
+                .allMatch(key -> settings.flag(CONSUL + key, true));
+    }
+
+    @Override
+    void translateConnection(OldSettings from, PropertyTranslation to) {
+        String queryTags = from.text(DISCOVERY + "default-query-tag", "");
+        String query = PropertyTranslation.query(Map.of(
+                "tag", from.list(DISCOVERY + "tags"),
+                "query-tag", List.of(StringUtils.tokenizeToStringArray(queryTags, ",")),
+                "consistency", from.list(DISCOVERY + "consistency-mode")));
+        to.put(PropertyTranslation.REGISTRY, registryUrls(agentUrl(from), query), CONSUL + "host");
+        to.copyCredential("rollcall.token", DISCOVERY + "acl-token", "consul.token", CONSUL + "token");
+        to.copy("rollcall.discovery.order", DISCOVERY + "order");
+        Stream.of(CONSUL + "tls.certificate-path", CONSUL + "tls.key-store-path").forEach(key -> to.rejectIfSet(
+                        key, "rollcall.tls", "Set rollcall.tls.bundle to an SSL bundle with the same key store and trust store."));
+        from.keysBelow(DISCOVERY + "datacenters")
+                .forEach(key -> to.reject(
+                        key,
+                        "rollcall.also-discover-from",
+                        "Set rollcall.also-discover-from to the agent's URL, and add ?dc= with the name of the other datacenter."));
+        from.map(DISCOVERY + "server-list-query-tags").forEach((service, tags) -> {
+            if (!tags.equals(queryTags)) {
+                to.reject(
+                        DISCOVERY + "server-list-query-tags." + service,
+                        "rollcall.services." + OldSettings.plain(service) + ".require",
+                        "Set rollcall.services." + service + ".require[tag.NAME]=true for each tag. Note that"
+                                + " default-query-tag now applies to this service, too.");
+            }
+        });
+    }
+
+    private static String agentUrl(OldSettings from) {
+        String host = from.text(CONSUL + "host", "localhost");
+        String scheme = from.text(CONSUL + "scheme", "http").toLowerCase(Locale.ROOT);
+        String path = from.text(CONSUL + "path", "").replaceAll("^/+|/+$", "");
+        return (host.contains("://") ? host : scheme + "://" + host) + ":" + from.text(CONSUL + "port", "8500")
+                + (path.isEmpty() ? "" : "/" + path);
+    }
+
+    @Override
+    void translateInstance(OldSettings from, PropertyTranslation to) {
+        String nameKey =
+                from.isSet(DISCOVERY + "service-name") ? DISCOVERY + "service-name" : "spring.application.name";
+        String name = from.text(nameKey);
+        if (name != null) { // Clients look up the DNS-safe name that the old starter registered.
+            to.put("rollcall.instance.service", name.replaceAll("[^\\p{L}\\p{Nd}]+", "-"), nameKey);
+        }
+        to.copy(
+                PropertyTranslation.HOST,
+                DISCOVERY + (from.flag(DISCOVERY + "prefer-ip-address", false) ? "ip-address" : "hostname"));
+        to.copyPort(DISCOVERY + "port");
+        String scheme = from.text(DISCOVERY + "scheme");
+        if (scheme != null) {
+            to.put("rollcall.instance.secure", String.valueOf(scheme.equalsIgnoreCase("https")), DISCOVERY + "scheme");
+        }
+        to.copyMetadata(DISCOVERY + "metadata");
+        String zone = DISCOVERY + "instance-zone";
+        to.copy("rollcall.instance.zone", zone);
+        to.putMetadata(from.text(DISCOVERY + "default-zone-metadata-name", "zone"), from.text(zone), zone);
+        to.putMetadata("group", from.text(DISCOVERY + "instance-group"), DISCOVERY + "instance-group");
+        if (from.flag(DISCOVERY + "prefer-agent-address", false)) {
+            to.reject(
+                    DISCOVERY + "prefer-agent-address",
+                    PropertyTranslation.HOST,
+                    "Set rollcall.instance.host to the address of the agent's node.");
+        }
+        if (from.flag(DISCOVERY + "enable-tag-override", false)) {
+            to.reject(
+                    DISCOVERY + "enable-tag-override",
+                    null,
+                    "Consul would undo changes that other tools make to the tags.");
+        }
+    }
+}

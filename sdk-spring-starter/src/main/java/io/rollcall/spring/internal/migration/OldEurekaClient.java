@@ -1,0 +1,170 @@
+package io.rollcall.spring.internal.migration;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Translates the properties of spring-cloud-starter-netflix-eureka-client. */
+final class OldEurekaClient extends OldClient {
+    private static final String CLIENT = "eureka.client.";
+    private static final String INSTANCE = "eureka.instance.";
+    private static final String ZONE_FROM_HOST = "spring.cloud.loadbalancer.eureka.approximate-zone-from-hostname";
+    private static final int MAX_READABLE_ID = 100;
+
+    private static final List<String> APPLIED = table("""
+            eureka.client: availability-zones.* enabled fetch-registry order region register-with-eureka service-url.*
+                should-enforce-registration-at-init
+            eureka.instance: appname hostname instance-id ip-address metadata-map.* non-secure-port prefer-ip-address
+                secure-port secure-port-enabled virtual-host-name
+            """);
+    /**
+     * Includes the TLS, proxy and DNS details, which have no effect unless an unsupported property enables the feature.
+     */
+    private static final List<String> HARMLESS = table("""
+            eureka.client: allow-redirects cache-refresh-executor-exponential-back-off-bound
+                cache-refresh-executor-thread-pool-size client-data-accept decoder-name disable-delta dollar-replacement
+                encoder-name escape-char-replacement eureka-connection-idle-timeout-seconds
+                eureka-server-connect-timeout-seconds eureka-server-d-n-s-name eureka-server-port
+                eureka-server-read-timeout-seconds eureka-server-total-connections
+                eureka-server-total-connections-per-host eureka-server-u-r-l-context
+                eureka-service-url-poll-interval-seconds g-zip-content healthcheck.enabled
+                heartbeat-executor-exponential-back-off-bound heartbeat-executor-thread-pool-size
+                initial-instance-info-replication-interval-seconds instance-info-replication-interval-seconds
+                jersey.enabled log-delta-diff on-demand-update-status-change prefer-same-zone-eureka property-resolver
+                proxy-password proxy-port proxy-user-name refresh.enable registry-fetch-interval-seconds
+                registry-refresh-single-vip-address rest-template-timeout.* restclient.* should-unregister-on-shutdown
+                status.mapping.* timeout.connect-request-timeout timeout.connect-timeout timeout.socket-timeout
+                tls.key-password tls.key-store tls.key-store-password tls.key-store-type tls.trust-store
+                tls.trust-store-password tls.trust-store-type webclient.enabled
+            eureka.instance: a-s-g-name app-group-name async-client-initialization data-center-info.*
+                default-address-resolution-order.* environment health-check-url health-check-url-path home-page-url
+                home-page-url-path instance-enabled-onit lease-expiration-duration-in-seconds
+                lease-renewal-interval-in-seconds namespace non-secure-port-enabled secure-health-check-url
+                secure-virtual-host-name status-page-url status-page-url-path
+            """);
+
+    private static final List<String> UNSUPPORTED = table("""
+            eureka.client: backup-registry-impl fetch-remote-regions-registry filter-only-up-instances proxy-host
+                tls.enabled use-dns-for-fetching-service-urls
+            eureka.instance: initial-status
+            spring.cloud.loadbalancer.eureka: approximate-zone-from-hostname
+            """);
+
+    OldEurekaClient() {
+        super("Eureka", "org.springframework.cloud.netflix.eureka.serviceregistry.EurekaAutoServiceRegistration", Map.of(Treatment.APPLIED, APPLIED, Treatment.HARMLESS, HARMLESS, Treatment.UNSUPPORTED, UNSUPPORTED));
+    }
+
+    /**
+     * Returns specific prefixes instead of {@code eureka}, because Kubernetes sets EUREKA_PORT for a service named
+     * eureka.
+     */
+    @Override
+    List<String> prefixes() {
+        return List.of("eureka.client", "eureka.instance", "spring.cloud.loadbalancer.eureka");
+    }
+
+    @Override
+    boolean isEnabled(OldSettings settings) {
+        return settings.flag(CLIENT + "enabled", true);
+    }
+
+    @Override
+    boolean registers(OldSettings settings) {
+        return settings.flag(CLIENT + "register-with-eureka", true);
+    }
+
+    @Override
+    void translateConnection(OldSettings from, PropertyTranslation to) {
+        to.put(PropertyTranslation.REGISTRY, registryUrls(serviceUrls(from), ""), CLIENT + "service-url");
+        to.copy("rollcall.discovery.enabled", CLIENT + "fetch-registry");
+        to.copy("rollcall.discovery.order", CLIENT + "order");
+        if (from.flag(CLIENT + "use-dns-for-fetching-service-urls", false)) {
+            to.rejectLookup(CLIENT + "use-dns-for-fetching-service-urls");
+        }
+        if (from.flag(CLIENT + "tls.enabled", false)) {
+            to.reject(
+                    CLIENT + "tls.enabled",
+                    "rollcall.tls",
+                    "Set rollcall.tls.bundle to an SSL bundle with the same key store and trust store.");
+        }
+        if (from.isSet(CLIENT + "proxy-host")) {
+            to.rejectLookup(CLIENT + "proxy-host");
+        }
+        to.rejectIfSet(CLIENT + "fetch-remote-regions-registry",
+                    "rollcall.also-discover-from",
+                    "Set rollcall.also-discover-from to the servers of the other region.");
+        to.rejectIfSet(CLIENT + "backup-registry-impl",
+                    "rollcall.discovery.snapshot-directory",
+                    "Set rollcall.discovery.snapshot-directory to start while Eureka is down.");
+        if (!from.flag(CLIENT + "filter-only-up-instances", true)) {
+            to.reject(CLIENT + "filter-only-up-instances", null, "Rollcall does not call instances that are down.");
+        }
+        if (from.flag(ZONE_FROM_HOST, false) && !from.isSet(INSTANCE + "metadata-map.zone")) {
+            to.reject(ZONE_FROM_HOST, "rollcall.instance.zone", "Set rollcall.instance.zone in each application.");
+        }
+    }
+
+    /** Returns the Eureka URLs of the region's zones, falling back to the URLs of the default zone. */
+    private static String serviceUrls(OldSettings from) {
+        String region = OldSettings.plain(from.text(CLIENT + "region", "us-east-1"));
+        String urls = Stream.of(
+                        from.text(CLIENT + "availability-zones." + region, "").split(","))
+                .map(OldSettings::plain)
+                .filter(zone -> !zone.isEmpty())
+                .map(zone -> from.text(CLIENT + "service-url." + zone))
+                .filter(Objects::nonNull)
+                .collect(Collectors.joining(","));
+        return urls.isEmpty() ? from.text(CLIENT + "service-url.default-zone", "http://localhost:8761/eureka/") : urls;
+    }
+
+    @Override
+    void translateInstance(OldSettings from, PropertyTranslation to) {
+        // Spring Cloud clients look up the virtual host name, which defaults to spring.application.name.
+        if (!from.isSet("spring.application.name")) {
+            to.copy("rollcall.instance.service", INSTANCE + "appname");
+        }
+        to.copy("rollcall.instance.service", INSTANCE + "virtual-host-name");
+        to.copy(
+                PropertyTranslation.HOST,
+                INSTANCE + (from.flag(INSTANCE + "prefer-ip-address", false) ? "ip-address" : "hostname"));
+        if (from.flag(INSTANCE + "secure-port-enabled", false)) {
+            to.put("rollcall.instance.secure", "true", INSTANCE + "secure-port-enabled");
+            to.copyPort(INSTANCE + "secure-port");
+        } else if (from.isSet(INSTANCE + "non-secure-port")) {
+            to.put("rollcall.instance.secure", "false", INSTANCE + "non-secure-port");
+            to.copyPort(INSTANCE + "non-secure-port");
+        }
+        String id = from.text(INSTANCE + "instance-id");
+        if (id != null && !id.contains("${")) { // An unresolved placeholder would give all replicas the same id.
+            to.put("rollcall.instance.id", validId(id), INSTANCE + "instance-id");
+        }
+        to.copyMetadata(INSTANCE + "metadata-map");
+        to.copy("rollcall.instance.zone", INSTANCE + "metadata-map.zone");
+        to.copy("rollcall.fail-fast", CLIENT + "should-enforce-registration-at-init");
+        if (!from.text(INSTANCE + "initial-status", "up").matches("(?i)up|starting")) {
+            to.reject(
+                    INSTANCE + "initial-status",
+                    "rollcall.instance.weight",
+                    "Set rollcall.instance.weight=0 to keep Rollcall clients from calling this instance.");
+        }
+    }
+
+    /**
+     * Converts a Eureka instance ID to a valid Rollcall ID. If characters are replaced, an appended hash keeps IDs such
+     * as {@code a:b} and {@code a/b} distinct.
+     */
+    private static String validId(String id) {
+        if (id.matches("(?!\\.{1,2}$)[\\w.-]{1,128}")) {
+            return id;
+        }
+        String readable = id.replaceAll("[^\\w.-]", "-");
+        String digest = UUID.nameUUIDFromBytes(id.getBytes(UTF_8)).toString();
+        return readable.substring(0, Math.min(readable.length(), MAX_READABLE_ID))
+                + digest.substring(digest.lastIndexOf('-'));
+    }
+}

@@ -1,0 +1,65 @@
+package io.rollcall.spring.internal.migration;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.handler.IgnoreErrorsBindHandler;
+import org.springframework.util.StringUtils;
+
+/** Reads the properties of an {@link OldClient} without using the client's classes. A blank value counts as not set. */
+public record OldSettings(Binder binder) {
+    private static final Pattern SEPARATORS = Pattern.compile("[^a-z0-9]");
+
+    @Nullable
+    String text(String key) {
+        String value = binder.bind(key, String.class).orElse(null);
+        return StringUtils.hasText(value) ? value : null;
+    }
+
+    String text(String key, String defaultValue) {
+        String value = text(key);
+        return value == null ? defaultValue : value;
+    }
+
+    boolean flag(String key, boolean defaultValue) {
+        return binder.bind(key, Boolean.class).orElseGet(() -> defaultValue);
+    }
+
+    double number(String key, double defaultValue) {
+        return binder.bind(key, Double.class).orElseGet(() -> defaultValue);
+    }
+
+    List<String> list(String key) {
+        return binder.bind(key, Bindable.listOf(String.class)).orElseGet(List::of).stream()
+                .filter(StringUtils::hasText)
+                .toList();
+    }
+
+    /**
+     * Returns the properties nested under {@code key}. A value of the key itself, such as an empty YAML map, is
+     * ignored.
+     */
+    Map<String, String> map(String key) {
+        return binder.bind(key, Bindable.mapOf(String.class, String.class), new IgnoreErrorsBindHandler())
+                .orElseGet(Map::of);
+    }
+
+    Stream<String> keysBelow(String prefix) {
+        return map(prefix).keySet().stream().map(key -> prefix + "." + key);
+    }
+
+    /** Returns whether {@code key} or one of its nested properties has a value. */
+    boolean isSet(String key) {
+        return text(key) != null || map(key).values().stream().anyMatch(StringUtils::hasText);
+    }
+
+    /** Normalizes {@code key} to lowercase letters and digits, so that all relaxed spellings compare equal. */
+    static String plain(String key) {
+        return SEPARATORS.matcher(key.toLowerCase(Locale.ROOT)).replaceAll("");
+    }
+}

@@ -1,0 +1,136 @@
+package io.rollcall.spring.internal.migration;
+
+import io.rollcall.spring.InvalidSettingException;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.event.ApplicationPreparedEvent;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.origin.Origin;
+import org.springframework.boot.origin.OriginLookup;
+import org.springframework.context.ApplicationListener;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
+
+/**
+ * Exposes a {@link PropertyTranslation} as the property source with the lowest precedence. The source is added before Spring
+ * evaluates conditions. It is rebuilt before the properties are bound and after each refresh.
+ *
+ * <p>Credentials are stored as placeholders that refer to the old keys, so each registry request uses the current
+ * value. This class is immutable.
+ */
+public final class OldSettingsPropertySource extends MapPropertySource implements OriginLookup<String> {
+    private static final String NAME = "rollcallOldSettings";
+    private static final String ID = "rollcall.instance.id";
+    private static final List<String> CREDENTIALS = List.of("rollcall.token", "rollcall.username", "rollcall.password");
+    private static final List<String> CONDITIONS = List.of("rollcall.enabled", "rollcall.registration.enabled");
+
+    private final PropertyTranslation translation;
+
+    private OldSettingsPropertySource(PropertyTranslation translation, Map<String, Object> properties) {
+        super(NAME, properties);
+        this.translation = translation;
+    }
+
+    /**
+     * Translates the old settings again. This step is needed because {@code @PropertySource} and some configuration
+     * clients add property sources during the context refresh.
+     *
+     * @throws InvalidSettingException if a late property source disables a feature that Spring has already enabled
+     */
+    public static void beforeBinding(ConfigurableEnvironment environment) {
+        if (in(environment) == null) {
+            return;
+        }
+        List<String> enabled =
+                CONDITIONS.stream().filter(key -> isOn(environment, key)).toList();
+        update(environment, null);
+        for (String key : enabled) {
+            if (!isOn(environment, key)) {
+                throw new InvalidSettingException(
+                        key,
+                        "false, because of old settings in a property source that was added after Spring evaluated"
+                                + " its conditions",
+                        "Set " + key + "=false in application.properties or in the environment.");
+            }
+        }
+    }
+
+    /**
+     * Translates the old settings again after a refresh. Keeps the instance ID, because the ID usually contains {@code
+     * ${random.value}}.
+     */
+    public static void afterRefresh(ConfigurableEnvironment environment) {
+        OldSettingsPropertySource before = in(environment);
+        if (before != null) {
+            update(environment, before.getProperty(ID));
+        }
+    }
+
+    /** Fails if an old setting is unsupported. See {@link PropertyTranslation#check}. */
+    public static void check(ConfigurableEnvironment environment, List<String> ignored) {
+        OldSettingsPropertySource source = in(environment);
+        if (source != null) {
+            source.translation.check(ignored);
+        }
+    }
+
+    static void update(ConfigurableEnvironment environment, @Nullable Object id) {
+        MutablePropertySources sources = environment.getPropertySources();
+        List<PropertySource<?>> others = sources.stream()
+                .filter(source -> !source.getName().equals(NAME))
+                .toList();
+        PropertyTranslation translation = PropertyTranslation.of(new Binder(
+                ConfigurationPropertySources.from(others), new PropertySourcesPlaceholdersResolver(environment)));
+        Map<String, Object> properties = translation.properties();
+        translation.values().forEach((property, value) -> {
+            if (CREDENTIALS.contains(property)) {
+                properties.put(property, "${" + value.oldKey() + "}");
+            }
+        });
+        if (id != null) {
+            properties.replace(ID, id);
+        }
+        sources.addLast(new OldSettingsPropertySource(translation, properties));
+    }
+
+    private static @Nullable OldSettingsPropertySource in(ConfigurableEnvironment environment) {
+        return environment.getPropertySources().get(NAME) instanceof OldSettingsPropertySource source ? source : null;
+    }
+
+    private static boolean isOn(ConfigurableEnvironment environment, String key) {
+        return !"false".equalsIgnoreCase(environment.getProperty(key));
+    }
+
+    @Override
+    public @Nullable Origin getOrigin(String property) {
+        PropertyTranslation.Value value = translation.values().get(property);
+        return value == null ? null : new OldKey(value.oldKey());
+    }
+
+    private record OldKey(String key) implements Origin {
+        @Override
+        public String toString() {
+            return key;
+        }
+    }
+
+    /**
+     * Adds the property source after the context initializers have run, because Spring Cloud's bootstrap fetches remote
+     * configuration in an initializer.
+     */
+    static final class Installer implements ApplicationListener<ApplicationPreparedEvent> {
+
+        @Override
+        public void onApplicationEvent(ApplicationPreparedEvent event) {
+            ConfigurableEnvironment environment = event.getApplicationContext().getEnvironment();
+            if (!environment.getPropertySources().contains("bootstrap")) { // The bootstrap context lacks most settings.
+                update(environment, null);
+            }
+        }
+    }
+}

@@ -1,0 +1,278 @@
+package io.rollcall.spring.internal.migration;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.rollcall.spring.InvalidSettingException;
+import io.rollcall.spring.internal.migration.OldClient.Treatment;
+import java.net.URLEncoder;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.Binder;
+
+/**
+ * Translates the settings of an {@link OldClient} to {@code rollcall.*} properties. This lets an application migrate by
+ * changing only its dependencies.
+ *
+ * <p>The translation applies if {@code rollcall.registry} is not set and the registry's backend is on the class path.
+ * If the old starter is still on the class path, the old starter registers the application and Rollcall only makes
+ * calls.
+ *
+ * <p>An instance is not modified after {@link #of} returns.
+ */
+public final class PropertyTranslation {
+    static final String REGISTRY = "rollcall.registry";
+    static final String HOST = "rollcall.instance.host";
+    public static final List<OldClient> CLIENTS = List.of(new OldEurekaClient(), new OldConsulClient(), new OldNacosClient());
+
+    private static final Logger LOG = LoggerFactory.getLogger(PropertyTranslation.class);
+
+    /** A translated value and the old key that it came from. */
+    record Value(String text, String oldKey) {}
+
+    private record Unsupported(String key, String advice) {}
+
+    private final OldSettings settings;
+    private final Map<String, Value> values = new LinkedHashMap<>();
+    private final List<Unsupported> unsupported = new ArrayList<>();
+    private final Map<Treatment, List<String>> setKeys = new TreeMap<>();
+
+    private PropertyTranslation(OldSettings settings) {
+        this.settings = settings;
+    }
+
+    /**
+     * Translates the settings of the configured client, if there is one.
+     *
+     * @param binder a binder for the application's properties that does not see any earlier translation
+     */
+    public static PropertyTranslation of(Binder binder) {
+        PropertyTranslation translation = new PropertyTranslation(new OldSettings(binder));
+        translation.translate();
+        return translation;
+    }
+
+    private void translate() {
+        List<OldClient> configured = CLIENTS.stream()
+                .filter(client ->
+                        client.hasBackend() && !client.setKeys(settings).isEmpty())
+                .toList();
+        List<OldClient> enabled =
+                configured.stream().filter(client -> client.isEnabled(settings)).toList();
+        if (configured.isEmpty()) {
+            return;
+        }
+        if (settings.isSet(REGISTRY)) {
+            enabled.stream().filter(client -> !client.hasStarter()).forEach(this::classify);
+        } else if (enabled.isEmpty()) {
+            put("rollcall.enabled", "false", configured.get(0).prefixes().get(0));
+        } else {
+            // If only an address is set, it may be intended for Consul Config or Nacos Config.
+            List<OldClient> discovering = enabled.stream()
+                    .filter(client -> client.hasDiscoveryKeys(settings))
+                    .toList();
+            OldClient chosen = (discovering.isEmpty() ? enabled : discovering).get(0);
+            translate(chosen);
+            discovering.stream()
+                    .filter(client -> !client.equals(chosen) && !client.hasStarter())
+                    .forEach(client -> reject(
+                            client.prefixes().get(0),
+                            "rollcall.also-discover-from",
+                            "Rollcall can read the settings of only one client, and uses the " + chosen + " settings. Disable the"
+                                    + " client that is not needed, or add the " + client + " URL to rollcall.also-register-in"
+                                    + " and rollcall.also-discover-from."));
+        }
+    }
+
+    private void translate(OldClient client) {
+        classify(client);
+        client.translateConnection(settings, this);
+        if (client.hasStarter() || !client.registers(settings)) {
+            put("rollcall.registration.enabled", "false", client.prefixes().get(0));
+        }
+        boolean registers =
+                settings.flag("rollcall.registration.enabled", !values.containsKey("rollcall.registration.enabled"))
+                        && settings.flag("spring.cloud.service-registry.enabled", true)
+                        && settings.flag("spring.cloud.service-registry.auto-registration.enabled", true);
+        int ofConnection = unsupported.size();
+        client.translateInstance(settings, this); // An application that does not register still needs its zone.
+        if (registers) {
+            InetUtilsSettings.translate(settings, this);
+        } else {
+            unsupported.subList(ofConnection, unsupported.size()).clear();
+        }
+    }
+
+    private void classify(OldClient client) {
+        Stream.concat(client.setKeys(settings).stream(), settings.keysBelow(InetUtilsSettings.PREFIX))
+                .forEach(key -> setKeys.computeIfAbsent(client.treatment(key), treatment -> new ArrayList<>())
+                        .add(key));
+    }
+
+    /** Sets {@code property} to {@code text}. Does nothing if {@code text} is null. */
+    void put(String property, @Nullable String text, String oldKey) {
+        if (text != null) {
+            values.put(property, new Value(text, oldKey));
+        }
+    }
+
+    /** Sets {@code property} to the value of the first key in {@code oldKeys} that is set. */
+    void copy(String property, String... oldKeys) {
+        Stream.of(oldKeys)
+                .filter(key -> settings.text(key) != null)
+                .findFirst()
+                .ifPresent(key -> put(property, settings.text(key), key));
+    }
+
+    /** Copies a credential, unless {@code rollcall.token} or {@code rollcall.token-file} is set. */
+    void copyCredential(String property, String... oldKeys) {
+        if (!settings.isSet("rollcall.token-file") && !settings.isSet("rollcall.token")) {
+            copy(property, oldKeys);
+        }
+    }
+
+    /** Copies a port. Skips the special values that mean the web server's port (0 for Eureka, -1 for Nacos). */
+    void copyPort(String oldKey) {
+        if (settings.number(oldKey, 0) > 0) {
+            copy("rollcall.instance.port", oldKey);
+        }
+    }
+
+    void putMetadata(String name, @Nullable String text, String oldKey) {
+        put("rollcall.instance.metadata[" + name + "]", text, oldKey);
+    }
+
+    void copyMetadata(String oldKey) {
+        settings.map(oldKey).forEach((name, text) -> putMetadata(name, text, oldKey + "." + name));
+    }
+
+    /** Returns whether an explicit or translated property already determines the address to register. */
+    boolean choosesAddress() {
+        return Stream.of(HOST, "rollcall.preferred-networks", "rollcall.network-interface")
+                .anyMatch(property -> values.containsKey(property) || settings.isSet(property));
+    }
+
+    /**
+     * Marks {@code oldKey} as unsupported, which fails startup. Does nothing if the {@code replacement} property is
+     * set.
+     */
+    void reject(String oldKey, @Nullable String replacement, String advice) {
+        if (replacement == null || !settings.isSet(replacement)) {
+            unsupported.add(new Unsupported(oldKey, advice));
+        }
+    }
+
+    /** Marks {@code oldKey} as unsupported if it is set. See {@link #reject}. */
+    void rejectIfSet(String oldKey, String replacement, String advice) {
+        if (settings.isSet(oldKey)) {
+            reject(oldKey, replacement, advice);
+        }
+    }
+
+    /** Marks {@code oldKey} as an unsupported way of locating the registry, which fails startup. */
+    void rejectLookup(String oldKey) {
+        reject(
+                oldKey,
+                REGISTRY,
+                "Set rollcall.registry to the URLs of the servers. The other old settings then no longer apply, and the"
+                        + " log lists those that need a rollcall.* property.");
+    }
+
+    /**
+     * Builds the query string of a registry URL, including the question mark. Returns an empty string if there are no
+     * values.
+     */
+    static String query(Map<String, List<String>> parameters) {
+        String query = new TreeMap<>(parameters)
+                .entrySet().stream()
+                        .flatMap(parameter -> parameter.getValue().stream()
+                                .map(value -> parameter.getKey() + "="
+                                        + URLEncoder.encode(value, UTF_8).replace("+", "%20")))
+                        .collect(Collectors.joining("&"));
+        return query.isEmpty() ? "" : "?" + query;
+    }
+
+    /** Returns the translated values by property name. */
+    Map<String, Value> values() {
+        return values;
+    }
+
+    /** Returns the translated values as strings. */
+    public Map<String, Object> properties() {
+        Map<String, Object> properties = new LinkedHashMap<>();
+        values.forEach((property, value) -> properties.put(property, value.text()));
+        return properties;
+    }
+
+    /**
+     * Checks for unsupported settings and logs which old settings are used.
+     *
+     * @param ignored the unsupported keys that should not fail startup
+     * @throws InvalidSettingException if an unsupported key is set and not ignored
+     */
+    void check(List<String> ignored) {
+        List<Unsupported> fatal = unsupported.stream()
+                .filter(setting -> !isListed(setting.key(), ignored))
+                .toList();
+        if (!fatal.isEmpty()) {
+            throw failure(fatal);
+        }
+        if (values.containsKey(REGISTRY)) {
+            LOG.info(
+                    "rollcall.registry is not set, so these old settings apply: {}. These have no effect: {}. See"
+                            + " docs/guides/migrating.md.",
+                    keys(Treatment.APPLIED),
+                    keys(Treatment.HARMLESS, Treatment.UNSUPPORTED));
+            if (setKeys.containsKey(Treatment.UNKNOWN)) {
+                LOG.warn(
+                        "These old settings are unknown and have no effect: {}. Next: correct or remove them.",
+                        keys(Treatment.UNKNOWN));
+            }
+            return;
+        }
+        List<String> unused = keys(Treatment.APPLIED).stream()
+                .filter(key -> !isListed(key, ignored))
+                .toList();
+        if (!unused.isEmpty()) {
+            LOG.warn(
+                    "rollcall.registry is set, so these old settings have no effect on Rollcall: {}. Next: replace them with the"
+                            + " rollcall.* properties in docs/guides/migrating.md, or list them in rollcall.migration.ignore.",
+                    unused);
+        }
+    }
+
+    /** Returns whether {@code key} equals one of the entries or is nested under one. */
+    private static boolean isListed(String key, List<String> entries) {
+        return entries.stream()
+                .map(OldSettings::plain)
+                .anyMatch(entry -> !entry.isEmpty() && OldSettings.plain(key).startsWith(entry));
+    }
+
+    /** Returns the old keys that are set and have one of the given treatments. */
+    List<String> keys(Treatment... treatments) {
+        return Stream.of(treatments)
+                .flatMap(treatment -> setKeys.getOrDefault(treatment, List.of()).stream())
+                .toList();
+    }
+
+    private static InvalidSettingException failure(List<Unsupported> fatal) {
+        String keys = fatal.stream().map(Unsupported::key).collect(Collectors.joining(","));
+        String others = fatal.stream()
+                .skip(1)
+                .map(setting -> "\n" + setting.key() + ": not supported either. " + setting.advice())
+                .collect(Collectors.joining());
+        return new InvalidSettingException(
+                fatal.get(0).key(),
+                "not supported by Rollcall, and ignoring it could change the registered address, the instances that"
+                        + " are called, or security. " + fatal.get(0).advice() + others,
+                "Follow the advice above. To start without the effect of these settings, remove them or set"
+                        + " rollcall.migration.ignore=" + keys + ".");
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * Translates the properties of the Eureka, Consul and Nacos clients to {@code rollcall.*} properties. Start with {@code
+ * PropertyTranslation}.
+ */
+@NullMarked
+package io.rollcall.spring.internal.migration;
+
+import org.jspecify.annotations.NullMarked;

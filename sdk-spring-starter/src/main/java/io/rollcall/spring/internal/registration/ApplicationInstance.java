@@ -1,0 +1,137 @@
+package io.rollcall.spring.internal.registration;
+
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.spring.InvalidSettingException;
+import io.rollcall.spring.RollcallProperties;
+import io.rollcall.spring.internal.config.PropertyApplier;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
+
+/**
+ * Builds the service instance that this application registers. The {@code rollcall.instance.*} properties take
+ * precedence over the detected ports and the build metadata.
+ *
+ * <p>This class is thread-safe. Each call builds a new instance from the current properties.
+ */
+public final class ApplicationInstance {
+    private static final String PREFIX = "rollcall.instance.";
+
+    private volatile RollcallProperties.Instance settings;
+    private final @Nullable String applicationName;
+    private final ListeningPorts ports;
+    private final Map<String, String> build;
+    private final String service;
+
+    /**
+     * Validates the properties.
+     *
+     * @param applicationName the value of {@code spring.application.name}
+     * @param build the metadata from the build
+     * @throws InvalidSettingException if a property is invalid
+     */
+    public ApplicationInstance(
+            RollcallProperties.Instance settings,
+            @Nullable String applicationName,
+            ListeningPorts ports,
+            Map<String, String> build) {
+        this.settings = settings;
+        this.applicationName = applicationName;
+        this.ports = ports;
+        this.build = Map.copyOf(build);
+        this.service = stated(settings).port(1).build().service();
+    }
+
+    /**
+     * Validates new properties without applying them.
+     *
+     * @throws InvalidSettingException if a property is invalid
+     */
+    public void check(RollcallProperties.Instance settings) {
+        stated(settings);
+    }
+
+    /** Validates and applies new properties. */
+    public void change(RollcallProperties.Instance settings) {
+        check(settings);
+        this.settings = settings;
+    }
+
+    /** Returns the metadata from the properties and the build, without metadata about ports. */
+    public Map<String, String> metadata() {
+        return stated(settings).port(1).build().metadata();
+    }
+
+    public String service() {
+        return service;
+    }
+
+    /** Returns whether the application has a port that clients can call. */
+    boolean listens() {
+        return settings.port() != null || ports.main() != 0;
+    }
+
+    /**
+     * Returns the log level for reporting a missing port. A WAR deployment gets a warning, because it expects requests.
+     */
+    Level missingPortLogLevel() {
+        return ports.isExternalContainer() ? Level.WARN : Level.INFO;
+    }
+
+    /** Builds the instance with the ports detected so far. Requires that {@link #listens()} returns true. */
+    ServiceInstance describe() {
+        RollcallProperties.Instance now = settings;
+        ServiceInstance.Builder instance = stated(now);
+        if (now.port() == null) {
+            instance.port(ports.main());
+            if (now.host() == null) {
+                PropertyApplier.apply("server.address", ports.host(), instance::host);
+            }
+        }
+        if (now.secure() == null) {
+            instance.secure(ports.secure());
+        }
+        ports.actuator().forEach((key, value) -> {
+            if (!now.metadata().containsKey(key)) {
+                instance.metadata(key, value);
+            }
+        });
+        return instance.build();
+    }
+
+    /** Returns a builder with the values that are available before the web server starts. */
+    private ServiceInstance.Builder stated(RollcallProperties.Instance from) {
+        ServiceInstance.Builder to = named(from.service(), applicationName);
+        build.forEach(
+                (key, value) -> PropertyApplier.apply("build information " + key, value, known -> to.metadata(key, known)));
+        PropertyApplier.apply(PREFIX + "id", from.id(), to::id);
+        PropertyApplier.apply(PREFIX + "host", from.host(), to::host);
+        PropertyApplier.apply(PREFIX + "port", from.port(), to::port);
+        PropertyApplier.apply(PREFIX + "secure", from.secure(), to::secure);
+        from.metadata()
+                .forEach((key, value) ->
+                        PropertyApplier.apply(PREFIX + "metadata." + key, value, valid -> to.metadata(key, valid)));
+        PropertyApplier.apply(PREFIX + "version", from.version(), to::version);
+        PropertyApplier.apply(PREFIX + "env", from.env(), to::env);
+        PropertyApplier.apply(PREFIX + "zone", from.zone(), to::zone);
+        PropertyApplier.apply(PREFIX + "weight", from.weight(), to::weight);
+        return to;
+    }
+
+    private static ServiceInstance.Builder named(@Nullable String service, @Nullable String applicationName) {
+        String property = service == null ? "spring.application.name" : PREFIX + "service";
+        String name = service == null ? applicationName : service;
+        if (name == null || name.isBlank()) {
+            throw new InvalidSettingException(
+                    property,
+                    "not set (expected: the name under which this application registers)",
+                    "Set spring.application.name or " + PREFIX
+                            + "service, or disable registration with rollcall.registration.enabled=false.");
+        }
+        try {
+            return ServiceInstance.named(name);
+        } catch (IllegalArgumentException e) {
+            throw PropertyApplier.invalid(property, e);
+        }
+    }
+}

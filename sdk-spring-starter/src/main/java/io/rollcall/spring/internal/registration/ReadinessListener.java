@@ -1,0 +1,41 @@
+package io.rollcall.spring.internal.registration;
+
+import io.rollcall.model.InstanceStatus;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+
+/**
+ * Keeps the registered status in sync with the application's readiness state. The status is STARTING until the
+ * application first accepts traffic, and then UP. While the application refuses traffic, the status is DRAINING. A
+ * status that the application has set explicitly is not overwritten.
+ *
+ * <p>Only {@link org.springframework.boot.SpringApplication} publishes readiness events. A context that was started in
+ * another way is therefore UP immediately.
+ */
+public class ReadinessListener implements ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
+    /** The name of a bean that SpringApplication adds to every context that it starts. */
+    private static final String ARGUMENTS = "springApplicationArguments";
+
+    private final DefaultRollcallRegistration registration;
+    private final ApplicationContext context;
+
+    public ReadinessListener(DefaultRollcallRegistration registration, ApplicationContext context) {
+        this.registration = registration;
+        this.context = context;
+    }
+
+    /** Returns the status to register before the first readiness event. */
+    public static InstanceStatus initialStatus(ApplicationContext context) {
+        return context.containsLocalBean(ARGUMENTS) ? InstanceStatus.STARTING : InstanceStatus.UP;
+    }
+
+    @Override
+    public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
+        boolean ofAnotherContext = event.getSource() instanceof ApplicationContext source && source != context;
+        if (!ofAnotherContext) {
+            registration.readiness(event.getState() == ReadinessState.ACCEPTING_TRAFFIC);
+        }
+    }
+}

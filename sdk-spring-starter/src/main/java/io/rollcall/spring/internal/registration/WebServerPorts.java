@@ -1,0 +1,110 @@
+package io.rollcall.spring.internal.registration;
+
+import java.net.InetAddress;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.web.server.Ssl;
+import org.springframework.boot.web.server.autoconfigure.ServerProperties;
+import org.springframework.boot.web.server.context.WebServerApplicationContext;
+import org.springframework.boot.web.server.context.WebServerInitializedEvent;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.core.env.Environment;
+import org.springframework.web.context.WebApplicationContext;
+
+/**
+ * Tracks the ports of Spring Boot's embedded web server and of the separate management server.
+ *
+ * <p><b>Concurrency.</b> The thread that starts the context writes the ports. Any thread can read them.
+ */
+public class WebServerPorts implements ListeningPorts, ApplicationListener<WebServerInitializedEvent> {
+    private static final String MANAGEMENT = "management";
+    private static final String ACTUATOR = "/actuator";
+    /** The properties whose values precede the Actuator path if Actuator shares the main port. */
+    private static final List<String> PATHS =
+            List.of("server.servlet.context-path", "spring.webflux.base-path", "spring.mvc.servlet.path");
+
+    private final ApplicationContext context;
+    private final boolean secure;
+    private final @Nullable InetAddress address;
+    private volatile int main;
+    private volatile int management;
+
+    public WebServerPorts(ApplicationContext context, @Nullable ServerProperties server) {
+        this.context = context;
+        this.secure = server != null && Ssl.isEnabled(server.getSsl());
+        this.address = server == null ? null : server.getAddress();
+    }
+
+    @Override
+    public void onApplicationEvent(WebServerInitializedEvent event) {
+        WebServerApplicationContext source = event.getApplicationContext();
+        int port = Math.max(0, event.getWebServer().getPort());
+        if (source == context) {
+            main = port;
+        } else if (source.getParent() == context && MANAGEMENT.equals(source.getServerNamespace())) {
+            management = port;
+        }
+    }
+
+    @Override
+    public int main() {
+        return isExternalContainer() ? Math.max(0, context.getEnvironment().getProperty("server.port", Integer.class, 0)) : main;
+    }
+
+    @Override
+    public boolean isExternalContainer() {
+        return main == 0 && context.containsBean(WebApplicationContext.SERVLET_CONTEXT_BEAN_NAME);
+    }
+
+    /**
+     * Returns the bound address, or null for a wildcard, loopback or link-local address. An application that listens on
+     * loopback receives remote calls through a proxy on the same host.
+     */
+    @Override
+    public @Nullable String host() {
+        return address == null
+                        || address.isAnyLocalAddress()
+                        || address.isLoopbackAddress()
+                        || address.isLinkLocalAddress()
+                ? null
+                : address.getHostAddress();
+    }
+
+    /** Returns the Actuator port and paths, using the metadata keys that Spring Boot Admin reads. */
+    @Override
+    public Map<String, String> actuator() {
+        Environment environment = context.getEnvironment();
+        Map<String, String> metadata = new LinkedHashMap<>();
+        StringBuilder path = new StringBuilder();
+        if (management == 0) {
+            for (String property : PATHS) {
+                path.append(environment.getProperty(property, ""));
+            }
+        } else {
+            metadata.put("management.port", Integer.toString(management));
+            Boolean tls = environment.getProperty("management.server.ssl.enabled", Boolean.class);
+            if (tls != null) {
+                metadata.put("management.scheme", tls ? "https" : "http");
+            }
+            path.append(environment.getProperty("management.server.base-path", ""));
+        }
+        path.append(environment.getProperty("management.endpoints.web.base-path", ACTUATOR));
+        String actuator = path.toString().replaceAll("/+", "/"); // Joining the parts can produce double slashes.
+        if (!ACTUATOR.equals(actuator)) {
+            metadata.put("management.context-path", actuator);
+        }
+        String health = environment.getProperty("management.endpoints.web.path-mapping.health");
+        if (health != null) {
+            metadata.put("health.path", health);
+        }
+        return metadata;
+    }
+
+    @Override
+    public boolean secure() {
+        return secure;
+    }
+}

@@ -1,0 +1,135 @@
+package io.rollcall.spring.internal.startup;
+
+import io.rollcall.Rollcall;
+import io.rollcall.RollcallBuilder;
+import io.rollcall.model.InstanceStatus;
+import io.rollcall.spring.RollcallProperties;
+import io.rollcall.spring.internal.call.BalancedInstance;
+import io.rollcall.spring.internal.config.BuilderConfigurer;
+import io.rollcall.spring.internal.config.ConnectionConfigurer;
+import io.rollcall.spring.internal.config.ShorthandBindHandler;
+import io.rollcall.spring.internal.migration.PropertyTranslation;
+import java.util.List;
+import java.util.Map;
+import org.apache.commons.logging.Log;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.EnvironmentPostProcessor;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.bootstrap.BootstrapRegistry.InstanceSupplier;
+import org.springframework.boot.bootstrap.ConfigurableBootstrapContext;
+import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.config.client.ConfigServerInstanceProvider;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySourcesPropertyResolver;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Finds the Spring Cloud Config server in the registry if {@code spring.cloud.config.discovery.enabled} is set. No
+ * beans exist at that point, so the lookup uses a temporary Rollcall instance.
+ *
+ * <p>If Rollcall finds no config server, the lookup falls back to another discovery client on the class path. This
+ * post-processor must therefore run after the other discovery clients have registered their lookup functions.
+ */
+final class ConfigServerDiscovery implements EnvironmentPostProcessor, Ordered {
+    private static final String CONFIG_CLIENT = "org.springframework.cloud.config.client.ConfigServerInstanceProvider";
+    private static final String IMPORT = "spring.config.import";
+
+    private final ConfigurableBootstrapContext bootstrap;
+
+    ConfigServerDiscovery(ConfigurableBootstrapContext bootstrap) {
+        this.bootstrap = bootstrap;
+    }
+
+    @Override
+    public int getOrder() {
+        return ConfigDataEnvironmentPostProcessor.ORDER - 1;
+    }
+
+    @Override
+    public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
+        if (ClassUtils.isPresent(CONFIG_CLIENT, getClass().getClassLoader())) {
+            InRegistry.addTo(bootstrap, environment);
+        }
+    }
+
+    /**
+     * The lookup function. It is a separate class because the Spring Cloud Config client may not be on the class path.
+     */
+    private record InRegistry(
+            ConfigurableEnvironment environment, ConfigServerInstanceProvider.@Nullable Function other)
+            implements ConfigServerInstanceProvider.Function {
+
+        static void addTo(ConfigurableBootstrapContext bootstrap, ConfigurableEnvironment environment) {
+            InstanceSupplier<ConfigServerInstanceProvider.Function> other =
+                    bootstrap.getRegisteredInstanceSupplier(ConfigServerInstanceProvider.Function.class);
+            bootstrap.register(
+                    ConfigServerInstanceProvider.Function.class,
+                    context -> new InRegistry(environment, other == null ? null : other.get(context)));
+        }
+
+        /** Returns an empty list. The config client calls the overload that takes a {@link Binder} instead. */
+        @Override
+        public List<ServiceInstance> apply(String service) {
+            return List.of();
+        }
+
+        @Override
+        public List<ServiceInstance> apply(String service, Binder binder, BindHandler handler, Log log) {
+            Binder known = environment.containsProperty(IMPORT) ? withFiles() : binder;
+            RollcallProperties properties = ShorthandBindHandler.bind(known);
+            RuntimeException failure = null;
+            List<ServiceInstance> found = List.of();
+            try {
+                found = properties.enabled() ? registered(service, properties, known) : found;
+            } catch (RuntimeException e) {
+                failure = e;
+            }
+            if (found.isEmpty() && other != null) {
+                // Rollcall may fail here because its registry URL comes from the config server, or because SSL bundles
+                // are not available yet.
+                found = other.apply(service, binder, handler, log);
+            }
+            if (found.isEmpty() && failure != null) {
+                throw failure;
+            }
+            return found;
+        }
+
+        /**
+         * Returns a binder that also reads the application's configuration files. Spring Boot processes imports from
+         * the command line before it has read those files.
+         */
+        private Binder withFiles() {
+            StandardEnvironment files = new StandardEnvironment();
+            environment.getPropertySources().forEach(files.getPropertySources()::addLast);
+            files.getPropertySources().addFirst(new MapPropertySource("no import", Map.of(IMPORT, "")));
+            ConfigurationPropertySources.attach(files);
+            ConfigDataEnvironmentPostProcessor.applyTo(files);
+            return Binder.get(files);
+        }
+
+        private static List<ServiceInstance> registered(String service, RollcallProperties properties, Binder known) {
+            RollcallBuilder builder = Rollcall.builder().closeOnShutdown(false);
+            Binder other = new Binder(
+                    new MapConfigurationPropertySource(PropertyTranslation.of(known).properties()));
+            for (RollcallProperties from : List.of(properties, ShorthandBindHandler.bind(other))) {
+                ConnectionConfigurer.apply(from, new PropertySourcesPropertyResolver(null), null, builder);
+            }
+            BuilderConfigurer.lookUp(properties.discovery(), builder);
+            try (Rollcall rollcall = builder.build()) {
+                return rollcall.service(service).instances().stream()
+                        .filter(instance -> instance.status() == InstanceStatus.UP)
+                        .<ServiceInstance>map(BalancedInstance::new)
+                        .toList();
+            }
+        }
+    }
+}

@@ -1,0 +1,292 @@
+package io.rollcall.spring.internal.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.rollcall.loadbalancer.policy.Hedging;
+import io.rollcall.loadbalancer.policy.Locality;
+import io.rollcall.loadbalancer.policy.OutlierDetection;
+import io.rollcall.loadbalancer.policy.RetryPolicy;
+import io.rollcall.loadbalancer.policy.ServicePolicies;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.loadbalancer.policy.SlowStart;
+import io.rollcall.rules.CallerIdentity;
+import io.rollcall.rules.RuleDocument;
+import io.rollcall.spring.InvalidSettingException;
+import io.rollcall.spring.ServiceProperties;
+import java.io.IOException;
+import java.lang.reflect.RecordComponent;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.core.io.ByteArrayResource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+
+/** Properties to policies, without an application. */
+class ConfiguredPoliciesTest {
+    private static final String EVERYTHING = """
+            services:
+              user-service:
+                strategy: {name: peak-ewma, decay: 5s, choices: 3}
+                hash-key: query.user
+                require: {env: prod, version: 2.x, zone: {in: [a, b]}, tier: [gold, silver], port.grpc: {present: true}}
+                prefer: [{zone: eu-1a}, {version: {is: 2.1.0}}]
+                routes:
+                  - when: {x-canary: "true", path: {prefix: /v2}, query.debug: {absent: true}, method: [GET, HEAD]}
+                    to: {version: 2.x}
+                    strict: true
+                  - when: [{x-group: {regex: "beta-.*"}}, {x-tier: {not-in: [free]}}]
+                    to: any
+                  - split:
+                      - {weight: 90, to: {version: 1.x}}
+                      - {weight: 10, to: {version: 2.x}}
+                    stickyBy: user-id
+                    orElse: [{env: staging}, any]
+                outlier-detection: {slowness: false, max-ejection: 5s, max-ejected: 0.3}
+                draining-as-last-resort: false
+                slow-start: {window: 30s, aggression: 2, min-share: 0.2}
+                load-weights: named_metrics.queue
+                locality: {zone: eu-1a, min-instances: 3, fallback: [eu-1b, eu-1c]}
+                instances-per-caller: {size: 20, caller: me}
+                timeout: 3s
+                attempt-timeout: 1s
+                bulkhead: {max-concurrent-calls: 50, max-queued-calls: 10}
+                retry: {attempts: 4, budget: 0.1, min-per-second: 5, on-status: [502, 503], on-timeout: false, backoff: {base: 10ms, max: 50ms}, max-retry-after: 2s}
+                hedging: {percentile: 0.95}
+              order-service:
+                strategy: ring-hash
+                retry: "off"
+                slow-start: 10s
+                hedging: {after: 50ms}
+                outlier-detection: "off"
+            """;
+
+    @Test
+    void aDocumentOfRulesMeansTheSameAsProperties() throws IOException {
+        String inRules = EVERYTHING;
+        for (String key : List.of(
+                "hash-key",
+                "not-in",
+                "outlier-detection",
+                "max-ejection",
+                "max-ejected",
+                "draining-as-last-resort",
+                "slow-start",
+                "min-share",
+                "load-weights",
+                "min-instances",
+                "instances-per-caller",
+                "min-per-second",
+                "on-status",
+                "on-timeout",
+                "attempt-timeout",
+                "max-concurrent-calls",
+                "max-queued-calls",
+                "max-retry-after")) {
+            inRules = inRules.replace(key + ":", camelCase(key) + ":");
+        }
+        RuleDocument document = RuleDocument.parse(inRules, "rules.yaml", CallerIdentity.unknown());
+
+        ServicePolicies policies = policies(yaml(
+                EVERYTHING.replace("to: any", "to: {any: true}").replace("staging}, any]", "staging}, {any: true}]")));
+
+        assertThat(policies.services()).isEqualTo(document.policies());
+        ServicePolicy users = policies.of("user-service");
+        assertThat(users.routes()).hasSize(3);
+        assertThat(users.outlierDetection().maxEjected()).isEqualTo(0.3);
+        assertThat(users.timeout()).isEqualTo(Duration.ofSeconds(3));
+    }
+
+    /** So that a new key of the rules cannot be forgotten here. */
+    @Test
+    void propertiesHaveExactlyTheKeysOfTheSchemaOfRules() {
+        JsonNode definitions =
+                new ObjectMapper().readTree(RuleDocument.schema()).path("$defs");
+        Map<String, TreeSet<String>> inSchema = new TreeMap<>();
+        for (String name : List.of(
+                "service",
+                "route",
+                "outlierDetection",
+                "slowStart",
+                "locality",
+                "instancesPerCaller",
+                "retry",
+                "hedging")) {
+            inSchema.put(
+                    name,
+                    new TreeSet<>(definitions.path(name).path("properties").propertyNames()));
+        }
+        TreeSet<String> options = new TreeSet<>();
+        definitions
+                .path("strategy")
+                .path("anyOf")
+                .path(1)
+                .path("oneOf")
+                .forEach(one -> options.addAll(one.path("properties").propertyNames()));
+        inSchema.put("strategy", options);
+
+        Map<String, TreeSet<String>> inProperties = new TreeMap<>();
+        inProperties.put("service", keys(ServiceProperties.class));
+        inProperties.put("route", keys(ServiceProperties.Route.class));
+        inProperties.put("outlierDetection", keys(ServiceProperties.OutlierDetection.class));
+        inProperties.put("slowStart", keys(ServiceProperties.SlowStart.class));
+        inProperties.put("locality", keys(ServiceProperties.Locality.class));
+        inProperties.put("instancesPerCaller", keys(ServiceProperties.InstancesPerCaller.class));
+        inProperties.put("retry", keys(ServiceProperties.Retry.class));
+        inProperties.put("hedging", keys(ServiceProperties.Hedging.class));
+        inProperties.put("strategy", keys(ServiceProperties.Strategy.class));
+        assertThat(inProperties).isEqualTo(inSchema);
+    }
+
+    @Test
+    void partsCanBeTurnedOff() throws IOException {
+        ServicePolicy policy = policies(yaml("""
+                services:
+                  users: {retry: off, outlier-detection: off, slow-start: off, hedging: {enabled: false}}
+                """)).of("users");
+
+        assertThat(policy.retry()).isSameAs(RetryPolicy.off());
+        assertThat(policy.outlierDetection()).isSameAs(OutlierDetection.off());
+        assertThat(policy.slowStart()).isSameAs(SlowStart.off());
+        assertThat(policy.hedging()).isSameAs(Hedging.off());
+    }
+
+    @Test
+    void whatAServiceStatesChangesTheDefaults() throws IOException {
+        ServicePolicies policies = policies(yaml("""
+                defaults:
+                  strategy: random
+                  require: {env: prod}
+                  retry: {attempts: 5, budget: 0.1}
+                services:
+                  users: {retry: {budget: 0.3}}
+                  orders: {require: {env: test}}
+                """));
+
+        assertThat(policies.of("users").strategy().name()).isEqualTo("random");
+        assertThat(policies.of("users").required()).hasToString("[env prod]");
+        assertThat(policies.of("users").retry().attempts()).isEqualTo(5);
+        assertThat(policies.of("users").retry().budget()).isEqualTo(0.3);
+        assertThat(policies.of("orders").required()).hasToString("[env test]");
+        assertThat(policies.of("any-other").retry().attempts()).isEqualTo(5);
+    }
+
+    @Test
+    void theCallersZoneAndIdAreThoseOfTheInstance() throws IOException {
+        ServicePolicy policy = policies(yaml("""
+                instance: {zone: eu-1a, id: me}
+                services:
+                  users: {locality: {min-instances: 2}, instances-per-caller: {size: 3}}
+                """)).of("users");
+
+        assertThat(policy.locality().zone()).isEqualTo("eu-1a");
+        assertThat(policy.instancesPerCaller().toString()).contains("me");
+    }
+
+    @Test
+    void withAutoCallsStayInTheCallersZoneIfItHasOne() throws IOException {
+        String rules = "defaults: {locality: auto}\nservices: {far: {locality: off}}\n";
+        ServicePolicies policies = policies(yaml("instance: {zone: eu-1a}\n" + rules));
+
+        assertThat(policies.of("users").locality()).isEqualTo(Locality.auto("eu-1a"));
+        assertThat(policies.of("far").locality()).isEqualTo(Locality.off());
+        assertThat(policies(yaml("instance: {zone: ''}\n" + rules)).of("users").locality())
+                .isEqualTo(Locality.off());
+    }
+
+    @Test
+    void variablesOfTheEnvironmentAreRead() {
+        StandardEnvironment environment = new StandardEnvironment();
+        environment
+                .getPropertySources()
+                .replace(
+                        "systemEnvironment",
+                        new SystemEnvironmentPropertySource(
+                                "systemEnvironment",
+                                Map.of(
+                                        "ROLLCALL_DEFAULTS_OUTLIERDETECTION_MAXEJECTED", "0.4",
+                                        "ROLLCALL_DEFAULTS_RETRY_ONSTATUS", "503,504")));
+
+        ServicePolicies policies = policies(environment);
+
+        assertThat(policies.defaultPolicy().outlierDetection().maxEjected()).isEqualTo(0.4);
+        assertThat(policies.defaultPolicy().retry().statuses()).containsExactlyInAnyOrder(503, 504);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            strategy: {name: random, decay: 3s} | rollcall.services.users.strategy.decay: unknown key
+            outlier-detection: {max-ejected: 7} | rollcall.services.users.outlier-detection.max-ejected: 7.0 (expected: a share
+            retry: {backoff: {max: 3s}}         | rollcall.services.users.retry.backoff: has no base (expected: base)
+            retry: {enabled: false, total-timeout: 1s} | rollcall.services.users.retry.total-timeout: no longer supported (expected: rollcall.services.users.timeout)
+            retry: {per-attempt-timeout: 1s}    | rollcall.services.users.retry.per-attempt-timeout: no longer supported (expected: rollcall.services.users.attempt-timeout)
+            hedging: {enabled: true}            | rollcall.services.users.hedging: has neither after nor percentile
+            routes: [{strict: true}]            | rollcall.services.users.routes[0]: has neither to nor split
+            require: {version: two}             | rollcall.services.users.require.version: "two" (expected: a SemVer range
+            """)
+    void aRefusalNamesThePropertyItsValueAndTheRule(String yaml, String message) throws IOException {
+        StandardEnvironment properties = yaml("services:\n  users:\n    " + yaml + "\n");
+
+        assertThatThrownBy(() -> policies(properties))
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageStartingWith(message);
+    }
+
+    @Test
+    void allProblemsOfAServiceAreReportedAtOnce() throws IOException {
+        StandardEnvironment properties = yaml("services: {users: {strategy: fastest, retry: {attempts: 0}}}");
+
+        assertThatThrownBy(() -> policies(properties))
+                .hasMessageContaining("rollcall.services.users.strategy: \"fastest\" (expected: one of")
+                .hasMessageContaining(
+                        "\nrollcall.services.users.retry.attempts: 0 (expected: an integer from 1 to 100)");
+    }
+
+    private static TreeSet<String> keys(Class<? extends Record> type) {
+        return Arrays.stream(type.getRecordComponents())
+                .map(RecordComponent::getName)
+                .filter(name ->
+                        !List.of("enabled", "totalTimeout", "perAttemptTimeout").contains(name))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static String camelCase(String key) {
+        StringBuilder name = new StringBuilder();
+        for (String part : key.split("-", -1)) {
+            name.append(name.isEmpty() ? part : Character.toUpperCase(part.charAt(0)) + part.substring(1));
+        }
+        return name.toString();
+    }
+
+    private static StandardEnvironment yaml(String text) throws IOException {
+        String indented = "rollcall:\n" + text.indent(2);
+        PropertySource<?> source = new YamlPropertySourceLoader()
+                .load(
+                        "application.yaml",
+                        new ByteArrayResource(indented.getBytes(java.nio.charset.StandardCharsets.UTF_8)))
+                .get(0);
+        StandardEnvironment environment = new StandardEnvironment();
+        environment.getPropertySources().addFirst(source);
+        return environment;
+    }
+
+    private static ServicePolicies policies(StandardEnvironment environment) {
+        ConfigurationPropertySources.attach(environment);
+        return ConfiguredPolicies.of(ShorthandBindHandler.bind(Binder.get(environment)))
+                .policies();
+    }
+}

@@ -1,0 +1,2 @@
+/** Tests of the config package. */
+package io.rollcall.spring.internal.config;

@@ -1,0 +1,130 @@
+package io.rollcall.spring.internal.startup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpExchange;
+import io.rollcall.mock.MockRegistry;
+import io.rollcall.spring.testing.Fleet;
+import io.rollcall.testing.HttpInstance;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.commons.logging.LogFactory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.bootstrap.BootstrapRegistry.InstanceSupplier;
+import org.springframework.boot.bootstrap.DefaultBootstrapContext;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.cloud.client.DefaultServiceInstance;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.config.client.ConfigServerInstanceProvider;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.StandardEnvironment;
+
+class ConfigServerDiscoveryTest {
+
+    /** The config server may be where {@code rollcall.registry} comes from. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "http://127.0.0.1:1"})
+    void anotherRegistryIsAskedWhereRollcallHasNone(String registry) {
+        ServiceInstance server = new DefaultServiceInstance("c-1", "config", "10.0.0.1", 8888, false);
+        DefaultBootstrapContext bootstrap = new DefaultBootstrapContext();
+        bootstrap.register(
+                ConfigServerInstanceProvider.Function.class, InstanceSupplier.of(service -> List.of(server)));
+
+        new ConfigServerDiscovery(bootstrap).postProcessEnvironment(new StandardEnvironment(), new SpringApplication());
+
+        Binder binder = new Binder(new MapConfigurationPropertySource(Map.of("rollcall.registry", registry)));
+        assertThat(bootstrap
+                        .get(ConfigServerInstanceProvider.Function.class)
+                        .apply("config", binder, BindHandler.DEFAULT, LogFactory.getLog(getClass())))
+                .containsExactly(server);
+    }
+
+    @Test
+    void theReasonIsReportedIfNobodyFindsOne() {
+        assertThatThrownBy(() -> findNowhereElse(Map.of("rollcall.registry", "http://127.0.0.1:1")))
+                .hasMessageContaining("http://127.0.0.1:1");
+    }
+
+    @Test
+    void theApplicationsLimitHoldsForTheLookUp() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            assertThatThrownBy(() -> findNowhereElse(Map.of(
+                            "rollcall.registry",
+                            "http://127.0.0.1:" + silent.getLocalPort(),
+                            "rollcall.discovery.lookup-timeout",
+                            "150ms")))
+                    .hasStackTraceContaining("did not respond within PT0.15S");
+        }
+    }
+
+    /** Boot imports what the command line names before it reads the application's files. */
+    @ParameterizedTest
+    @CsvSource({
+        "command line, rollcall.registry=",
+        "file, rollcall.registry=",
+        "command line, eureka.client.service-url.defaultZone=",
+        "file, eureka.client.service-url.defaultZone="
+    })
+    void isFoundWhereverTheImportIs(String place, String setting, @TempDir Path folder) throws IOException {
+        try (MockRegistry registry = Fleet.registry();
+                Fleet servers = Fleet.start(registry, "configserver")) {
+            servers.add("1.0.0", ConfigServerDiscoveryTest::answerWithAGreeting);
+            List<String> file = new ArrayList<>(List.of(setting + registry.uri()));
+            List<String> commandLine = new ArrayList<>(List.of(
+                    "--spring.config.location=" + folder.toUri(),
+                    "--spring.cloud.config.enabled=true",
+                    "--spring.cloud.config.discovery.enabled=true",
+                    "--spring.cloud.config.fail-fast=true"));
+            if (place.equals("file")) {
+                file.add("spring.config.import=configserver:");
+            } else {
+                commandLine.add("--spring.config.import=configserver:");
+            }
+            Files.write(folder.resolve("application.properties"), file);
+
+            try (ConfigurableApplicationContext app = new SpringApplicationBuilder(Object.class)
+                    .web(WebApplicationType.NONE)
+                    .run(commandLine.toArray(String[]::new))) {
+                assertThat(app.getEnvironment().getProperty("greeting")).isEqualTo("from the config server");
+            }
+        }
+    }
+
+    private static void answerWithAGreeting(HttpExchange exchange) throws IOException {
+        exchange.getResponseHeaders().set("Content-Type", "application/json");
+        HttpInstance.answer(
+                exchange,
+                200,
+                "{'name': 'app', 'propertySources': [{'name': 'git', 'source': {'greeting': 'from the config server'}}]}"
+                        .replace('\'', '"'));
+    }
+
+    private static void findNowhereElse(Map<String, String> properties) {
+        DefaultBootstrapContext bootstrap = new DefaultBootstrapContext();
+        bootstrap.register(ConfigServerInstanceProvider.Function.class, InstanceSupplier.of(service -> List.of()));
+        new ConfigServerDiscovery(bootstrap).postProcessEnvironment(new StandardEnvironment(), new SpringApplication());
+        bootstrap
+                .get(ConfigServerInstanceProvider.Function.class)
+                .apply(
+                        "config",
+                        new Binder(new MapConfigurationPropertySource(properties)),
+                        BindHandler.DEFAULT,
+                        LogFactory.getLog(ConfigServerDiscoveryTest.class));
+    }
+}

@@ -1,0 +1,2 @@
+/** Tests of the startup package. */
+package io.rollcall.spring.internal.startup;

@@ -1,0 +1,238 @@
+package io.rollcall.spring.internal.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.spring.InvalidSettingException;
+import io.rollcall.spring.internal.migration.OldClient.Treatment;
+import java.net.InetAddress;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.cloud.commons.util.InetUtils;
+import org.springframework.cloud.commons.util.InetUtilsProperties;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+
+class PropertyTranslationTest {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            eureka.instance.prefer-ip-address=true | eureka://localhost:8761/eureka/
+            eureka.client.service-url.defaultZone=https://eureka.example/eureka/ | eurekas://eureka.example:443/eureka/
+            eureka.client.service-url.defaultZone=http://a:b@c/eureka/, http://d:1/e | eureka://a:b@c:80/eureka/,eureka://d:1/e
+            eureka.client.availability-zones.eu=A,b_1 eureka.client.region=eu eureka.client.service-url.A=http://a:1/e eureka.client.service-url.b_1=http://b:1/e | eureka://a:1/e,eureka://b:1/e
+            eureka.client.availability-zones.eu=a eureka.client.service-url.a=http://a:1/e | eureka://localhost:8761/eureka/
+            eureka.client.availability-zones.us-east-1=a eureka.client.service-url.defaultZone=http://d:1/e | eureka://d:1/e
+            spring.cloud.consul.host=agent | consul://agent:8500
+            spring.cloud.consul.scheme=https | consuls://localhost:8500
+            spring.cloud.nacos.discovery.group=pay | nacos://localhost:8848?group=pay
+            spring.cloud.nacos.server-addr=a:1,b:2 | nacos://a:1,nacos://b:2
+            spring.cloud.nacos.discovery.ephemeral=false spring.cloud.nacos.discovery.namespace=n | nacos://localhost:8848?ephemeral=false&namespace=n
+            spring.cloud.consul.host=https://agent spring.cloud.consul.path=/api/ | consuls://agent:8500/api
+            spring.cloud.consul.discovery.default-query-tag=test,blue | consul://localhost:8500?query-tag=test&query-tag=blue
+            spring.cloud.consul.discovery.tags[0]=a=1,2 spring.cloud.consul.discovery.tags[1]=b&c | consul://localhost:8500?tag=a%3D1%2C2&tag=b%26c
+            spring.cloud.consul.discovery.consistency-mode=STALE | consul://localhost:8500?consistency=STALE
+            eureka.client.enabled=false spring.cloud.consul.enabled=true | consul://localhost:8500
+            rollcall.registry=http://mine eureka.instance.prefer-ip-address=true |
+            spring.cloud.consul.config.enabled=true |
+            EUREKA_HOME=/opt/eureka |
+            """)
+    void findsTheRegistry(String settings, String registry) {
+        assertThat(read(settings.split(" (?=[a-z]+\\.)")).get("rollcall.registry"))
+                .isEqualTo(registry);
+    }
+
+    @Test
+    void readsWhatMeansTheSame() {
+        assertThat(read(
+                        "eureka.client.registerWithEureka=false",
+                        "eureka.client.fetch-registry=false",
+                        "eureka.instance.hostname=orders.example",
+                        "eureka.instance.metadata-map.zone=eu-1a",
+                        "eureka.instance.lease-renewal-interval-in-seconds=5"))
+                .containsOnly(
+                        Map.entry("rollcall.registry", "eureka://localhost:8761/eureka/"),
+                        Map.entry("rollcall.registration.enabled", "false"),
+                        Map.entry("rollcall.discovery.enabled", "false"),
+                        Map.entry("rollcall.instance.host", "orders.example"),
+                        Map.entry("rollcall.instance.zone", "eu-1a"),
+                        Map.entry("rollcall.instance.metadata[zone]", "eu-1a"));
+    }
+
+    /** Kubernetes names the services of a namespace in variables, such as one called eureka. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            EUREKA_CLIENT_SERVICEURL_DEFAULTZONE | http://shop:a$1:%40%25b@e:8761/eureka/ | eureka://shop:a$1:%40%25b@e:8761/eureka/
+            EUREKA_PORT                          | tcp://10.0.0.1:8761                    |
+            """)
+    void readsVariablesThatAreMeantForTheClient(String name, String value, String registry) {
+        StandardEnvironment environment = new StandardEnvironment();
+        environment
+                .getPropertySources()
+                .replace(
+                        "systemEnvironment",
+                        new SystemEnvironmentPropertySource("systemEnvironment", Map.of(name, value)));
+
+        assertThat(PropertyTranslation.of(Binder.get(environment)).properties().get("rollcall.registry"))
+                .isEqualTo(registry);
+    }
+
+    @Test
+    void eachSwitchOfConsulsClientTurnsItOff() {
+        assertThat(read("spring.cloud.consul.enabled=false", "spring.cloud.consul.discovery.enabled=true"))
+                .containsEntry("rollcall.enabled", "false");
+        assertThat(read("spring.cloud.consul.enabled=true", "spring.cloud.consul.discovery.enabled=false"))
+                .containsEntry("rollcall.enabled", "false");
+    }
+
+    @Test
+    void aHostNameDoesNotCountWhereAnAddressIsPreferred() {
+        assertThat(read(
+                        "eureka.instance.hostname=orders.example",
+                        "eureka.instance.ip-address=10.0.0.7",
+                        "eureka.instance.prefer-ip-address=true"))
+                .containsEntry("rollcall.instance.host", "10.0.0.7");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            eureka.instance.non-secure-port=31234 | instance.port | 31234
+            eureka.instance.non-secure-port=80 | instance.port | 80
+            eureka.instance.non-secure-port=0 | instance.port |
+            eureka.instance.secure-port=8443 | instance.port |
+            eureka.instance.secure-port-enabled=true eureka.instance.secure-port=8443 eureka.instance.non-secure-port=80 | instance.port | 8443
+            eureka.instance.secure-port-enabled=true | instance.secure | true
+            eureka.instance.instance-id=orders-7 | instance.id | orders-7
+            eureka.instance.instance-id=${unknown}:orders | instance.id |
+            eureka.instance.appname=shop | instance.service | shop
+            eureka.instance.appname=shop spring.application.name=orders | instance.service |
+            eureka.client.should-enforce-registration-at-init=true | fail-fast | true
+            spring.cloud.consul.discovery.instance-id=orders | instance.id |
+            spring.cloud.consul.host=a spring.application.name=order_service | instance.service | order-service
+            spring.cloud.consul.discovery.service-name=order._service | instance.service | order-service
+            spring.cloud.consul.discovery.scheme=HTTPS | instance.secure | true
+            spring.cloud.consul.discovery.instance-group=blue | instance.metadata[group] | blue
+            spring.cloud.consul.discovery.instance-zone=a spring.cloud.consul.discovery.default-zone-metadata-name=az | instance.metadata[az] | a
+            spring.cloud.consul.token=t | token | t
+            spring.cloud.consul.token=t consul.token=u | token | u
+            spring.cloud.consul.token=t spring.cloud.consul.discovery.acl-token=v | token | v
+            spring.cloud.consul.token=t rollcall.token-file=token | token |
+            spring.cloud.consul.service-registry.enabled=false | registration.enabled | false
+            spring.cloud.nacos.discovery.port=-1 | instance.port |
+            spring.cloud.nacos.discovery.weight=0.5 | instance.weight | 50
+            spring.cloud.nacos.discovery.network-interface=eth1 | network-interface | eth1
+            """)
+    void appliesASetting(String settings, String property, String value) {
+        assertThat(read(settings.split(" ")).get("rollcall." + property)).isEqualTo(value);
+    }
+
+    @Test
+    void keepsDistinctIdsDistinctAndValid() {
+        String tooLong = "a".repeat(130);
+
+        assertThat(Stream.of("a:b", "a/b", "a-b", "a::b", "\u00e4:b", "..", tooLong + 1, tooLong + 2))
+                .map(id ->
+                        String.valueOf(read("eureka.instance.instance-id=" + id).get("rollcall.instance.id")))
+                .doesNotHaveDuplicates()
+                .allSatisfy(id -> ServiceInstance.named("orders").id(id).port(1).build());
+    }
+
+    @Test
+    void registersTheAddressThatSpringCloudChooses() {
+        String[] settings = {
+            "eureka.instance.prefer-ip-address=true", "spring.cloud.inetutils.ignored-interfaces=docker0,veth.*"
+        };
+        InetUtilsProperties properties = new InetUtilsProperties();
+        properties.setIgnoredInterfaces(List.of("docker0", "veth.*"));
+        try (InetUtils old = new InetUtils(properties)) {
+            InetAddress address = old.findFirstNonLoopbackAddress();
+
+            assertThat(read(settings).get("rollcall.instance.host"))
+                    .isEqualTo(address == null ? null : address.getHostAddress());
+        }
+        assertThat(read(settings[0], settings[1], "rollcall.preferred-networks=10.0.0.0/8"))
+                .doesNotContainKey("rollcall.instance.host");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            eureka.client.use-dns-for-fetching-service-urls=true | rollcall.registry=eureka://a
+            eureka.client.proxy-host=proxy | rollcall.registry=eureka://a
+            eureka.client.tls.enabled=true | rollcall.tls.bundle=eureka
+            eureka.client.fetch-remote-regions-registry=eu | rollcall.also-discover-from[0]=eureka://a
+            eureka.client.backup-registry-impl=a.B | rollcall.discovery.snapshot-directory=snapshots
+            eureka.client.filter-only-up-instances=false | eureka.client.enabled=false
+            eureka.instance.initial-status=OUT_OF_SERVICE | rollcall.instance.weight=0
+            spring.cloud.loadbalancer.eureka.approximate-zone-from-hostname=true | rollcall.instance.zone=a
+            spring.cloud.consul.tls.key-store-path=trust.jks | rollcall.tls.trust=ca.pem
+            spring.cloud.consul.tls.certificate-path=me.p12 | rollcall.tls.bundle=consul
+            spring.cloud.consul.discovery.datacenters.users=dc2 | rollcall.also-discover-from=consul://a?dc=dc2
+            spring.cloud.consul.discovery.server-list-query-tags.user-service=v2 | rollcall.services.user-service.require[tag.v2]=true
+            spring.cloud.consul.discovery.prefer-agent-address=true | rollcall.instance.host=10.0.0.1
+            spring.cloud.consul.discovery.enable-tag-override=true | spring.cloud.consul.discovery.register=false
+            spring.cloud.nacos.discovery.endpoint=acm.example | rollcall.registry=nacos://a
+            spring.cloud.nacos.discovery.access-key=key | rollcall.username=shop
+            spring.cloud.nacos.discovery.instance-enabled=false | rollcall.instance.weight=0
+            spring.cloud.nacos.discovery.ip-type=IPv6 | rollcall.preferred-networks=fd00::/8
+            spring.cloud.nacos.discovery.weight=500 | rollcall.instance.weight=10000
+            spring.cloud.loadbalancer.nacos.enabled=true spring.cloud.nacos.discovery.cluster-name=a | rollcall.defaults.prefer.zone=a
+            spring.cloud.consul=  spring.cloud.consul.discovery.tags=a eureka.instance.hostname=b | eureka.client.enabled=false
+            """)
+    void failsUntilAnUnsupportedKeyIsReplacedOrIgnored(String settings, String remedy) {
+        String key = settings.substring(0, settings.indexOf('='));
+        PropertyTranslation translation = translate(settings.split(" +"));
+
+        assertThatThrownBy(() -> translation.check(List.of("other.key", "")))
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageStartingWith(key + ": not supported");
+        assertThatNoException().isThrownBy(() -> translation.check(List.of(key)));
+        assertThatNoException()
+                .isThrownBy(
+                        () -> translate((settings + " " + remedy).split(" +")).check(List.of()));
+    }
+
+    @Test
+    void doesNotMistakeAConfigurationServerForASecondRegistry() {
+        PropertyTranslation translation =
+                translate("spring.cloud.consul.host=config", "spring.cloud.nacos.discovery.server-addr=a:1");
+
+        assertThat(translation.properties()).containsEntry("rollcall.registry", "nacos://a:1");
+        assertThatNoException().isThrownBy(() -> translation.check(List.of()));
+    }
+
+    @Test
+    void classifiesTheKeysThatAreSetInAnySpelling() {
+        PropertyTranslation translation = translate(
+                "spring.cloud.consul.discovery.aclToken=secret",
+                "spring.cloud.consul.discovery.health_check_path=/health",
+                "spring.cloud.consul.discovery.hostnme=a",
+                "spring.cloud.consul.config.format=yaml",
+                "eureka.server.enable-self-preservation=false");
+
+        assertThat(translation.keys(Treatment.APPLIED)).containsExactly("spring.cloud.consul.discovery.aclToken");
+        assertThat(translation.keys(Treatment.HARMLESS))
+                .containsExactly("spring.cloud.consul.discovery.health_check_path");
+        assertThat(translation.keys(Treatment.UNKNOWN)).containsExactly("spring.cloud.consul.discovery.hostnme");
+    }
+
+    private static Map<String, Object> read(String... settings) {
+        return translate(settings).properties();
+    }
+
+    private static PropertyTranslation translate(String... settings) {
+        Map<String, String> stated = Arrays.stream(settings)
+                .map(setting -> setting.split("=", 2))
+                .collect(Collectors.toMap(setting -> setting[0], setting -> setting[1]));
+        return PropertyTranslation.of(new Binder(new MapConfigurationPropertySource(stated)));
+    }
+}

@@ -1,0 +1,2 @@
+/** Tests of the migration package. */
+package io.rollcall.spring.internal.migration;
