@@ -14,7 +14,7 @@
   <version>1</version>
   <packaging>pom</packaging>
   <name>Example</name>
-  <description>A gateway and services that find each other with Rollcall.</description>
+  <description>A gateway and services that discover each other through Rollcall.</description>
 
   <modules>
     <module>user-service</module>
@@ -27,7 +27,7 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
-    <!-- Only because Rollcall itself changes in this build: packaged each time, with the newest. -->
+    <!-- Always repackage, because Rollcall is built in the same reactor. Your project does not need this. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>
 
@@ -55,12 +55,12 @@
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-spring-boot-starter</artifactId>
     </dependency>
-    <!-- For rollcall.registry=consul://… only. -->
+    <!-- Only needed for rollcall.registry=consul://…. -->
     <dependency>
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-backend-consul</artifactId>
     </dependency>
-    <!-- For rollcall.registry=gossip: only. -->
+    <!-- Only needed for rollcall.registry=gossip:. -->
     <dependency>
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-backend-gossip</artifactId>
@@ -77,7 +77,7 @@
     </plugins>
     <pluginManagement>
       <plugins>
-        <!-- Generates the classes of a service. Not Boot's version, which needs a newer Maven than 3.8. -->
+        <!-- Generates the gRPC stubs. The version that Spring Boot manages does not run on Maven 3.8. -->
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>

@@ -10,7 +10,7 @@
 
   <artifactId>gateway</artifactId>
   <name>Example Gateway</name>
-  <description>Is called from outside, and calls the order service.</description>
+  <description>A gateway that routes external requests to the order service.</description>
 
   <dependencies>
     <dependency>

@@ -10,7 +10,7 @@
 
   <artifactId>order-service</artifactId>
   <name>Example Order Service</name>
-  <description>Calls the user service.</description>
+  <description>A service that calls the user service.</description>
 
   <dependencies>
     <dependency>

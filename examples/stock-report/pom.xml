@@ -10,7 +10,7 @@
 
   <artifactId>stock-report</artifactId>
   <name>Example Stock Report</name>
-  <description>Calls the stock service by gRPC.</description>
+  <description>A client that calls the stock service over gRPC.</description>
 
   <dependencies>
     <dependency>
@@ -21,7 +21,7 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-grpc-client</artifactId>
     </dependency>
-    <!-- What the generated classes use. -->
+    <!-- The generated gRPC stubs need these libraries. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-protobuf</artifactId>

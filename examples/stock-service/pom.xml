@@ -10,7 +10,7 @@
 
   <artifactId>stock-service</artifactId>
   <name>Example Stock Service</name>
-  <description>Serves gRPC, and registers by itself.</description>
+  <description>A gRPC server that registers automatically.</description>
 
   <dependencies>
     <dependency>
@@ -21,7 +21,7 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-grpc-server</artifactId>
     </dependency>
-    <!-- What the generated classes use. -->
+    <!-- The generated gRPC stubs need these libraries. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-protobuf</artifactId>

@@ -10,7 +10,7 @@
 
   <artifactId>user-service</artifactId>
   <name>Example User Service</name>
-  <description>Is called.</description>
+  <description>A service that returns user data.</description>
 
   <dependencies>
     <dependency>

@@ -8,5 +8,5 @@ spring:
 rollcall:
   registry: http://localhost:8848
   instance.zone: ${ZONE:}
-  defaults.locality: auto # calls stay in their zone
-  lanes.header: x-lane # a request that names a preview goes there
+  defaults.locality: auto # prefer instances in the same zone
+  lanes.header: x-lane # this header selects a preview environment

@@ -4,12 +4,12 @@ server.port: 0
 rollcall:
   registry: http://localhost:8848
   instance.zone: ${ZONE:}
-  defaults.locality: auto # calls stay in their zone
-  lanes.header: x-lane # a request that names a preview goes there
+  defaults.locality: auto # prefer instances in the same zone
+  lanes.header: x-lane # this header selects a preview environment
   services:
     user-service:
-      timeout: 2s # the user-service knows it, and stops in time
+      timeout: 2s # also sent to user-service as a deadline
       routes:
-        - split: # a canary: one call in five goes to the new version
+        - split: # a canary that sends 20% of the calls to the new version
             - {weight: 80, to: {version: 1.x}}
             - {weight: 20, to: {version: 2.x}}

@@ -1,9 +1,9 @@
 spring.application.name: user-service
-server.port: 0 # any free one: callers learn it from the registry
+server.port: 0 # use any free port, which clients get from the registry
 
 rollcall:
   registry: http://localhost:8848
   instance: {version: 1.4.0, zone: "${ZONE:}"}
-  server.shed-load: true # what is too much for this instance goes to another one
+  server.shed-load: true # reject excess requests, so that clients retry on another instance
 
-management.endpoints.web.exposure.include: health,metrics # the meter rollcall.server.refused counts what was too much
+management.endpoints.web.exposure.include: health,metrics # the metric rollcall.server.refused counts rejected requests

@@ -3,7 +3,7 @@ package com.example.orders;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.service.annotation.GetExchange;
 
-/** The user service, as this one calls it. Spring implements it, and Rollcall chooses the instance. */
+/** The client for the user service. Spring implements this interface, and Rollcall selects the instance. */
 interface Users {
     @GetExchange("/users/{id}")
     User find(@PathVariable String id);

@@ -18,7 +18,7 @@ import org.wiremock.spring.ConfigureWireMock;
 import org.wiremock.spring.EnableWireMock;
 import org.wiremock.spring.InjectWireMock;
 
-/** Two WireMock servers stand in for two versions of the user service. A busy build machine may need more than 2 s. */
+/** Replaces two versions of the user service with WireMock servers. The timeout is raised for busy build machines. */
 @SpringBootTest(properties = "rollcall.services.user-service.timeout=60s")
 @AutoConfigureMockRegistry
 @EnableWireMock({@ConfigureWireMock(name = "stable"), @ConfigureWireMock(name = "canary")})

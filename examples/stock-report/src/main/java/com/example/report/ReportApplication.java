@@ -8,9 +8,9 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
 import org.springframework.grpc.client.ImportGrpcClients;
 
-/** Counts a hundred kettles, and ends. */
+/** Calls the stock service 100 times and exits. */
 @SpringBootApplication
-@ImportGrpcClients(target = "stock", types = StockBlockingStub.class) // a channel of application.yaml
+@ImportGrpcClients(target = "stock", types = StockBlockingStub.class) // the channel is defined in application.yaml
 public class ReportApplication {
     public static void main(String[] args) {
         SpringApplication.run(ReportApplication.class, args).close();

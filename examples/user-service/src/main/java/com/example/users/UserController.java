@@ -19,7 +19,7 @@ class UserController {
 
     @GetMapping("/users/{id}")
     User user(@PathVariable String id, HttpServletRequest request) throws InterruptedException {
-        Thread.sleep(20); // as long as a database takes
+        Thread.sleep(20); // simulates a database query
         return new User(id, "Ada", "user-service " + version + " on port " + request.getLocalPort(), zone);
     }
 

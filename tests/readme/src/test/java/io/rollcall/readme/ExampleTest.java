@@ -29,7 +29,7 @@ class ExampleTest {
 
     private static final int TERMINATED = 128 + 15;
     private static final Pattern ANSWERS = Pattern.compile(" +(\\d+) (.*)");
-    private static final Pattern REFUSED = Pattern.compile("It refused (\\d+) requests, .*");
+    private static final Pattern REFUSED = Pattern.compile("That instance rejected (\\d+) requests, .*");
     private static final Pattern STAYED = Pattern.compile("(\\d+) of them stayed in their zone, .*");
 
     @Test

@@ -35,7 +35,7 @@ class AspectsTest {
             }
 
             assertThat(registry.instances("orders")).isEmpty();
-            assertThat(advised).contains("RollcallDiscoveryClient.getInstances", "RollcallRegistration.start");
+            assertThat(advised).contains("RollcallDiscoveryClient.getInstances", "DefaultRollcallRegistration.start");
         }
     }
 
