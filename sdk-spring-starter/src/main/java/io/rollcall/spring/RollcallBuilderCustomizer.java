@@ -4,8 +4,9 @@ import io.rollcall.RollcallBuilder;
 
 /**
  * A callback for customizing the auto-configured {@link io.rollcall.Rollcall}. Use it for settings that have no
- * property. Customizer beans run in bean order, after the {@code rollcall.*} properties have been applied. {@link
- * RollcallBuilder#service(String, java.util.function.Consumer)} modifies the service policy that the properties define.
+ * property. Customizer beans run in bean order, after the {@code rollcall.*} properties have been applied.
+ * {@link RollcallBuilder#service(String, java.util.function.Consumer)} modifies the service policy that the properties
+ * define.
  *
  * @since 0.1
  */

@@ -6,12 +6,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Configuration properties for calls to a service, bound from {@code rollcall.services.<name>} or {@code
- * rollcall.defaults}. The keys and values are the same as in a rule file (see docs/reference/rule-files.md). This
- * record is immutable.
+ * Configuration properties for calls to a service, bound from {@code rollcall.services.<name>} or
+ * {@code rollcall.defaults}. The keys and values are the same as in a rule file (see docs/reference/rule-files.md).
+ * This record is immutable.
  *
- * <p>Conditions on instances and requests use flat keys. Examples are {@code require.env=prod}, {@code
- * require.version=2.x}, {@code require.zone.in=a,b}, {@code when.x-canary=true} and {@code when.path.prefix=/v2}.
+ * <p>Conditions on instances and requests use flat keys. Examples are {@code require.env=prod},
+ * {@code require.version=2.x}, {@code require.zone.in=a,b}, {@code when.x-canary=true} and
+ * {@code when.path.prefix=/v2}.
  *
  * @param strategy Load balancing strategy, given as a name or as a name with options. Default: least-request.
  * @param hashKey Request attribute to use as the hash key for ring-hash, maglev and rendezvous. Default: the key that

@@ -1,7 +1,7 @@
 /**
- * The Spring Boot properties, beans and callbacks that applications use. Start with {@link
- * io.rollcall.spring.RollcallProperties} for the settings and {@link io.rollcall.spring.RollcallRegistration} for the
- * registration. The {@code autoconfigure} package creates the beans.
+ * The Spring Boot properties, beans and callbacks that applications use. Start with
+ * {@link io.rollcall.spring.RollcallProperties} for the settings and {@link io.rollcall.spring.RollcallRegistration}
+ * for the registration. The {@code autoconfigure} package creates the beans.
  */
 @NullMarked
 package io.rollcall.spring;

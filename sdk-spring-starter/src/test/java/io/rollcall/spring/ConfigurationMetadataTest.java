@@ -49,10 +49,27 @@ class ConfigurationMetadataTest {
     private static final Pattern DESCRIBED_DEFAULT = Pattern.compile("Default: (\\S+)\\.(?: |$)");
     private static final Pattern LITERAL = Pattern.compile("true|false|[\\d/]\\S*|x-\\S+");
     private static final List<Class<?>> BUILDERS = List.of(
-            RollcallBuilder.class, Tls.Builder.class, ServiceInstance.class, ServiceInstance.Builder.class, ServicePolicy.Builder.class,
-            Bulkhead.class, RetryPolicy.class, RetryPolicy.Builder.class, Hedging.class, InstancesPerCaller.class, SlowStart.class,
-            SlowStart.Builder.class, OutlierDetection.Builder.class, Locality.Builder.class, Strategies.class, PeakEwmaOptions.class,
-            RingHashOptions.class, MaglevOptions.class, RuleWatcher.class, LoadShedder.class, CircuitBreakerConfig.Builder.class);
+            RollcallBuilder.class,
+            Tls.Builder.class,
+            ServiceInstance.class,
+            ServiceInstance.Builder.class,
+            ServicePolicy.Builder.class,
+            Bulkhead.class,
+            RetryPolicy.class,
+            RetryPolicy.Builder.class,
+            Hedging.class,
+            InstancesPerCaller.class,
+            SlowStart.class,
+            SlowStart.Builder.class,
+            OutlierDetection.Builder.class,
+            Locality.Builder.class,
+            Strategies.class,
+            PeakEwmaOptions.class,
+            RingHashOptions.class,
+            MaglevOptions.class,
+            RuleWatcher.class,
+            LoadShedder.class,
+            CircuitBreakerConfig.Builder.class);
 
     private static JsonNode metadata;
 
@@ -111,7 +128,8 @@ class ConfigurationMetadataTest {
         Map<String, String> documented = reference().stream().collect(toMap(Row::key, Row::literalDefault));
 
         assertThat(documentedProperties())
-                .allSatisfy(property -> assertThat(documented).containsEntry(Row.keyOf(property), literalDefault(property)));
+                .allSatisfy(property ->
+                        assertThat(documented).containsEntry(Row.keyOf(property), literalDefault(property)));
     }
 
     @Test
@@ -126,7 +144,8 @@ class ConfigurationMetadataTest {
     void referenceNamesBuilderMethodsThatExist() throws IOException {
         List<String> methods = BUILDERS.stream()
                 .flatMap(type -> Stream.of(type.getMethods())
-                        .map(method -> type.getCanonicalName().replace(type.getPackageName() + ".", "") + "." + method.getName()))
+                        .map(method -> type.getCanonicalName().replace(type.getPackageName() + ".", "") + "."
+                                + method.getName()))
                 .toList();
 
         assertThat(reference().stream().flatMap(row -> Stream.of(row.methods().split(", "))))
@@ -178,7 +197,8 @@ class ConfigurationMetadataTest {
         if (property.has("defaultValue")) {
             return literal(property.path("defaultValue").toString().replaceAll("[\"\\[\\] ]", ""));
         }
-        Matcher described = DESCRIBED_DEFAULT.matcher(property.path("description").asString());
+        Matcher described =
+                DESCRIBED_DEFAULT.matcher(property.path("description").asString());
         return described.find() ? literal(described.group(1)) : "";
     }
 

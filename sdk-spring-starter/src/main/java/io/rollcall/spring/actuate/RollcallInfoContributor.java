@@ -11,9 +11,9 @@ import org.springframework.boot.actuate.info.Info;
 import org.springframework.boot.actuate.info.InfoContributor;
 
 /**
- * Adds the application's registrations, its discovery sources and the registry's reachability to {@code
- * /actuator/info}. Addresses and metadata appear only in {@code /actuator/rollcall}. The registry is queried only if
- * the application has no registration. This class is thread-safe.
+ * Adds the application's registrations, its discovery sources and the registry's reachability to
+ * {@code /actuator/info}. Addresses and metadata appear only in {@code /actuator/rollcall}. The registry is queried
+ * only if the application has no registration. This class is thread-safe.
  */
 class RollcallInfoContributor implements InfoContributor {
     private final Rollcall rollcall;

@@ -15,8 +15,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Applies changed properties when Spring Cloud refreshes the environment, for example after a call to {@code
- * /actuator/refresh}.
+ * Applies changed properties when Spring Cloud refreshes the environment, for example after a call to
+ * {@code /actuator/refresh}.
  *
  * @since 0.1
  */

@@ -100,7 +100,9 @@ public final class RollcallRegistrationAutoConfiguration {
                 own,
                 listeners,
                 customizers,
-                properties.registration().followReadiness() ? ReadinessListener.initialStatus(context) : InstanceStatus.UP);
+                properties.registration().followReadiness()
+                        ? ReadinessListener.initialStatus(context)
+                        : InstanceStatus.UP);
     }
 
     @Bean

@@ -1,6 +1,6 @@
 /**
- * The core auto-configurations, which create the Rollcall bean and register the application. Start with {@link
- * io.rollcall.spring.autoconfigure.RollcallAutoConfiguration}.
+ * The core auto-configurations, which create the Rollcall bean and register the application. Start with
+ * {@link io.rollcall.spring.autoconfigure.RollcallAutoConfiguration}.
  */
 @NullMarked
 package io.rollcall.spring.autoconfigure;

@@ -17,8 +17,8 @@ import org.springframework.context.annotation.Configuration;
 import reactor.core.publisher.Mono;
 
 /**
- * Auto-configuration that makes the registered status depend on the health indicators listed in {@code
- * rollcall.registration.health-indicators}.
+ * Auto-configuration that makes the registered status depend on the health indicators listed in
+ * {@code rollcall.registration.health-indicators}.
  *
  * @since 0.1
  */

@@ -46,8 +46,8 @@ class BalancedServiceGroups {
     @Bean
     @ConditionalOnMissingClass("org.springframework.boot.http.client.autoconfigure.HttpClientProperties")
     BalancedGroups rollcallGroups(Rollcall rollcall, BeanFactory beans) {
-        return group -> Optional.of(
-                new BalancedGroups.Group(BALANCED + group, () -> BuiltInHttpClient.of(BalancedCalls.of(rollcall, beans))));
+        return group -> Optional.of(new BalancedGroups.Group(
+                BALANCED + group, () -> BuiltInHttpClient.of(BalancedCalls.of(rollcall, beans))));
     }
 
     @Configuration(proxyBeanMethods = false)

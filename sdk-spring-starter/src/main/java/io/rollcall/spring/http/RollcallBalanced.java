@@ -9,10 +9,10 @@ import java.lang.annotation.Target;
 import org.springframework.beans.factory.annotation.Qualifier;
 
 /**
- * A qualifier for injecting an HTTP client that balances calls to service names, like {@link
- * io.rollcall.Rollcall#httpClient()}. The supported types are {@code RestClient.Builder}, {@code WebClient.Builder},
- * {@code OkHttpClient} and {@code java.net.http.HttpClient}. Spring Cloud is not required. Injection points without
- * this annotation are not affected.
+ * A qualifier for injecting an HTTP client that balances calls to service names, like
+ * {@link io.rollcall.Rollcall#httpClient()}. The supported types are {@code RestClient.Builder},
+ * {@code WebClient.Builder}, {@code OkHttpClient} and {@code java.net.http.HttpClient}. Spring Cloud is not required.
+ * Injection points without this annotation are not affected.
  *
  * <pre>{@code
  * Users(@RollcallBalanced RestClient.Builder builder) {

@@ -1,6 +1,6 @@
 /**
- * Server-side load shedding and load reporting. Start with {@link
- * io.rollcall.spring.load.RollcallLoadSheddingAutoConfiguration}.
+ * Server-side load shedding and load reporting. Start with
+ * {@link io.rollcall.spring.load.RollcallLoadSheddingAutoConfiguration}.
  */
 @NullMarked
 package io.rollcall.spring.load;

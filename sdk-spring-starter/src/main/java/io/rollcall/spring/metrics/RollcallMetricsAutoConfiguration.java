@@ -14,9 +14,9 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandi
 import org.springframework.context.annotation.Bean;
 
 /**
- * Configures Rollcall's meters and observations, unless the application defines a {@link RollcallMetrics} or {@link
- * RollcallObservations} bean. The nested classes are separate auto-configurations, so Spring Boot can skip each one
- * without loading it.
+ * Configures Rollcall's meters and observations, unless the application defines a {@link RollcallMetrics} or
+ * {@link RollcallObservations} bean. The nested classes are separate auto-configurations, so Spring Boot can skip each
+ * one without loading it.
  */
 final class RollcallMetricsAutoConfiguration {
     private RollcallMetricsAutoConfiguration() {}

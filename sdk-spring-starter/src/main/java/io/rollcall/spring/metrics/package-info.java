@@ -1,6 +1,6 @@
 /**
- * Auto-configuration for Rollcall's Micrometer meters and observations. Start with {@code
- * RollcallMetricsAutoConfiguration}.
+ * Auto-configuration for Rollcall's Micrometer meters and observations. Start with
+ * {@code RollcallMetricsAutoConfiguration}.
  */
 @NullMarked
 package io.rollcall.spring.metrics;

@@ -1,6 +1,6 @@
 /**
- * Propagates deadlines and headers from incoming requests to load-balanced calls. Start with {@link
- * io.rollcall.spring.propagation.RollcallPropagationAutoConfiguration}.
+ * Propagates deadlines and headers from incoming requests to load-balanced calls. Start with
+ * {@link io.rollcall.spring.propagation.RollcallPropagationAutoConfiguration}.
  */
 @NullMarked
 package io.rollcall.spring.propagation;

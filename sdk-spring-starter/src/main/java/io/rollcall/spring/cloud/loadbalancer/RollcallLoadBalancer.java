@@ -32,9 +32,9 @@ import org.springframework.web.server.ResponseStatusException;
 import reactor.core.publisher.Mono;
 
 /**
- * Selects instances of a service for code that sends the request itself, such as users of Spring's {@code
- * LoadBalancerClient}. A call counts as in flight only after its start is reported to {@link SelectionLifecycle}. This
- * class is thread-safe and never blocks a subscriber's thread.
+ * Selects instances of a service for code that sends the request itself, such as users of Spring's
+ * {@code LoadBalancerClient}. A call counts as in flight only after its start is reported to
+ * {@link SelectionLifecycle}. This class is thread-safe and never blocks a subscriber's thread.
  */
 class RollcallLoadBalancer implements ReactorServiceInstanceLoadBalancer, BalancedByRollcall {
     private static final Logger LOG = LoggerFactory.getLogger(RollcallLoadBalancer.class);

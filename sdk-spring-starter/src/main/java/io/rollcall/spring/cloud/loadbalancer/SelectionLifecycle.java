@@ -2,8 +2,8 @@ package io.rollcall.spring.cloud.loadbalancer;
 
 import io.rollcall.http.LoadHeaders;
 import io.rollcall.http.RefusedRequest;
-import io.rollcall.internal.call.failure.ConnectionFailures;
 import io.rollcall.internal.call.failure.ConnectErrors;
+import io.rollcall.internal.call.failure.ConnectionFailures;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.model.Outcome;
 import io.rollcall.spring.internal.call.BalancedByRollcall;

@@ -1,6 +1,6 @@
 /**
- * Integrates Rollcall with Spring Cloud LoadBalancer. Start with {@link
- * io.rollcall.spring.cloud.loadbalancer.RollcallLoadBalancerAutoConfiguration}.
+ * Integrates Rollcall with Spring Cloud LoadBalancer. Start with
+ * {@link io.rollcall.spring.cloud.loadbalancer.RollcallLoadBalancerAutoConfiguration}.
  */
 @NullMarked
 package io.rollcall.spring.cloud.loadbalancer;

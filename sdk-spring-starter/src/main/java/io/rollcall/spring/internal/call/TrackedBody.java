@@ -38,7 +38,9 @@ final class TrackedBody {
     BodyInserter<Object, ClientHttpRequest> forAttempt(SpringAttempt attempt) {
         attempt.body(SpringAttempt.Body.UNTOUCHED);
         return (request, context) -> {
-            attempt.body(SpringAttempt.Body.UNKNOWN); // Some libraries connect only at this point, and the body may be empty.
+            attempt.body(
+                    SpringAttempt.Body
+                            .UNKNOWN); // Some libraries connect only at this point, and the body may be empty.
             Tracked tracked = new Tracked(request, attempt);
             byte[] known = kept;
             if (known == null) {

@@ -21,7 +21,8 @@ public final class BuilderConfigurer {
         discovery(from.discovery(), to);
         healthChecks(from.healthChecks(), to);
         http(from.http(), to);
-        PropertyApplier.apply("rollcall.circuit-breaker", from.circuitBreaker(), breaker -> circuitBreaker(breaker, to));
+        PropertyApplier.apply(
+                "rollcall.circuit-breaker", from.circuitBreaker(), breaker -> circuitBreaker(breaker, to));
         probes(from.probes(), to);
     }
 
@@ -64,7 +65,8 @@ public final class BuilderConfigurer {
     private static void discovery(RollcallProperties.Discovery from, RollcallBuilder to) {
         lookUp(from, to);
         PropertyApplier.apply("rollcall.discovery.ttl", from.ttl(), to::discoveryTtl);
-        PropertyApplier.apply("rollcall.discovery.retain-lost-instances", from.retainLostInstances(), to::retainLostInstances);
+        PropertyApplier.apply(
+                "rollcall.discovery.retain-lost-instances", from.retainLostInstances(), to::retainLostInstances);
         PropertyApplier.apply("rollcall.discovery.snapshot-directory", from.snapshotDirectory(), to::snapshotDirectory);
         PropertyApplier.apply("rollcall.discovery.snapshot-max-age", from.snapshotMaxAge(), to::snapshotMaxAge);
         PropertyApplier.apply("rollcall.discovery.own-service", from.ownService(), to::ownService);

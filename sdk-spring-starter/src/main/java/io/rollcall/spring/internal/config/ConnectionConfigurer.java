@@ -108,7 +108,8 @@ public final class ConnectionConfigurer {
             Tls.Builder tls = Tls.builder();
             PropertyApplier.apply("rollcall.tls.trust", from.trust(), tls::trust);
             if (certificate != null && privateKey != null) {
-                PropertyApplier.apply("rollcall.tls.certificate", certificate, chain -> tls.identity(chain, privateKey));
+                PropertyApplier.apply(
+                        "rollcall.tls.certificate", certificate, chain -> tls.identity(chain, privateKey));
             }
             PropertyApplier.apply("rollcall.tls", tls, files -> to.tls(files.build()));
         }

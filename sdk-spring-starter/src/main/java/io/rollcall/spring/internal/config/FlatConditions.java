@@ -54,7 +54,10 @@ final class FlatConditions {
                 String test = condition.group(2) == null ? PLAIN : condition.group(2);
                 test = TESTS.getOrDefault(test, test);
                 tests.computeIfAbsent(condition.group(1), name -> new LinkedHashMap<>())
-                        .merge(test, value(test, condition.group(3) != null, String.valueOf(value)), FlatConditions::both);
+                        .merge(
+                                test,
+                                value(test, condition.group(3) != null, String.valueOf(value)),
+                                FlatConditions::both);
             }
         });
         Map<String, Object> mapping = new LinkedHashMap<>();

@@ -84,7 +84,8 @@ record KnownProperty(ConfigurationPropertyName name, Type type) {
     }
 
     private KnownProperty below(RecordComponent part) {
-        return new KnownProperty(name.append(DataObjectPropertyName.toDashedForm(part.getName())), part.getGenericType());
+        return new KnownProperty(
+                name.append(DataObjectPropertyName.toDashedForm(part.getName())), part.getGenericType());
     }
 
     private static boolean isRecord(Type type) {

@@ -40,7 +40,8 @@ public final class Resilience4jConfigurer {
             String property = PREFIX + "circuit-breaker-configs." + service;
             PropertyApplier.apply(property, named(property, name, beans), config -> to.circuitBreaker(service, config));
         });
-        PropertyApplier.apply(PREFIX + "registry-retry", from.registryRetry(), retry -> to.registryRetry(config(retry)));
+        PropertyApplier.apply(
+                PREFIX + "registry-retry", from.registryRetry(), retry -> to.registryRetry(config(retry)));
     }
 
     private static CircuitBreakerConfig named(String property, String name, BeanFactory beans) {

@@ -61,7 +61,9 @@ final class RulesFile {
                     "Correct " + PROPERTY + ". Valid examples are file:rules.yaml and classpath:rules.yaml.");
         } catch (RuleException e) {
             throw new InvalidSettingException(
-                    PROPERTY, String.valueOf(e.getMessage()), "Correct " + location + ". See docs/reference/rule-files.md for the format.");
+                    PROPERTY,
+                    String.valueOf(e.getMessage()),
+                    "Correct " + location + ". See docs/reference/rule-files.md for the format.");
         }
     }
 }

@@ -18,8 +18,8 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
 import org.springframework.core.convert.ConverterNotFoundException;
 
 /**
- * Adds support for the shorthand values of rule files to Spring Boot's binder. Examples are {@code retry: off}, {@code
- * locality: auto}, {@code slow-start: 30s}, {@code strategy: maglev} and an empty map. Only {@code rollcall.*}
+ * Adds support for the shorthand values of rule files to Spring Boot's binder. Examples are {@code retry: off},
+ * {@code locality: auto}, {@code slow-start: 30s}, {@code strategy: maglev} and an empty map. Only {@code rollcall.*}
  * properties are affected.
  *
  * <p>A converter would not work here, because Spring Boot ignores converter beans if the application has a bean named

@@ -57,7 +57,9 @@ final class SslBundleTls implements Supplier<SSLContext> {
         try {
             current = context(bundle);
         } catch (IllegalArgumentException e) {
-            LOG.warn("Failed to reload the SSL bundle. Registry connections keep the previous certificates. {}", e.getMessage());
+            LOG.warn(
+                    "Failed to reload the SSL bundle. Registry connections keep the previous certificates. {}",
+                    e.getMessage());
         }
     }
 }

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link MockRegistry} for this application on the loopback address. Spring destroys this bean after the {@link
- * io.rollcall.Rollcall} bean, so the application can still deregister. This class is thread-safe.
+ * Runs a {@link MockRegistry} for this application on the loopback address. Spring destroys this bean after the
+ * {@link io.rollcall.Rollcall} bean, so the application can still deregister. This class is thread-safe.
  */
 public final class EmbeddedRegistry implements DevRegistry, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedRegistry.class);

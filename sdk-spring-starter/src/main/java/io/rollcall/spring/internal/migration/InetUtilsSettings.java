@@ -11,8 +11,8 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Translates the {@code spring.cloud.inetutils.*} properties, which select the address to register. These properties
- * contain regular expressions that cannot be converted to CIDR ranges. Rollcall therefore lets Spring Cloud's {@code
- * InetUtils} select the address.
+ * contain regular expressions that cannot be converted to CIDR ranges. Rollcall therefore lets Spring Cloud's
+ * {@code InetUtils} select the address.
  */
 public final class InetUtilsSettings {
     static final String PREFIX = "spring.cloud.inetutils";

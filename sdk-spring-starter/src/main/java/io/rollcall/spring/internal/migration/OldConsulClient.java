@@ -39,7 +39,10 @@ final class OldConsulClient extends OldClient {
             """);
 
     OldConsulClient() {
-        super("Consul", "org.springframework.cloud.consul.serviceregistry.ConsulAutoServiceRegistration", Map.of(Treatment.APPLIED, APPLIED, Treatment.HARMLESS, HARMLESS, Treatment.UNSUPPORTED, UNSUPPORTED));
+        super(
+                "Consul",
+                "org.springframework.cloud.consul.serviceregistry.ConsulAutoServiceRegistration",
+                Map.of(Treatment.APPLIED, APPLIED, Treatment.HARMLESS, HARMLESS, Treatment.UNSUPPORTED, UNSUPPORTED));
     }
 
     @Override
@@ -72,13 +75,17 @@ final class OldConsulClient extends OldClient {
         to.put(PropertyTranslation.REGISTRY, registryUrls(agentUrl(from), query), CONSUL + "host");
         to.copyCredential("rollcall.token", DISCOVERY + "acl-token", "consul.token", CONSUL + "token");
         to.copy("rollcall.discovery.order", DISCOVERY + "order");
-        Stream.of(CONSUL + "tls.certificate-path", CONSUL + "tls.key-store-path").forEach(key -> to.rejectIfSet(
-                        key, "rollcall.tls", "Set rollcall.tls.bundle to an SSL bundle with the same key store and trust store."));
-        from.keysBelow(DISCOVERY + "datacenters")
-                .forEach(key -> to.reject(
+        Stream.of(CONSUL + "tls.certificate-path", CONSUL + "tls.key-store-path")
+                .forEach(key -> to.rejectIfSet(
                         key,
-                        "rollcall.also-discover-from",
-                        "Set rollcall.also-discover-from to the agent's URL, and add ?dc= with the name of the other datacenter."));
+                        "rollcall.tls",
+                        "Set rollcall.tls.bundle to an SSL bundle with the same key store and trust store."));
+        from.keysBelow(DISCOVERY + "datacenters")
+                .forEach(
+                        key -> to.reject(
+                                key,
+                                "rollcall.also-discover-from",
+                                "Set rollcall.also-discover-from to the agent's URL, and add ?dc= with the name of the other datacenter."));
         from.map(DISCOVERY + "server-list-query-tags").forEach((service, tags) -> {
             if (!tags.equals(queryTags)) {
                 to.reject(

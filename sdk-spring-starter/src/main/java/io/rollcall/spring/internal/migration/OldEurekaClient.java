@@ -56,7 +56,10 @@ final class OldEurekaClient extends OldClient {
             """);
 
     OldEurekaClient() {
-        super("Eureka", "org.springframework.cloud.netflix.eureka.serviceregistry.EurekaAutoServiceRegistration", Map.of(Treatment.APPLIED, APPLIED, Treatment.HARMLESS, HARMLESS, Treatment.UNSUPPORTED, UNSUPPORTED));
+        super(
+                "Eureka",
+                "org.springframework.cloud.netflix.eureka.serviceregistry.EurekaAutoServiceRegistration",
+                Map.of(Treatment.APPLIED, APPLIED, Treatment.HARMLESS, HARMLESS, Treatment.UNSUPPORTED, UNSUPPORTED));
     }
 
     /**
@@ -95,12 +98,14 @@ final class OldEurekaClient extends OldClient {
         if (from.isSet(CLIENT + "proxy-host")) {
             to.rejectLookup(CLIENT + "proxy-host");
         }
-        to.rejectIfSet(CLIENT + "fetch-remote-regions-registry",
-                    "rollcall.also-discover-from",
-                    "Set rollcall.also-discover-from to the servers of the other region.");
-        to.rejectIfSet(CLIENT + "backup-registry-impl",
-                    "rollcall.discovery.snapshot-directory",
-                    "Set rollcall.discovery.snapshot-directory to start while Eureka is down.");
+        to.rejectIfSet(
+                CLIENT + "fetch-remote-regions-registry",
+                "rollcall.also-discover-from",
+                "Set rollcall.also-discover-from to the servers of the other region.");
+        to.rejectIfSet(
+                CLIENT + "backup-registry-impl",
+                "rollcall.discovery.snapshot-directory",
+                "Set rollcall.discovery.snapshot-directory to start while Eureka is down.");
         if (!from.flag(CLIENT + "filter-only-up-instances", true)) {
             to.reject(CLIENT + "filter-only-up-instances", null, "Rollcall does not call instances that are down.");
         }

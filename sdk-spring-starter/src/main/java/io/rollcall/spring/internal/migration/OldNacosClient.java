@@ -30,7 +30,10 @@ final class OldNacosClient extends OldClient {
             """);
 
     OldNacosClient() {
-        super("Nacos", "com.alibaba.cloud.nacos.registry.NacosAutoServiceRegistration", Map.of(Treatment.APPLIED, APPLIED, Treatment.HARMLESS, HARMLESS, Treatment.UNSUPPORTED, UNSUPPORTED));
+        super(
+                "Nacos",
+                "com.alibaba.cloud.nacos.registry.NacosAutoServiceRegistration",
+                Map.of(Treatment.APPLIED, APPLIED, Treatment.HARMLESS, HARMLESS, Treatment.UNSUPPORTED, UNSUPPORTED));
     }
 
     @Override

@@ -17,8 +17,8 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Exposes a {@link PropertyTranslation} as the property source with the lowest precedence. The source is added before Spring
- * evaluates conditions. It is rebuilt before the properties are bound and after each refresh.
+ * Exposes a {@link PropertyTranslation} as the property source with the lowest precedence. The source is added before
+ * Spring evaluates conditions. It is rebuilt before the properties are bound and after each refresh.
  *
  * <p>Credentials are stored as placeholders that refer to the old keys, so each registry request uses the current
  * value. This class is immutable.
@@ -61,8 +61,8 @@ public final class OldSettingsPropertySource extends MapPropertySource implement
     }
 
     /**
-     * Translates the old settings again after a refresh. Keeps the instance ID, because the ID usually contains {@code
-     * ${random.value}}.
+     * Translates the old settings again after a refresh. Keeps the instance ID, because the ID usually contains
+     * {@code ${random.value}}.
      */
     public static void afterRefresh(ConfigurableEnvironment environment) {
         OldSettingsPropertySource before = in(environment);

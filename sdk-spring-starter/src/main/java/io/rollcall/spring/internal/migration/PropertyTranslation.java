@@ -30,7 +30,8 @@ import org.springframework.boot.context.properties.bind.Binder;
 public final class PropertyTranslation {
     static final String REGISTRY = "rollcall.registry";
     static final String HOST = "rollcall.instance.host";
-    public static final List<OldClient> CLIENTS = List.of(new OldEurekaClient(), new OldConsulClient(), new OldNacosClient());
+    public static final List<OldClient> CLIENTS =
+            List.of(new OldEurekaClient(), new OldConsulClient(), new OldNacosClient());
 
     private static final Logger LOG = LoggerFactory.getLogger(PropertyTranslation.class);
 
@@ -85,8 +86,10 @@ public final class PropertyTranslation {
                     .forEach(client -> reject(
                             client.prefixes().get(0),
                             "rollcall.also-discover-from",
-                            "Rollcall can read the settings of only one client, and uses the " + chosen + " settings. Disable the"
-                                    + " client that is not needed, or add the " + client + " URL to rollcall.also-register-in"
+                            "Rollcall can read the settings of only one client, and uses the " + chosen
+                                    + " settings. Disable the"
+                                    + " client that is not needed, or add the " + client
+                                    + " URL to rollcall.also-register-in"
                                     + " and rollcall.also-discover-from."));
         }
     }

@@ -1,6 +1,6 @@
 /**
- * Translates the properties of the Eureka, Consul and Nacos clients to {@code rollcall.*} properties. Start with {@code
- * PropertyTranslation}.
+ * Translates the properties of the Eureka, Consul and Nacos clients to {@code rollcall.*} properties. Start with
+ * {@code PropertyTranslation}.
  */
 @NullMarked
 package io.rollcall.spring.internal.migration;

@@ -102,8 +102,8 @@ public final class ApplicationInstance {
     /** Returns a builder with the values that are available before the web server starts. */
     private ServiceInstance.Builder stated(RollcallProperties.Instance from) {
         ServiceInstance.Builder to = named(from.service(), applicationName);
-        build.forEach(
-                (key, value) -> PropertyApplier.apply("build information " + key, value, known -> to.metadata(key, known)));
+        build.forEach((key, value) ->
+                PropertyApplier.apply("build information " + key, value, known -> to.metadata(key, known)));
         PropertyApplier.apply(PREFIX + "id", from.id(), to::id);
         PropertyApplier.apply(PREFIX + "host", from.host(), to::host);
         PropertyApplier.apply(PREFIX + "port", from.port(), to::port);

@@ -86,8 +86,9 @@ public class DefaultRollcallRegistration implements RollcallRegistration {
         }
         if (!own.listens()) {
             LOG.atLevel(own.missingPortLogLevel())
-                    .log("This application is not registered, because it has no port. It can still call other services."
-                            + " Next: to register an application without an embedded web server, set rollcall.instance.port.");
+                    .log(
+                            "This application is not registered, because it has no port. It can still call other services."
+                                    + " Next: to register an application without an embedded web server, set rollcall.instance.port.");
             return;
         }
         InstanceStatus initial = ready;

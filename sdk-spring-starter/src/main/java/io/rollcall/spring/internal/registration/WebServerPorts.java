@@ -51,7 +51,9 @@ public class WebServerPorts implements ListeningPorts, ApplicationListener<WebSe
 
     @Override
     public int main() {
-        return isExternalContainer() ? Math.max(0, context.getEnvironment().getProperty("server.port", Integer.class, 0)) : main;
+        return isExternalContainer()
+                ? Math.max(0, context.getEnvironment().getProperty("server.port", Integer.class, 0))
+                : main;
     }
 
     @Override

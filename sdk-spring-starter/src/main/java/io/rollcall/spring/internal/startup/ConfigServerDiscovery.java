@@ -118,8 +118,8 @@ final class ConfigServerDiscovery implements EnvironmentPostProcessor, Ordered {
 
         private static List<ServiceInstance> registered(String service, RollcallProperties properties, Binder known) {
             RollcallBuilder builder = Rollcall.builder().closeOnShutdown(false);
-            Binder other = new Binder(
-                    new MapConfigurationPropertySource(PropertyTranslation.of(known).properties()));
+            Binder other = new Binder(new MapConfigurationPropertySource(
+                    PropertyTranslation.of(known).properties()));
             for (RollcallProperties from : List.of(properties, ShorthandBindHandler.bind(other))) {
                 ConnectionConfigurer.apply(from, new PropertySourcesPropertyResolver(null), null, builder);
             }

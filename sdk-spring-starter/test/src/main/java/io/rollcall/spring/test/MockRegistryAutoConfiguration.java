@@ -37,8 +37,8 @@ public final class MockRegistryAutoConfiguration {
     }
 
     /**
-     * Sets the drain delay to zero, because the application receives no calls after its tests. An explicit {@code
-     * rollcall.drain-delay} takes precedence.
+     * Sets the drain delay to zero, because the application receives no calls after its tests. An explicit
+     * {@code rollcall.drain-delay} takes precedence.
      */
     @Bean
     RollcallBuilderCustomizer mockRegistryDrainDelay(Environment environment) {

@@ -14,8 +14,8 @@ import org.springframework.cloud.gateway.server.mvc.handler.ProxyExchange;
 import org.springframework.context.annotation.Bean;
 
 /**
- * Makes Rollcall balance and retry the routes of Spring Cloud Gateway Server MVC that use {@code lb://} or the {@code
- * lb} filter. Each attempt is sent through the application's {@link ProxyExchange}.
+ * Makes Rollcall balance and retry the routes of Spring Cloud Gateway Server MVC that use {@code lb://} or the
+ * {@code lb} filter. Each attempt is sent through the application's {@link ProxyExchange}.
  */
 @AutoConfiguration(after = {RollcallLoadBalancerAutoConfiguration.class, GatewayServerMvcAutoConfiguration.class})
 @ConditionalOnClass({ProxyExchange.class, FilterRegistrationBean.class})

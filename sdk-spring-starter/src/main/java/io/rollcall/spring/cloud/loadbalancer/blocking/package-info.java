@@ -1,6 +1,6 @@
 /**
- * Load balancing for {@code @LoadBalanced} RestClients and RestTemplates. Start with {@code
- * RollcallLoadBalancerInterceptor}.
+ * Load balancing for {@code @LoadBalanced} RestClients and RestTemplates. Start with
+ * {@code RollcallLoadBalancerInterceptor}.
  */
 @NullMarked
 package io.rollcall.spring.cloud.loadbalancer.blocking;

@@ -46,7 +46,8 @@ class OldKeysTest {
                 defaults.put(name(property), property.path("defaultValue").asString());
             }
         }
-        PropertyTranslation translation = PropertyTranslation.of(new Binder(new MapConfigurationPropertySource(defaults)));
+        PropertyTranslation translation =
+                PropertyTranslation.of(new Binder(new MapConfigurationPropertySource(defaults)));
 
         assertThat(translation.properties()).containsKey("rollcall.registry");
         assertThatNoException().isThrownBy(() -> translation.check(List.of()));

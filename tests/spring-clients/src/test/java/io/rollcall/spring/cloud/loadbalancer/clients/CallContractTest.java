@@ -40,7 +40,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks the tables of docs/guides/timeouts.md, docs/guides/retries.md and docs/guides/errors.md against every client, with real sockets.
+ * Checks the tables of docs/guides/timeouts.md, docs/guides/retries.md and docs/guides/errors.md against every client,
+ * with real sockets.
  */
 @ExtendWith(BalancedApps.Started.class)
 @Execution(ExecutionMode.CONCURRENT)
