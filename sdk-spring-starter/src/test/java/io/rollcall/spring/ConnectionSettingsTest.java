@@ -285,7 +285,7 @@ class ConnectionSettingsTest {
             rollcall.tls.certificate=a.pem    | rollcall.tls.private-key: not set (expected:
             rollcall.tls.trust=/no/such.pem   | rollcall.tls: /no/such.pem: it cannot be read
             rollcall.http.keep-alive=0s       | rollcall.http.keep-alive: PT0S (expected: > 0)
-            rollcall.http.deadline-headers=a b | rollcall.http.deadline-headers: "a b" (expected: a header's name
+            rollcall.http.deadline-headers=a b | rollcall.http.deadline-headers: "a b" (expected: a header name
             rollcall.circuit-breaker.failure-rate-threshold=0 | rollcall.circuit-breaker.failure-rate-threshold: 0.0 (expected: failureRateThreshold
             rollcall.probes.port=99999        | rollcall.probes.port: 99999 (expected: 0 to 65535)
             rollcall.health-checks.rise=0     | rollcall.health-checks.rise: 0 (expected:

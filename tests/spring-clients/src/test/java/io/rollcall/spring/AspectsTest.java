@@ -7,6 +7,7 @@ import io.rollcall.mock.MockRegistry;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Test;
 import org.springframework.aop.Advisor;
@@ -43,6 +44,7 @@ class AspectsTest {
         ComposablePointcut ofRollcall =
                 new ComposablePointcut((Class<?> type) -> type.getName().startsWith("io.rollcall.")
                         && ClassUtils.getAllInterfacesForClassAsSet(type).stream()
+                                .flatMap(direct -> Stream.concat(Stream.of(direct), Stream.of(direct.getInterfaces())))
                                 .anyMatch(implemented -> implemented.getName().startsWith("org.springframework.")));
         return new DefaultPointcutAdvisor(ofRollcall, (MethodInterceptor) call -> {
             advised.add(call.getMethod().getDeclaringClass().getSimpleName() + "."

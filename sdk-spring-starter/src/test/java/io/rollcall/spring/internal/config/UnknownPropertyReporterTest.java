@@ -66,7 +66,7 @@ class UnknownPropertyReporterTest {
 
     @Test
     void variablesOfTheEnvironmentAreNotReported() {
-        StandardEnvironment environment = new StandardEnvironment();
+        StandardEnvironment environment = withoutSystemProperties();
         environment
                 .getPropertySources()
                 .replace(
@@ -105,8 +105,15 @@ class UnknownPropertyReporterTest {
         return new UnknownPropertyReporter(environment(key)).warnings();
     }
 
-    private static StandardEnvironment environment(String key) {
+    /** The build passes system properties with the prefix {@code rollcall} to the tests. */
+    private static StandardEnvironment withoutSystemProperties() {
         StandardEnvironment environment = new StandardEnvironment();
+        environment.getPropertySources().remove(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
+        return environment;
+    }
+
+    private static StandardEnvironment environment(String key) {
+        StandardEnvironment environment = withoutSystemProperties();
         environment.getPropertySources().addFirst(new MapPropertySource("test", Map.of(key, "value")));
         return environment;
     }
