@@ -31,7 +31,9 @@ public final class BenchCommand extends MeasuringCommand {
     @Option(names = "--peers", description = "Measure other load balancers against Rollcall's equivalent strategies.")
     private boolean peers;
 
-    @Parameters(paramLabel = "NAME", description = "Run only the cases whose names contain one of these strings, and their baselines.")
+    @Parameters(
+            paramLabel = "NAME",
+            description = "Run only the cases whose names contain one of these strings, and their baselines.")
     private List<String> names = List.of();
 
     private final Map<Case, Jmh.Cost> measured = new LinkedHashMap<>();

@@ -47,8 +47,8 @@ record Catalogue(Collection<Case> cases) {
     }
 
     /**
-     * Returns the cases whose names contain one of {@code parts}, and their baselines. Returns all cases if {@code
-     * parts} is empty.
+     * Returns the cases whose names contain one of {@code parts}, and their baselines. Returns all cases if
+     * {@code parts} is empty.
      */
     Catalogue named(List<String> parts) {
         if (parts.isEmpty()) {

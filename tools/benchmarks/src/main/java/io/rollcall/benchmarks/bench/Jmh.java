@@ -71,7 +71,8 @@ record Jmh(int forks, int warmUps, int iterations, int millis) {
     /** Returns the load average per CPU, which is at least 1. */
     private static double busy() {
         double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
-        return Math.min(MAX_LOAD_PER_CPU, Math.max(1, load / Runtime.getRuntime().availableProcessors()));
+        return Math.min(
+                MAX_LOAD_PER_CPU, Math.max(1, load / Runtime.getRuntime().availableProcessors()));
     }
 
     private static double secondary(RunResult result, String name) {

@@ -1,6 +1,6 @@
 /**
- * The {@code bench} command, which runs the JMH microbenchmarks and prints their results. Start with {@code
- * BenchCommand}.
+ * The {@code bench} command, which runs the JMH microbenchmarks and prints their results. Start with
+ * {@code BenchCommand}.
  */
 @NullMarked
 package io.rollcall.benchmarks.bench;

@@ -64,7 +64,8 @@ public record MeasuredValue(
 
     private MeasuredValue withTarget(String range, DoublePredicate inRange) {
         if (ratio == null) {
-            throw new IllegalStateException(figure + ": cannot set a target for the ratio, because there is no baseline");
+            throw new IllegalStateException(
+                    figure + ": cannot set a target for the ratio, because there is no baseline");
         }
         return new MeasuredValue(experiment, figure, value, unit, floor, ratio, range, inRange.test(ratio));
     }

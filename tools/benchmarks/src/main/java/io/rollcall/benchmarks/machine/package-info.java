@@ -1,6 +1,6 @@
 /**
- * Utilities that measure CPU time and heap usage, and that start threads and processes. Start with {@code
- * MeasuringCommand}.
+ * Utilities that measure CPU time and heap usage, and that start threads and processes. Start with
+ * {@code MeasuringCommand}.
  */
 @NullMarked
 package io.rollcall.benchmarks.machine;

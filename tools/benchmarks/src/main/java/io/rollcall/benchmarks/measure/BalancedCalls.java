@@ -99,7 +99,9 @@ final class BalancedCalls implements Experiment {
 
     private List<MeasuredValue> posts(String what, Compared compared) {
         return List.of(
-                latency(what, 0.5, compared).atMost(MAX_LATENCY_RATIO), latency(what, 0.99, compared), cpu(what, compared));
+                latency(what, 0.5, compared).atMost(MAX_LATENCY_RATIO),
+                latency(what, 0.99, compared),
+                cpu(what, compared));
     }
 
     private List<MeasuredValue> latencies(String who, Compared compared) {

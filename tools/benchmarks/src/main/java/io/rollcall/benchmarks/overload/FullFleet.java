@@ -37,7 +37,9 @@ final class FullFleet implements Experiment {
             Traffic.Outcome mixed = new Traffic.Outcome();
             new Traffic(300, TURN.multipliedBy(ROUNDS)).run(() -> plain.call(Instance.MIXED), mixed);
             values.add(atMost(1, "rejected with mixed work and no overload", 100 * mixed.refused(), "%"));
-            new Traffic(2 * capacity, TURN.multipliedBy(2)) // Run until the instances have found their concurrency limits.
+            new Traffic(
+                            2 * capacity,
+                            TURN.multipliedBy(2)) // Run until the instances have found their concurrency limits.
                     .run(() -> plain.call(Instance.SHEDDING), new Traffic.Outcome());
             for (int round = 1; round <= ROUNDS; round++) {
                 for (Seen seen : all) {

@@ -145,7 +145,10 @@ final class LostZone implements Experiment {
             boolean own = inZones.get(0) instanceof RollcallCaller;
             return List.of(
                     own ? slower.atMost(1.2) : slower,
-                    reported("failed calls after losing 2 of 3 instances: " + name, outcomes.get(0).failed(), ""));
+                    reported(
+                            "failed calls after losing 2 of 3 instances: " + name,
+                            outcomes.get(0).failed(),
+                            ""));
         }
 
         void close() {

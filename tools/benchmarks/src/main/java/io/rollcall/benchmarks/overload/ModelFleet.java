@@ -5,11 +5,11 @@ import static io.rollcall.benchmarks.experiment.MeasuredValue.atMost;
 import static io.rollcall.benchmarks.experiment.MeasuredValue.reported;
 
 import io.rollcall.Rollcall;
+import io.rollcall.ai.Models;
 import io.rollcall.benchmarks.experiment.Experiment;
 import io.rollcall.benchmarks.experiment.MeasuredValue;
 import io.rollcall.benchmarks.machine.Samples;
 import io.rollcall.benchmarks.machine.Workers;
-import io.rollcall.ai.Models;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

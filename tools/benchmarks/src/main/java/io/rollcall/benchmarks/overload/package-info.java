@@ -1,6 +1,6 @@
 /**
- * Experiments that compare load balancers on overloaded, cold and slow instances in real processes. Start with {@code
- * OverloadCommand}.
+ * Experiments that compare load balancers on overloaded, cold and slow instances in real processes. Start with
+ * {@code OverloadCommand}.
  */
 @NullMarked
 package io.rollcall.benchmarks.overload;

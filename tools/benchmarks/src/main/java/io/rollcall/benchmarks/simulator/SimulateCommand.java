@@ -26,10 +26,15 @@ public final class SimulateCommand extends MeasuringCommand {
     @Option(names = "--scenario", split = ",", description = "The scenarios to run. Default: all.")
     private List<String> names = List.of();
 
-    @Option(names = "--gossip", description = "Run the gossip scenarios instead of the load-balancing scenarios. Takes several minutes.")
+    @Option(
+            names = "--gossip",
+            description = "Run the gossip scenarios instead of the load-balancing scenarios. Takes several minutes.")
     private boolean gossip;
 
-    @Option(names = "--strategies", split = ",", description = "The strategies to compare. Default: each scenario's own list.")
+    @Option(
+            names = "--strategies",
+            split = ",",
+            description = "The strategies to compare. Default: each scenario's own list.")
     private List<String> strategies = List.of();
 
     @Option(names = "--seed", description = "The seed of all random choices. Default: ${DEFAULT-VALUE}.")

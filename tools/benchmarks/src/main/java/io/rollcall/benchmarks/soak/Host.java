@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A simulated process that runs one instance of each service. Each host has a server for HTTP/1.1 and HTTP/2, a {@link
- * Rollcall}, and a separate network link to the registry.
+ * A simulated process that runs one instance of each service. Each host has a server for HTTP/1.1 and HTTP/2, a
+ * {@link Rollcall}, and a separate network link to the registry.
  *
  * <p><b>Concurrency.</b> This class is thread-safe. Only one fault controls a host at a time.
  */

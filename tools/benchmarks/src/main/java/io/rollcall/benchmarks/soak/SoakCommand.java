@@ -14,7 +14,9 @@ import picocli.CommandLine.Option;
 public final class SoakCommand extends MeasuringCommand {
     private static final int SECONDS = 60;
 
-    @Option(names = "--minutes", description = "The number of minutes for which to inject faults. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--minutes",
+            description = "The number of minutes for which to inject faults. Default: ${DEFAULT-VALUE}.")
     private double minutes = 1;
 
     @Option(names = "--seed", description = "The random seed for faults and calls. Default: ${DEFAULT-VALUE}.")
@@ -22,9 +24,8 @@ public final class SoakCommand extends MeasuringCommand {
 
     @Option(
             names = "--slower",
-            description =
-                    "The multiplier for heartbeat intervals, timeouts and fault durations. Use more than 1 on"
-                            + " a busy machine. Default: ${DEFAULT-VALUE}.")
+            description = "The multiplier for heartbeat intervals, timeouts and fault durations. Use more than 1 on"
+                    + " a busy machine. Default: ${DEFAULT-VALUE}.")
     private int slower = 1;
 
     @Override
@@ -43,7 +44,8 @@ public final class SoakCommand extends MeasuringCommand {
                 .run();
         SoakCounts counts = report.counts();
         out().println(report.violations() + " violations; " + counts.failed + " of " + counts.calls + " calls failed; "
-                + counts.ordersInDoubt + " of " + counts.orders + " POSTs had an unknown outcome; the fleet converged at most "
+                + counts.ordersInDoubt + " of " + counts.orders
+                + " POSTs had an unknown outcome; the fleet converged at most "
                 + report.settledMillis() + " ms after the faults of a round; threads " + report.threads() + ", heap "
                 + report.heapMegabytes() + " MB");
         end(report);

@@ -59,7 +59,9 @@ final class ComingAndGoing {
                                 .must(Gate.atMost(0.05)),
                         Figure.of("recovered server: peak over 5 s, vs. fair share", returning.most(HEALS, LENGTH))
                                 .must(returning.gate()),
-                        Figure.of("recovered server: after 45 s, vs. fair share", returning.from(RETURNS.plusSeconds(45)))
+                        Figure.of(
+                                        "recovered server: after 45 s, vs. fair share",
+                                        returning.from(RETURNS.plusSeconds(45)))
                                 .must(Gate.atLeast(0.8)),
                         Figure.of("error share", seen.failureShare())),
                 List.of(new Report.Curve(

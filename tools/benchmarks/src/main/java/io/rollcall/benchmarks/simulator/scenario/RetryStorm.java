@@ -53,7 +53,8 @@ final class RetryStorm {
                 (double) seen.attempted().between(from, to) / seen.began().between(from, to);
         return new Report(
                 List.of(
-                        Figure.of("offered load, vs. the original load", offered).must(offeredAtMost()),
+                        Figure.of("offered load, vs. the original load", offered)
+                                .must(offeredAtMost()),
                         Figure.of("offered load, worst second", worstSecond(seen))
                                 .must(Gate.atMost(WORST_SECOND)),
                         Figure.of("seconds to recover", recovered(seen)).must(Gate.atMost(SOON)),

@@ -59,8 +59,8 @@ final class SharedMachines {
             if (demand > 1) {
                 double beside =
                         tail / ROUND_ROBIN.computeIfAbsent(new Setting(seed, demand), Setting::tailOfRoundRobin);
-                figures.add(Figure.of("p99.9 vs. round-robin" + at, beside)
-                        .must(informed, Gate.atMost(OF_ROUND_ROBIN)));
+                figures.add(
+                        Figure.of("p99.9 vs. round-robin" + at, beside).must(informed, Gate.atMost(OF_ROUND_ROBIN)));
             }
         }
         return Report.of(figures);

@@ -32,7 +32,8 @@ final class SmallFleet {
             all.traffic(PER_SECOND, LENGTH).run();
             long ejected = one.ejections().ofOthersThan(one.servers().subList(0, 1))
                     + all.ejections().ofOthersThan(List.of());
-            figures.add(Figure.of("unnecessary ejections, fleet of " + servers, ejected).must(Gate.atMost(0)));
+            figures.add(Figure.of("unnecessary ejections, fleet of " + servers, ejected)
+                    .must(Gate.atMost(0)));
         }
         return Report.of(figures);
     }
