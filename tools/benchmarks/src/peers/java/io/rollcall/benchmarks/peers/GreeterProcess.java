@@ -55,7 +55,8 @@ final class GreeterProcess {
                         .build())
                 .build()
                 .start();
-        Rollcall rollcall = Rollcall.connect(args[0]); // Rollcall drains and deregisters the instance when the process shuts down.
+        // Rollcall drains and deregisters the instance when the process shuts down.
+        Rollcall rollcall = Rollcall.connect(args[0]);
         rollcall.register(ServiceInstance.named(SERVICE)
                         .id(args[1])
                         .host("127.0.0.1")

@@ -146,7 +146,8 @@ public final class GrpcExperiment implements PeerExperiment, RollcallListener {
         Map<String, Seen> seen = new LinkedHashMap<>();
         for (int round = 0; round <= ROUNDS; round++) {
             for (String policy : POLICIES) {
-                Seen one = round == 0 ? new Seen() : seen.computeIfAbsent(policy, any -> new Seen()); // Round 0 is the warm-up.
+                // Round 0 is the warm-up.
+                Seen one = round == 0 ? new Seen() : seen.computeIfAbsent(policy, any -> new Seen());
                 ManagedChannel channel = channel(rollcall, policy);
                 AtomicInteger left = new AtomicInteger(round == 0 ? CALLS / 4 : CALLS);
                 Workers.run(CALLERS, worker -> {
