@@ -103,8 +103,8 @@ public final class DiscoveredService {
 
     /**
      * Chooses an instance for {@code request}, skipping the instances that match {@code excluded}. For example, a
-     * client can exclude instances to which it has no connection. The instance may come from a fallback of the route.
-     * The call is not counted as in flight.
+     * client can exclude instances to which it has no connection. The chosen instance may come from one of the route's
+     * fallback targets. The call is not counted as in flight.
      *
      * @return the instance, or empty if no eligible instance remains
      * @throws RegistryException if the first lookup of the service fails or times out
@@ -126,7 +126,7 @@ public final class DiscoveredService {
 
     /**
      * Selects an instance that {@link #choose(RequestContext)} returned earlier for {@code request}. Use this method in
-     * frameworks that choose an instance in one step and may or may not call it in a later step.
+     * frameworks that choose an instance first and decide later whether to call it.
      *
      * @return the selection, or empty if the instance has been removed since it was chosen
      * @throws RegistryException if the first lookup of the service fails or times out
@@ -137,8 +137,8 @@ public final class DiscoveredService {
 
     /**
      * Records the load that {@code instance} reported outside of a call, for example on a metrics endpoint. Load-aware
-     * strategies use the value for one second. This method never blocks, and does nothing if the instance has been
-     * removed.
+     * strategies use the reported load for one second. This method never blocks, and does nothing if the instance has
+     * been removed.
      *
      * @param requestsInFlight the number of requests that the instance is handling for all of its callers
      * @throws IllegalArgumentException if {@code requestsInFlight} is negative
@@ -245,8 +245,8 @@ public final class DiscoveredService {
 
     /**
      * Returns the instances that Rollcall still uses although the registry no longer lists them as UP. Rollcall retains
-     * instances if the registry appears to have lost its data, or if most leases expire together. In both cases the
-     * instances are probably still running.
+     * instances if the registry appears to have lost its data, or if most leases expire together. After such a failure,
+     * the instances are probably still running.
      *
      * <p>An instance is retained for at most {@link RollcallBuilder#retainLostInstances(Duration)}, and is dropped as
      * soon as it refuses a connection. Retained instances are included in {@link #instances()}.
@@ -259,8 +259,8 @@ public final class DiscoveredService {
 
     /**
      * Returns a stage that completes with a snapshot as soon as this service can be used without blocking. If the
-     * current lookup fails, the stage fails with a {@link RegistryException}. Calling this method again then starts a
-     * new lookup. This method never blocks.
+     * current lookup fails, the stage fails with a {@link RegistryException}. After a failed lookup, the next call of
+     * this method starts a new lookup. This method never blocks.
      */
     public CompletionStage<ServiceSnapshot> ready() {
         return current().ready();
@@ -302,7 +302,9 @@ public final class DiscoveredService {
         followed.balancer().setPolicy(policy);
     }
 
-    /** Returns the balancer, waiting for the first snapshot at most until the deadline of the incoming request. */
+    /**
+     * Returns the balancer after waiting for the first snapshot. The wait ends at the deadline of the incoming request.
+     */
     private LoadBalancer balancer() {
         return balancer(() -> endAfter(Deadline.current().left()));
     }

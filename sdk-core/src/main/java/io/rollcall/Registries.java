@@ -112,8 +112,8 @@ final class Registries implements AutoCloseable {
     }
 
     /**
-     * Creates a registrar for each registry that accepts registrations. If all registries are read-only, uses the first
-     * registry, so that registering fails with a clear message.
+     * Creates a registrar for each registry that accepts registrations. If all registries are read-only, the first
+     * registry still gets a registrar, so that an attempt to register fails with a clear message.
      */
     Registrars registrars(RollcallBuilder from, SdkRuntime runtime, Listeners listeners) {
         List<Connected> registering = connected.stream()
@@ -138,8 +138,8 @@ final class Registries implements AutoCloseable {
     }
 
     /**
-     * Returns the capabilities that all registries share, ignoring the fallback. Registration is an exception, because
-     * one registry that supports it is enough.
+     * Returns the capabilities that all registries share, ignoring the fallback registry. The result includes {@code
+     * REGISTRATION} if at least one registry supports registration.
      */
     Set<Capability> capabilities() {
         Set<Capability> common = EnumSet.allOf(Capability.class);

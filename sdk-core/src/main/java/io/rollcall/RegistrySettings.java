@@ -22,9 +22,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class RegistrySettings {
-    /**
-     * Matches a comma that precedes another URL or ends the string. Commas in passwords and host lists do not match.
-     */
+    /** Matches a comma that separates two URLs or ends the string. Commas in passwords and host lists do not match. */
     private static final String BETWEEN_URLS = ",(?=\\s*([A-Za-z][A-Za-z0-9+.-]*:(?![0-9])|$))";
 
     private final List<String> urls = new ArrayList<>();
@@ -57,7 +55,10 @@ final class RegistrySettings {
         urls.addAll(split(several));
     }
 
-    /** Adds the endpoints of another registry. A registry that is named twice has both roles. */
+    /**
+     * Adds the endpoints of another registry. A registry can be added twice, once for registration and once for
+     * discovery.
+     */
     void addFurther(Role role, String... several) {
         further.merge(split(several), role, Role::and);
     }

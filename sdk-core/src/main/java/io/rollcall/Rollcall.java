@@ -302,7 +302,10 @@ public final class Rollcall implements AutoCloseable {
         return other == null ? created : other;
     }
 
-    /** Returns the capitalization of {@code name} that the application declared or, failing that, used first. */
+    /**
+     * Returns {@code name} with the capitalization that the application declared. For an undeclared service, the first
+     * capitalization that was used applies.
+     */
     private String usualSpelling(String name) {
         if (!registries.allIgnoreCase()) {
             return name;
@@ -336,8 +339,8 @@ public final class Rollcall implements AutoCloseable {
     /**
      * Replaces the policies of all services. Calls that are already in flight keep their previous policy.
      *
-     * <p>A service is not affected if its policy is the same in the old and the new {@code ServicePolicies}. Such a
-     * service also keeps a policy that was set with {@link DiscoveredService#setPolicy}.
+     * <p>If the old and the new {@code ServicePolicies} give a service the same policy, that service is not affected.
+     * An unaffected service also keeps a policy that was set with {@link DiscoveredService#setPolicy}.
      */
     public void setPolicies(ServicePolicies policies) {
         balancers.setPolicies(policies);
@@ -376,25 +379,26 @@ public final class Rollcall implements AutoCloseable {
      *   <li>The registry has a service with that name, and DNS cannot resolve the host.
      * </ul>
      *
-     * <p>The client calls all other hosts directly. URLs with an explicit port are also called directly, unless
-     * {@link RollcallBuilder#portInUrl} is set to ignore the port.
+     * <p>The client calls all other hosts directly. URLs with an explicit port are also called directly, unless {@link
+     * RollcallBuilder#portInUrl} is set to ignore the port.
      *
      * <p><b>Routing.</b> Routes can match the headers, method, path and query of the request. A request tag of type
-     * {@link io.rollcall.model.RequestContext} overrides these attributes. If the request has a {@link ServiceInstance}
-     * tag and the registry still lists that instance, the first attempt goes to that instance. To find out which
-     * instance responded, read the {@code ServiceInstance} tag of the response's request.
+     * {@link io.rollcall.model.RequestContext} overrides these attributes. To send the first attempt to a specific
+     * instance, tag the request with that {@link ServiceInstance}. Rollcall ignores the tag if the registry no longer
+     * lists the instance. To find out which instance responded, read the {@code ServiceInstance} tag of the response's
+     * request.
      *
      * <p><b>Host names and TLS.</b> The URL, the Host header and cookies use the service name. The certificate of a
-     * {@linkplain ServiceInstance#secure() secure} instance must match the service name, unless the instance sets
-     * another name in its {@code tls.name} metadata. Calls to instances never use a proxy.
+     * {@linkplain ServiceInstance#secure() secure} instance must match the service name. An instance can set another
+     * certificate name in its {@code tls.name} metadata. Calls to instances never use a proxy.
      *
      * <p><b>Timeouts and retries.</b> The {@link ServicePolicy} of the service configures timeouts, retries and
      * hedging. The connect timeout is 2 s. The read and write timeouts are 10 s, unless the policy has a longer
      * timeout. A call counts as in flight until its response body is closed.
      *
-     * <p><b>Failures.</b> If the retries were caused by error responses, the client returns the last response. A call
-     * that gets no response throws a {@link io.rollcall.http.ServiceCallException}. A call that times out throws a
-     * {@link java.net.SocketTimeoutException} whose cause is a {@code ServiceCallException}.
+     * <p><b>Failures.</b> If the attempts end with error responses, the client returns the last response. A call that
+     * gets no response throws a {@link io.rollcall.http.ServiceCallException}. A call that times out throws a {@link
+     * java.net.SocketTimeoutException} whose cause is a {@code ServiceCallException}.
      *
      * @throws IllegalStateException if this {@code Rollcall} is closed
      * @throws IncompatibleLibraryException if the OkHttp version is older than 5.4
@@ -410,8 +414,9 @@ public final class Rollcall implements AutoCloseable {
      * <p>Interceptors of {@code base} run once per call. Interceptors that you add to the returned client run once per
      * attempt.
      *
-     * <p>OkHttp's limits are designed for single hosts, so the returned client uses Rollcall's connection pool. The
-     * {@link io.rollcall.loadbalancer.policy.Bulkhead} of each service limits the asynchronous calls to that service.
+     * <p>The returned client uses Rollcall's connection pool, because OkHttp's default limits are designed for a single
+     * host. The {@link io.rollcall.loadbalancer.policy.Bulkhead} of each service limits the asynchronous calls to that
+     * service.
      *
      * @throws IllegalArgumentException if {@code base} has a custom socket factory
      * @throws IncompatibleLibraryException if the OkHttp version is older than 5.4
@@ -429,8 +434,8 @@ public final class Rollcall implements AutoCloseable {
 
     /**
      * Returns a load-balancing {@link HttpClient} for code that uses the JDK's HTTP API. The client sends its requests
-     * through {@link #httpClient()}. Like the JDK's own client, it has no read timeout. Some settings of the JDK's API
-     * have no effect, and docs/guides/calls.md lists them.
+     * through {@link #httpClient()}. Like the JDK's own client, this client has no read timeout. See
+     * docs/guides/calls.md for the JDK settings that have no effect.
      *
      * @throws IllegalStateException if this {@code Rollcall} is closed
      */
@@ -458,8 +463,9 @@ public final class Rollcall implements AutoCloseable {
      *   <li>Stops all watches, threads and connections.
      * </ol>
      *
-     * <p>This method blocks until the shutdown completes or times out. A concurrent call waits for the same shutdown.
-     * If the thread is interrupted, this method returns immediately and the shutdown continues in the background.
+     * <p>This method blocks until the shutdown completes or times out. If several threads call this method, they all
+     * wait for the same shutdown. If the thread is interrupted, this method returns immediately and the shutdown
+     * continues in the background.
      */
     @Override
     public void close() {

@@ -120,8 +120,8 @@ public final class RollcallBuilder {
 
     /**
      * Adds another registry in which this process registers its instances. Use this method while you migrate from one
-     * registry to another. Each call adds one registry. A registration counts as up if it is up in at least one
-     * registry.
+     * registry to another. Each call of this method adds one registry. A registration counts as up if it is up in at
+     * least one registry.
      *
      * <p>Put the credentials for the additional registry into its URL. {@link #tls} and {@link #requestTimeout} apply
      * to all registries. {@link #failFast} applies only to the {@linkplain #registry primary registry}.
@@ -136,8 +136,8 @@ public final class RollcallBuilder {
     /**
      * Adds another registry in which Rollcall discovers services. Rollcall merges the instances from all registries,
      * and counts each instance once. If registries disagree about an instance, the {@linkplain #registry primary
-     * registry} takes precedence, followed by the other registries in the order they were added. A failure of one
-     * registry does not affect the instances from other registries.
+     * registry} takes precedence. The additional registries rank in the order in which they were added. A failure of
+     * one registry does not affect the instances from other registries.
      *
      * @param urls the endpoints of the additional registry, including any credentials
      */
@@ -148,13 +148,13 @@ public final class RollcallBuilder {
 
     /**
      * Sets a fallback registry that lets processes find each other while the {@linkplain #registry primary registry} is
-     * unreachable. A typical fallback is gossip within one site, such as {@code gossip://10.0.0.1}. Each call adds
-     * endpoints to the same fallback. By default, there is no fallback.
+     * unreachable. A typical fallback is a gossip cluster within one site, such as {@code gossip://10.0.0.1}. Calling
+     * this method again adds endpoints to the same fallback registry. By default, there is no fallback.
      *
      * <p>If the fallback accepts registrations, this process is always registered there, so that failover is immediate.
      * A registration counts as up if it is up in either registry. Rollcall starts to use the fallback's instances when
-     * a request to the primary registry fails. It stops using them after the primary registry has responded for one
-     * minute.
+     * a request to the primary registry fails. Rollcall stops using the fallback's instances once the primary registry
+     * has been responding for one minute.
      *
      * @param urls the endpoints of the fallback, including any credentials
      */
@@ -265,8 +265,8 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Sets how long {@link Rollcall#close()} waits for outgoing calls after this process has deregistered. Incoming
-     * requests that are still running may depend on these calls, so Rollcall also accepts new calls during the wait.
+     * Sets how long {@link Rollcall#close()} waits for outgoing calls after this process has deregistered. Rollcall
+     * accepts new outgoing calls during the wait, because unfinished incoming requests may need to call other services.
      * Zero cancels all calls immediately. The default is 10 s.
      *
      * <p>The wait ends early when no call has been in flight for 200 ms. If no call has been in flight since the
@@ -281,8 +281,8 @@ public final class RollcallBuilder {
      * Sets the host to register for instances that do not specify a host. By default, Rollcall detects the address of
      * this machine, and {@link #preferredNetworks} can guide the choice.
      *
-     * <p>If a detected address is missing from all network interfaces for two heartbeat intervals, Rollcall registers a
-     * new address. A configured host never changes.
+     * <p>If the machine loses the detected address for two heartbeat intervals, Rollcall registers a new address. A
+     * configured host never changes.
      */
     public RollcallBuilder host(String host) {
         this.host = ServiceInstance.named("host").host(host).port(1).build().host();
@@ -330,8 +330,8 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Sets how long Rollcall caches the instances of a service before fetching them again. Each update that the
-     * registry pushes restarts this period. The default is 1 minute.
+     * Sets how long Rollcall caches the instances of a service before fetching them again. The cache period restarts
+     * whenever the registry pushes an update. The default is 1 minute.
      */
     public RollcallBuilder discoveryTtl(Duration ttl) {
         discoveryTtl = DurationChecks.positive("discoveryTtl", ttl);
@@ -352,8 +352,8 @@ public final class RollcallBuilder {
      * instances when it restarts, or when most leases expire together during a network failure. Zero disables
      * retention. The default is 30 s, which is the typical lease TTL.
      *
-     * <p>A retained instance is dropped as soon as it refuses a connection. The retention timer runs only while the
-     * registry responds, so a registry outage does not remove instances.
+     * <p>A retained instance is dropped as soon as it refuses a connection. The retention timer pauses while the
+     * registry is unreachable, so a registry outage does not remove instances.
      */
     public RollcallBuilder retainLostInstances(Duration bound) {
         retainLostInstances = DurationChecks.notNegative("retainLostInstances", bound);
@@ -362,8 +362,8 @@ public final class RollcallBuilder {
 
     /**
      * Sets a directory in which Rollcall stores the known instances of each service. With these snapshot files, a
-     * process can start while the registry is unreachable. Several processes may share the directory. It should be on a
-     * local disk, and other users should not be able to write to it. By default, snapshots are not stored.
+     * process can start while the registry is unreachable. Several processes may share the directory. Choose a
+     * directory on a local disk that other users cannot write to. By default, snapshots are not stored.
      */
     public RollcallBuilder snapshotDirectory(Path directory) {
         snapshotDirectory = directory;
@@ -391,11 +391,13 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Declares that this process is an instance of {@code service}. Rollcall then watches that service to learn how
-     * many callers there are and where they run. By default, each caller balances without this information.
+     * Declares that this process is an instance of {@code service}. The other instances of {@code service} make the
+     * same calls as this process, so Rollcall watches them to learn their number and zones. By default, each process
+     * balances its calls without knowing the other callers.
      *
-     * <p>{@link io.rollcall.loadbalancer.policy.InstancesPerCaller} uses the information to give every target instance
-     * the same number of callers. Zone-aware balancing uses it to compute the actual share of callers in each zone.
+     * <p>{@link io.rollcall.loadbalancer.policy.InstancesPerCaller} uses the list of callers to give every target
+     * instance the same number of callers. Zone-aware balancing uses the list of callers to compute the actual share of
+     * callers in each zone.
      */
     public RollcallBuilder ownService(String service) {
         prefetch(service);
@@ -404,8 +406,8 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Sets how long a request to the registry may go without receiving data. The whole request may take five times as
-     * long, which leaves room for processes with a low CPU limit. The default is 2 s.
+     * Sets how long a request to the registry may go without receiving data. The total time of a request is limited to
+     * five times this timeout, to allow for processes with a low CPU limit. The default is 2 s.
      */
     public RollcallBuilder requestTimeout(Duration timeout) {
         registry.requestTimeout = DurationChecks.positive("requestTimeout", timeout);
@@ -436,9 +438,9 @@ public final class RollcallBuilder {
      * The check fails if it throws an exception, or returns false, null or a {@linkplain HealthCheck.Result failed
      * result}.
      *
-     * <p>Instances are reported as UP only while all checks are up. If any check is down, the status is DOWN.
-     * Otherwise, the status is STARTING until every check has a result. Health checks never override a status other
-     * than UP that you set with {@link Registration#setStatus}.
+     * <p>Instances are reported as UP only while all checks are up. If any check is down, the status is DOWN. If no
+     * check is down but a check has no result yet, the status is STARTING. If you set a status other than UP with
+     * {@link Registration#setStatus}, health checks do not override it.
      *
      * <p>To check only one registration, use {@link RegistrationOptions.Builder#healthCheck(String, HealthCheck)}.
      *
@@ -489,18 +491,18 @@ public final class RollcallBuilder {
      * process has no web server. By default, probes are disabled.
      *
      * <ul>
-     *   <li>{@code GET /healthz/live} responds with 200 while Rollcall's scheduler is running. The result does not
-     *       depend on the registry or on health checks, so 503 means that the process should be restarted.
+     *   <li>{@code GET /healthz/live} responds with 200 while Rollcall's scheduler is running. Liveness does not depend
+     *       on the registry or on health checks. A 503 response means that the process should be restarted.
      *   <li>{@code GET /healthz/ready} responds with 200 if there is at least one registration and all registrations
-     *       {@linkplain Registration#isUp() are up}. Otherwise, it responds with 503 and a JSON body that gives the
-     *       reasons.
-     *   <li>{@code POST /drain} sets all registrations to DRAINING. It responds with 200 after the registry has
-     *       acknowledged the change and the drain delay has passed. A later close does not repeat the delay. This
-     *       endpoint accepts requests only from the local host.
+     *       {@linkplain Registration#isUp() are up}. If the process is not ready, the endpoint responds with 503 and a
+     *       JSON body that gives the reasons.
+     *   <li>{@code POST /drain} sets all registrations to DRAINING. The endpoint responds with 200 after the registry
+     *       has acknowledged the change and the drain delay has passed. Closing Rollcall afterwards does not wait for
+     *       the drain delay again. This endpoint accepts requests only from the local host.
      * </ul>
      *
-     * <p>The two health endpoints require no authentication. For the kubelet to reach them, listen on the address of
-     * the pod.
+     * <p>The two health endpoints require no authentication. Listen on the address of the pod, so that the kubelet can
+     * reach the health endpoints.
      *
      * @param address the address to listen on. Port 0 picks a free port, which {@link Rollcall#probeAddress} returns.
      */
@@ -578,12 +580,12 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Sets the request headers that send the remaining time of a call to the instance, in milliseconds. Pass no names
-     * to disable the headers. The default is {@value Deadline#HEADER}.
+     * Sets the names of the request headers that tell the instance how many milliseconds the call has left. Pass no
+     * names to disable the headers. The default is {@value Deadline#HEADER}.
      *
-     * <p>Rollcall adds the headers only if the call has a time limit. The limit can come from the policy, the client's
-     * call timeout or {@link Deadline#current()}. If the request already has the header with a smaller value, Rollcall
-     * keeps that value.
+     * <p>Rollcall adds the headers only if the call has a time limit. The time limit can come from the policy, the
+     * client's call timeout or {@link Deadline#current()}. If the request already has the header with a smaller value,
+     * Rollcall keeps that value.
      *
      * @throws IllegalArgumentException if a name is not a valid HTTP header name
      */
@@ -601,11 +603,11 @@ public final class RollcallBuilder {
     /**
      * Enables a resilience4j circuit breaker for each instance that {@link Rollcall#httpClient()} calls. While the
      * breaker of an instance is open, Rollcall ejects the instance and sends it no calls. If all breakers are open,
-     * calls fail without being sent. All resilience4j options apply, and the breakers use the configured
-     * {@link #clock}.
+     * calls fail without being sent. All resilience4j options apply, and the breakers use the configured {@link
+     * #clock}.
      *
      * <p>Circuit breakers are disabled by default, because outlier detection already ejects failing instances. Enable
-     * them if you need a threshold for slow calls, or trial calls before an instance gets traffic again.
+     * circuit breakers if you need a slow-call threshold, or if a recovering instance must pass trial calls first.
      */
     public RollcallBuilder circuitBreaker(CircuitBreakerConfig config) {
         circuitBreaker = config;
@@ -627,9 +629,9 @@ public final class RollcallBuilder {
      * Sets the resilience4j registry in which Rollcall creates its circuit breakers. The breakers then appear in that
      * registry's metrics and events. By default, the breakers are not added to any registry.
      *
-     * <p>Each breaker is named {@code service:id}. It is added on the first call to its instance, and removed together
-     * with the instance. This method does not enable circuit breakers, and the registry's default configuration does
-     * not apply.
+     * <p>Each breaker is named {@code service:id}. Rollcall creates a circuit breaker on the first call to an instance,
+     * and removes the breaker when the instance leaves. This method does not enable circuit breakers. The default
+     * configuration of the resilience4j registry does not apply.
      */
     public RollcallBuilder circuitBreakerRegistry(CircuitBreakerRegistry registry) {
         circuitBreakerRegistry = registry;
@@ -647,11 +649,13 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Sets the resilience4j registry to which Rollcall adds its retry for service registry reads. The retry then
-     * appears in the metrics and events of resilience4j. By default, the retry is not added to any registry.
+     * Sets the resilience4j {@code RetryRegistry} in which Rollcall publishes the {@code Retry} that it uses to read
+     * from the service registry. Those retries then appear in the metrics and events of resilience4j. By default, the
+     * {@code Retry} is not published.
      *
-     * <p>The retry is named {@code rollcall-registry}, and replaces an existing retry with that name. Use
-     * {@link #registryRetry} to configure it. The default configuration of the resilience4j registry does not apply.
+     * <p>The {@code Retry} is named {@code rollcall-registry}, and replaces an existing entry with that name. Use
+     * {@link #registryRetry} to configure the retries. The default configuration of the {@code RetryRegistry} does not
+     * apply.
      */
     public RollcallBuilder retryRegistry(RetryRegistry registry) {
         retryRegistry = registry;

@@ -20,13 +20,13 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds one load balancer for each watched service. Every balancer also receives the instances of this process's own
- * service, called the fleet, because these instances are the other callers.
+ * Holds one load balancer for each watched service. Every balancer also receives the list of callers. The callers are
+ * the instances of the service that this process belongs to.
  *
- * <p><b>Concurrency.</b> This class is thread-safe. A new balancer is added to the map before it receives the fleet. A
- * new fleet is stored before it is passed to the balancers in the map. In a race, a balancer may therefore receive the
- * same fleet twice, but never misses an update. Policy updates work the same way. No lock is held while listeners and
- * strategies run, because they may look up other services.
+ * <p><b>Concurrency.</b> This class is thread-safe. A new balancer is added to the map before it receives the list of
+ * callers. A new list of callers is stored before it is passed to the balancers in the map. In a race, a balancer may
+ * therefore receive the same list twice, but never misses an update. Policy updates follow the same order. No lock is
+ * held while listeners and strategies run, because they may look up other services.
  */
 final class ServiceBalancers implements RollcallListener {
     private final BiFunction<String, ServicePolicy, LoadBalancer> factory;
@@ -71,7 +71,7 @@ final class ServiceBalancers implements RollcallListener {
         }
         balancer.setCallers(fleet);
         ServicePolicy now = policyOf(service, policies);
-        if (now != policy && !now.equals(policy)) { // The first call of a record's equals is slow.
+        if (now != policy && !now.equals(policy)) { // Compare by identity first, because a record's equals method is slow on its first call.
             balancer.setPolicy(now);
         }
         return balancer;

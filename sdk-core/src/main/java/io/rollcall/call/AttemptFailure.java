@@ -8,8 +8,8 @@ package io.rollcall.call;
  */
 public enum AttemptFailure {
     /**
-     * The instance cannot have received the request. Its host is unknown, no connection was established, or the
-     * connection was lost before the request was written. Any request may be retried.
+     * The request was never sent to the instance. The host is unknown, no connection was established, or the connection
+     * was lost before the request was written. Any request may be retried.
      */
     NOT_SENT,
     /**
@@ -21,8 +21,9 @@ public enum AttemptFailure {
      * The connection was lost, possibly after the instance processed the request. The request may be retried if it is
      * idempotent and its body is replayable.
      *
-     * <p>The server may simply have closed an idle connection. The failure therefore counts against the instance only
-     * if a new connection fails too, or if several connections are lost with no response in between.
+     * <p>A single lost connection does not count against the instance, because the server may simply have closed an
+     * idle connection. The failure counts if a new connection fails too, or if several connections are lost with no
+     * response in between.
      */
     BROKEN,
     /**

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 public interface AttemptSender<R extends @Nullable Object> {
 
     /**
-     * Sends the request to the attempt's instance and returns the reply. If the sender
-     * {@linkplain CallAttempt#responded reports} a retryable status, Rollcall may make another attempt. In that case,
-     * Rollcall closes the discarded reply if it is {@link AutoCloseable}.
+     * Sends the request to the attempt's instance and returns the reply. If the sender {@linkplain
+     * CallAttempt#responded reports} a retryable status, Rollcall may make another attempt. When Rollcall discards a
+     * reply that is {@link AutoCloseable}, it closes the reply.
      *
      * @throws Exception if the client fails. Rollcall classifies the failure by the exception's type and causes. To
-     *     classify it yourself, call {@link CallAttempt#failed} before throwing.
+     *     classify the failure yourself, call {@link CallAttempt#failed} before throwing.
      */
     R send(CallAttempt attempt) throws Exception;
 }

@@ -29,9 +29,9 @@ public interface CallAttempt extends AutoCloseable {
 
     /**
      * Returns how long the attempt may wait for the response headers, or null if there is no limit. The result is the
-     * shortest of the policy's {@code attemptTimeout}, the remainder of the policy's {@code timeout}, and the time
-     * until the current {@link Deadline}. A blocking sender must set this timeout on its client. {@code callAsync}
-     * enforces the timeout automatically.
+     * smallest of three limits: the policy's {@code attemptTimeout}, the policy's remaining {@code timeout}, and the
+     * current {@link Deadline}. A blocking sender must set this timeout on its client. {@code callAsync} enforces the
+     * timeout automatically.
      */
     @Nullable
     Duration timeout();
@@ -52,15 +52,16 @@ public interface CallAttempt extends AutoCloseable {
     }
 
     /**
-     * Returns a replacement for the response's {@code Retry-After} header if another instance asked for a shorter
-     * delay. Returns null if the response should stay unchanged. Call this method after the call has completed.
+     * Returns a shorter {@code Retry-After} value to put in the response, if another instance requested a shorter delay
+     * during this call. Returns null if the response should stay unchanged. Call this method after the call has
+     * completed.
      */
     @Nullable
     String shorterRetryAfter();
 
     /**
      * Adds to the number of body bytes that this attempt has sent or received. The total is recorded when the attempt
-     * is closed. It is used only for metrics, because cloud providers charge for cross-zone traffic.
+     * is closed. The byte count is used only for metrics, which help to track the cost of cross-zone traffic.
      */
     void transferred(long bytes);
 

@@ -35,8 +35,8 @@ public interface CallRequest {
     boolean isIdempotent();
 
     /**
-     * Returns true if the request has no body or its body can be replayed. Rollcall checks this after each attempt,
-     * because a stream is replayable until it has been read.
+     * Returns true if the request has no body or its body can be replayed. Rollcall calls this method after each
+     * attempt, because a streamed body stops being replayable once it has been read.
      */
     boolean isReplayable();
 
@@ -55,8 +55,8 @@ public interface CallRequest {
     }
 
     /**
-     * Returns whether retries and hedges must not go to any other instance than the first, for example because that
-     * instance holds a session. The default is false.
+     * Returns whether retries and hedged attempts must use the same instance as the first attempt. For example, that
+     * instance may hold a session. The default is false.
      */
     default boolean isPinned() {
         return false;
@@ -82,7 +82,7 @@ public interface CallRequest {
      * Creates an idempotent request, which Rollcall may retry even if an instance has already processed it.
      *
      * @param name identifies the request in messages, and must not contain secrets. If requests with this name fail on
-     *     every instance, Rollcall suspends retries only for this name.
+     *     every instance, Rollcall suspends their retries but still retries other requests.
      */
     static Described repeatable(String name) {
         return new Described(name, RequestContext.of(RequestContext.NAME, name), true, false);

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>New threads do not inherit a deadline. If the application passes a deadline to work that continues after the
- * response, the server must call {@link #responseCompleted}. Rollcall's Spring filters and gRPC interceptor make that
- * call automatically.
+ * <p>New threads do not inherit a deadline. If background work keeps a deadline after the response is sent, the server
+ * must call {@link #responseCompleted} to disable that deadline. Rollcall's Spring filters and gRPC interceptor call
+ * {@code responseCompleted} automatically.
  *
  * <p><em>Concurrency:</em> thread-safe.
  *
@@ -113,8 +113,8 @@ public final class Deadline {
 
     /**
      * Disables this deadline because the response is complete. Calls that start afterwards, for example in a background
-     * task, are not limited by the deadline. Running calls keep their time limit. If the request failed after the
-     * deadline expired, the deadline stays active so that abandoned work still stops.
+     * task, are not limited by the deadline. Running calls keep their time limit. If the request failed after its
+     * deadline, the deadline stays active in order to stop work that the caller has abandoned.
      *
      * @param failed whether the request ended with a server error or was cancelled
      */

@@ -3,8 +3,8 @@ package io.rollcall.call;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A callback that receives the result of one attempt for a {@link CallObserver}. Rollcall reports the result once, on
- * any thread.
+ * A callback through which a {@link CallObserver} receives the result of one attempt. Rollcall reports the result once,
+ * on any thread.
  *
  * @since 0.1
  */

@@ -6,8 +6,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A callback that receives the attempts and the result of one call for a {@link CallObserver}. Attempts may start on
- * different threads. Rollcall reports the result of the call once.
+ * A callback through which a {@link CallObserver} receives the attempts and the result of one call. Attempts may start
+ * on different threads. Rollcall reports the result of the call once.
  *
  * @since 0.1
  */

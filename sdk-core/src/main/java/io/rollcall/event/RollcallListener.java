@@ -120,7 +120,8 @@ public interface RollcallListener extends LoadBalancerListener {
     default void onEntriesRefused(EntriesRefusedEvent event) {}
 
     /**
-     * Called when the watch, which receives pushed changes from the registry, connects or disconnects.
+     * Called when the watch connects or disconnects. The watch is the connection over which the registry pushes
+     * changes.
      *
      * @param event the new connection state
      */

@@ -38,7 +38,7 @@ public interface HealthCheck {
      *   <li>Any other value means that the check succeeded. If the value is {@link AutoCloseable}, Rollcall closes it.
      * </ul>
      *
-     * <p>Rollcall does not subscribe to reactive types, so the check must block on them itself.
+     * <p>Rollcall does not subscribe to reactive types, so a reactive check must block until it has a result.
      *
      * @return the result of the check
      * @throws Exception if the check fails. The type and message of the exception become the failure reason.

@@ -4,11 +4,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rule for which HTTP requests are idempotent. Rollcall may retry an idempotent request even if an instance has
+ * Decides whether an HTTP request is idempotent. Rollcall may retry an idempotent request even if an instance has
  * already processed it.
  *
- * <p>A request is idempotent if its method is GET, HEAD, OPTIONS, TRACE, PUT or DELETE (RFC 9110, section 9.2.2), or if
- * it has the {@value #KEY} header.
+ * <p>The methods GET, HEAD, OPTIONS, TRACE, PUT and DELETE are idempotent (RFC 9110, section 9.2.2). Any request with
+ * the {@value #KEY} header is also idempotent.
  *
  * @since 0.1
  */

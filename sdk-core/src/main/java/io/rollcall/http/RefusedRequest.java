@@ -1,12 +1,12 @@
 package io.rollcall.http;
 
 /**
- * The response header with which an overloaded server states that it rejected a request without processing it. If a 503
- * response has the {@value #HEADER} header, Rollcall may retry the request on another instance, even if it is a POST. A
- * 503 response without this header may come from a proxy after the request was processed.
+ * Defines the response header that marks a request as rejected and unprocessed. An overloaded server sets this header.
+ * If a 503 response has the {@value #HEADER} header, Rollcall may retry even a POST request on another instance. A 503
+ * response without this header may come from a proxy after the request was processed.
  *
- * <p>A server that forwards another server's response must remove the header if it has already done any work for the
- * request.
+ * <p>A server that forwards another server's response may already have done work for the request. Such a server must
+ * remove the header.
  *
  * @since 0.1
  */

@@ -6,10 +6,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The response header in which a server reports how many requests it is processing. Send the {@value #HEADER} header if
- * a service has many callers that use a load-aware strategy, such as least-request or peak-EWMA. Each caller then sees
- * the total load of an instance instead of only its own requests, as in Prequal (Wydrowski et al., 2024).
+ * a service has many callers that use a load-aware strategy, such as least-request or peak-EWMA. With this header, each
+ * caller sees the total load of an instance instead of only its own requests. Prequal (Wydrowski et al., 2024) uses the
+ * same approach.
  *
- * <p>A {@link io.rollcall.server.LoadShedder} counts the requests in flight, even while it rejects none:
+ * <p>A {@link io.rollcall.server.LoadShedder} provides the number of requests in flight, even if the server is not
+ * overloaded:
  *
  * <pre>{@code
  * response.setHeader(RequestsInFlight.HEADER, Integer.toString(shedder.inProgress()));

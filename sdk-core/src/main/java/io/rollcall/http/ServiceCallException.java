@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Describes a balanced call that got no response. The exception provides the reason, the attempts, and whether a server
- * may have processed the request. It is not created if the caller cancelled the call or the caller's own code threw an
- * exception.
+ * may have processed the request. Rollcall does not create this exception if the caller cancels the call or the
+ * caller's own code fails.
  *
  * <p>Each client still throws the exception that its API specifies, such as a {@link java.net.SocketTimeoutException}
  * or Spring's {@code ResourceAccessException}. Use {@link #find} to extract the {@code ServiceCallException}:
@@ -115,8 +115,8 @@ public final class ServiceCallException extends IOException {
 
     /**
      * Returns the outermost {@code ServiceCallException} among {@code thrown}, its causes and their suppressed
-     * exceptions. Returns empty if there is none, for example after a cancelled call. In that case, assume that the
-     * request may have been processed.
+     * exceptions. Returns empty if there is none, for example after a cancelled call. If the result is empty, assume
+     * that the request may have been processed.
      */
     public static Optional<ServiceCallException> find(Throwable thrown) {
         Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -146,15 +146,16 @@ public final class ServiceCallException extends IOException {
 
     /**
      * Returns the call's attempts in the order in which they started, including hedges and attempts that were
-     * redirected. The list is unmodifiable. It is empty if no instance was called, and after deserialization.
+     * redirected. The list is unmodifiable. The list is empty if no instance was called, or if this exception was
+     * deserialized.
      */
     public List<Attempt> attempts() {
         return attempts == null ? List.of() : attempts;
     }
 
     /**
-     * Returns whether any server may have processed the request, in any attempt or before a redirect. If this is false,
-     * the application can safely retry even a request that is not idempotent.
+     * Returns whether any server may have processed the request, in any attempt or before a redirect. If this method
+     * returns false, the application can safely retry even a request that is not idempotent.
      */
     public boolean mayHaveBeenProcessed() {
         return mayHaveBeenProcessed;

@@ -42,7 +42,7 @@ final class CallMeters {
             this.strategy = strategy;
             this.callerZone = callerZone;
             zones.clear();
-            to(NO_ZONE); // Start at 0, so that Prometheus sees the first increment.
+            to(NO_ZONE); // Create the counters at 0, because Prometheus misses the first increment of a counter that starts at 1.
         }
     }
 

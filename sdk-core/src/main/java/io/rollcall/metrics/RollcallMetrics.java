@@ -148,7 +148,10 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
         return now != null && now.isOf(registration) ? now : null;
     }
 
-    /** Returns the map key of {@code registration}. The key stays the same if the default id changes. */
+    /**
+     * Returns the map key of {@code registration}. The key stays the same even if Rollcall changes the generated
+     * instance id.
+     */
     private String key(Registration registration) {
         return registrations.entrySet().stream()
                 .filter(known -> known.getValue().isOf(registration))
@@ -208,9 +211,7 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
         return named(service, ownNames);
     }
 
-    /**
-     * Returns the service name as a tag value, or {@code other} if {@code names} is full and does not contain the name.
-     */
+    /** Returns the tag value for a service. Once {@code names} is full, any new service is tagged as {@code other}. */
     static String named(@Nullable String service, Set<String> names) {
         return service != null && (names.contains(service) || names.size() < MAX_SERVICES && names.add(service))
                 ? service

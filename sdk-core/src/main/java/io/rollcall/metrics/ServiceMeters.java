@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  * gauges is synchronized on that map. All other mutable fields are volatile.
  */
 final class ServiceMeters {
-    /** The maximum number of per-instance gauges of each type, ejected or degraded, for one service. */
+    /**
+     * The maximum number of ejected-instance gauges for one service. The same limit applies to degraded-instance
+     * gauges.
+     */
     private static final int MAX_INSTANCE_GAUGES = 100;
 
     private final MeterGroup meters;
@@ -239,8 +242,8 @@ final class ServiceMeters {
     }
 
     /**
-     * Records a new plan and applies the panic state that {@link #panicked} reported for it. Both methods are called
-     * under the balancer's lock.
+     * Records that the balancer has recomputed its routing, and applies the panic state that {@link #panicked} reported
+     * just before. The balancer calls both methods under its lock.
      */
     void planned(PlanCompiledEvent event, String ownZone) {
         if (panickingInNextPlan && !panicking) {

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A handle to a registered instance of this process. Rollcall renews the lease of the instance, and registers the
- * instance again if the registry loses it. The registration ends when you {@linkplain #close() close} it. It also ends
- * if you set an explicit id and a newer process registers the same id.
+ * instance again if the registry loses it. The registration ends when you {@linkplain #close() close} it. A
+ * registration with an explicit id also ends when a newer process registers the same id.
  *
  * <pre>{@code
  * Registration orders = rollcall.register(ServiceInstance.named("order-service").port(8080).build());
@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>If you leave the id or the host unset, Rollcall chooses the value and may change it later. If a newer process at
- * the same address takes over the default id, this process continues as a replica with a new id. If the machine loses
+ * the same address registers the same default id, this process stays registered under a new id. If the machine loses
  * its detected address, Rollcall registers a new address and updates the default id. {@link #instance()} returns the
- * current values.
+ * current id and host.
  *
  * <p>Callbacks on the returned stages run on a shared pool of two threads. A callback that blocks can delay other
  * callbacks, but never delays heartbeats.
@@ -43,10 +43,14 @@ public interface Registration extends AutoCloseable {
         /** The lease expired or the registry lost the instance, and Rollcall is registering the instance again. */
         LOST,
         /**
-         * The instance accepts no new traffic. It is closing, or the application or a registry operator has drained it.
+         * The instance accepts no new traffic. Either the registration is closing, or the application or an operator
+         * has drained the instance.
          */
         DRAINING,
-        /** The registration has ended, and the registry confirmed the removal or never listed the instance. */
+        /**
+         * The registration has ended, and the instance is known to be absent from the registry. The registry either
+         * confirmed the removal or never listed the instance.
+         */
         CLOSED,
         /**
          * The registration has ended without a confirmed removal. The registry removes the instance when its lease
@@ -131,7 +135,7 @@ public interface Registration extends AutoCloseable {
 
     /**
      * Sets the status to {@link InstanceStatus#DRAINING}, so that callers stop sending new requests. The change is sent
-     * immediately. Use {@link #setStatus} to undo it.
+     * immediately. Use {@link #setStatus} to stop draining.
      *
      * @throws IllegalStateException if this registration is closing or has ended
      */
@@ -143,9 +147,10 @@ public interface Registration extends AutoCloseable {
      * Drains and deregisters the instance. Rollcall reports the instance as DRAINING, waits for the drain delay, and
      * then removes it from the registry. A failed removal is retried for 5 s.
      *
-     * <p>This method blocks until the {@link #state()} is CLOSED, ABANDONED or SUPERSEDED. It returns immediately if
-     * Rollcall never connected to the registry. A concurrent call waits for the same removal. If the thread is
-     * interrupted, this method returns immediately and the removal continues in the background.
+     * <p>This method blocks until the {@link #state()} is CLOSED, ABANDONED or SUPERSEDED. The method returns
+     * immediately if Rollcall never connected to the registry. If several threads call this method, they all wait for
+     * the same removal. If the thread is interrupted, this method returns immediately and the removal continues in the
+     * background.
      */
     @Override
     void close();

@@ -8,16 +8,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Detects whether a server is overloaded, and finds the concurrency limit to apply during the overload.
  *
- * <p>High latency alone does not prove an overload, because slow requests look the same as queued requests. High
- * latency therefore only starts an experiment that lowers the limit. An overloaded server keeps its throughput under
- * the lower limit, because the excess requests were only queueing. If throughput drops, the server was not overloaded,
- * so the limit is raised again.
+ * <p>High latency alone does not prove an overload, because slow requests look the same as queued requests. When
+ * latency is high, this class therefore lowers the concurrency limit as an experiment. An overloaded server keeps its
+ * throughput under the lower limit, because the excess requests were only queueing. If throughput drops, the server was
+ * not overloaded, so the limit is raised again.
  *
  * <ol>
- *   <li>{@code OPEN}: no adaptive limit applies until the latency is twice the baseline for two consecutive windows.
+ *   <li>{@code OPEN}: no adaptive limit applies. This phase ends when the latency is twice the baseline for two
+ *       consecutive windows.
  *   <li>{@code FULL}: measures the throughput at the current limit, which starts above the observed concurrency.
- *   <li>{@code REDUCED}: measures the throughput at a reduced limit. The more throughput is lost, the higher the next
- *       limit is. A larger loss is accepted if the latency is far above the baseline.
+ *   <li>{@code REDUCED}: measures the throughput at a reduced limit. If the reduced limit costs more throughput, the
+ *       next limit is set higher. A larger loss of throughput is accepted if the latency is far above the baseline.
  * </ol>
  *
  * <p>Throughput-based control follows Heiss and Wagner, "Adaptive Load Control in Transaction Processing Systems", VLDB
@@ -38,7 +39,8 @@ final class AdaptiveLimit {
     /** The maximum time that a phase waits for requests to complete when throughput is low. */
     private static final double MAX_PHASE_SECONDS = 5;
     /**
-     * Older requests are no longer counted. They are blocked on something else, or their completion was never reported.
+     * Requests older than this are no longer counted as in progress. Such requests are blocked on something else, or
+     * their completion was never reported.
      */
     private static final double MAX_AGE_SECONDS = 60;
 
@@ -123,8 +125,8 @@ final class AdaptiveLimit {
     }
 
     /**
-     * Returns the reduced limit. It is 2/3 of the current limit, or the concurrency at which Little's law predicts 1.5
-     * times the baseline latency if that is lower.
+     * Returns the reduced limit, which is normally 2/3 of the current limit. If the latency is very high, the limit is
+     * cut further, aiming at 1.5 times the baseline latency (Little's law).
      */
     private double reducedLimit() {
         double share = Math.min(1 / 1.5, 1.5 * baseline / latency);
@@ -136,7 +138,10 @@ final class AdaptiveLimit {
         return Math.min(MAX_PHASE_SECONDS, limit / throughput);
     }
 
-    /** Stops counting requests that take much longer than the rest, because they are not part of the same queue. */
+    /**
+     * Stops counting unusually slow requests as in progress, because they are not waiting in the same queue as the
+     * other requests.
+     */
     private void evictOld(double now) {
         double oldest = now - (phase == Phase.OPEN ? MAX_AGE_SECONDS : 4 * expectedLatency());
         for (Iterator<Permit> places = open.iterator(); places.hasNext() && places.next().began < oldest; ) {
@@ -157,7 +162,7 @@ final class AdaptiveLimit {
             if (counting >= counted) {
                 decide(now, 1 - ended / (throughput * counting));
             } else if (countFrom == NEVER && passed > WINDOW / 2 + 4 * expectedLatency()) {
-                decide(now, 1); // No request completes, so the requests are not queueing.
+                decide(now, 1); // No request completes under the reduced limit, so queueing is not the cause of the high latency.
             }
         } else if (counting >= (refused == 0 ? 2 : 1) * Math.max(WINDOW, expectedLatency())
                 && (ended >= THROUGHPUT_SAMPLES

@@ -13,8 +13,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An adaptive concurrency limiter that protects a server from overload. When it detects an overload, it measures how
- * many concurrent requests the server can handle and rejects the excess. Accepted requests stay fast, and rejected
+ * An adaptive concurrency limiter that protects a server from overload. During an overload, the load shedder measures
+ * how many concurrent requests the server can handle, and rejects the excess. Accepted requests stay fast, and rejected
  * callers can immediately retry on another instance. A server that is not overloaded rejects nothing, even if its
  * requests are slow.
  *
@@ -54,14 +54,14 @@ public final class LoadShedder {
     private final int initialLimit;
     private final AtomicLongArray refused = new AtomicLongArray(Priority.values().length);
 
-    /** Creates a load shedder that never treats 20 or reducedLimit concurrent requests as an overload. */
+    /** Creates a load shedder that never treats 20 or fewer concurrent requests as an overload. */
     public LoadShedder() {
         this(INITIAL, TimeSource.system());
     }
 
     /**
-     * Creates a load shedder that never treats {@code initialLimit} or reducedLimit concurrent requests as an overload.
-     * During an overload, the limit may drop below {@code initialLimit}.
+     * Creates a load shedder that never treats {@code initialLimit} or fewer concurrent requests as an overload. During
+     * an overload, the limit may drop below {@code initialLimit}.
      *
      * @throws IllegalArgumentException if {@code initialLimit} is not positive
      */
@@ -71,7 +71,7 @@ public final class LoadShedder {
 
     /**
      * Creates a load shedder with a fixed upper limit. Requests beyond {@code maxLimit} are rejected even without an
-     * overload, which can be used to bound memory use.
+     * overload. Use {@code maxLimit} to cap the memory use of the server.
      *
      * @throws IllegalArgumentException if a limit is not positive
      */
@@ -139,8 +139,8 @@ public final class LoadShedder {
     }
 
     /**
-     * Returns the concurrency limit for normal-priority requests that was found during the last overload. Returns
-     * {@code initialLimit} if there has been no overload.
+     * Returns the concurrency limit that this load shedder found during the last overload. The limit applies to
+     * normal-priority requests. Returns {@code initialLimit} if there has been no overload.
      */
     public int limit() {
         int found = limit.found();

@@ -11,15 +11,19 @@ import org.jspecify.annotations.Nullable;
  * @since 0.1
  */
 public enum Priority {
-    /** A request that the product cannot work without. It is admitted up to 150% of the concurrency limit. */
+    /**
+     * A request that is essential to the product. Critical requests are admitted up to 150% of the concurrency limit.
+     */
     CRITICAL,
-    /** A request that a user is waiting for. It is admitted up to 125% of the concurrency limit. */
+    /**
+     * A request that a user is waiting for. High-priority requests are admitted up to 125% of the concurrency limit.
+     */
     HIGH,
     /** The default priority. Requests are admitted up to the concurrency limit. */
     NORMAL,
     /**
-     * A request that can be postponed, such as a prefetch or a nightly job. It is admitted up to 50% of the concurrency
-     * limit.
+     * A request that can be postponed, such as a prefetch or a nightly job. Low-priority requests are admitted up to
+     * 50% of the concurrency limit.
      */
     LOW;
 
