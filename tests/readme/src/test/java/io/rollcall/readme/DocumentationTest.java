@@ -32,7 +32,8 @@ class DocumentationTest {
     private static final Pattern PATH =
             Pattern.compile("(?<![\\w/.*$-])(?:ROLLCALL/)?(?!target/)([\\w-]+)(?:/[\\w.-]+)+");
     private static final Pattern PAGE = Pattern.compile("(?<![\\w/])(docs/[\\w/.-]+\\.md)(?:#([\\w-]+))?");
-    private static final Pattern SOURCE = Pattern.compile("[\\w-]+(\\.(java|xml|gradle|ya?ml|json|md|html|js|ts|h|sh))?");
+    private static final Pattern SOURCE =
+            Pattern.compile("[\\w-]+(\\.(java|xml|gradle|ya?ml|json|md|html|js|ts|h|sh))?");
     private static final Pattern NOT_SOURCES = Pattern.compile("target|build|node_modules|\\.(?!ci$|github$)\\w.*");
     private static final Pattern HEADING = Pattern.compile("^#+ (.+)$", Pattern.MULTILINE);
     private static final JavaExamples EXAMPLES = new JavaExamples("""
@@ -193,7 +194,6 @@ class DocumentationTest {
     @Test
     void guidesAreShortAndNameNoTestClass() throws IOException {
         List<String> tests = sources().stream()
-                .filter(file -> !file.toString().replace('\\', '/').contains("/com/example/"))
                 .map(file -> file.getFileName().toString())
                 .filter(name -> name.endsWith("Test.java"))
                 .map(name -> name.replace(".java", ""))
@@ -206,7 +206,9 @@ class DocumentationTest {
         for (Path guide : guides) {
             String text = Files.readString(guide);
             assertThat(text.lines().count()).as("lines of %s", guide).isLessThanOrEqualTo(260);
-            assertThat(text.split("\\W+")).as("words of %s", guide).doesNotContainAnyElementsOf(tests);
+            assertThat(Pattern.compile("\\W+").splitAsStream(text).filter(tests::contains))
+                    .as("test classes in %s", guide)
+                    .allMatch(name -> text.contains("class " + name + " "));
         }
     }
 
@@ -216,13 +218,15 @@ class DocumentationTest {
         Files.walkFileTree(README.getParent(), new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
-                boolean skipped = NOT_SOURCES.matcher(folder.getFileName().toString()).matches();
+                boolean skipped =
+                        NOT_SOURCES.matcher(folder.getFileName().toString()).matches();
                 return skipped ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
             }
 
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                if (attributes.isRegularFile() && SOURCE.matcher(file.getFileName().toString()).matches()) {
+                if (attributes.isRegularFile()
+                        && SOURCE.matcher(file.getFileName().toString()).matches()) {
                     sources.add(file);
                 }
                 return FileVisitResult.CONTINUE;

@@ -46,7 +46,8 @@ class ArchitecturePageTest {
     @Test
     void pageIsLinkedWhereReadersLook() throws IOException {
         for (String page : List.of("docs/README.md", "CONTRIBUTING.md")) {
-            assertThat(Files.readString(Path.of("../..", page))).containsPattern("\\((docs/)?project/architecture\\.md\\)");
+            assertThat(Files.readString(Path.of("../..", page)))
+                    .containsPattern("\\((docs/)?project/architecture\\.md\\)");
         }
     }
 
