@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Unspecified, multicast and broadcast addresses are never allowed.
- *   <li>Link-local addresses, which cloud metadata services use, are allowed only by a range within
- *       {@code 169.254.0.0/16} or {@code fe80::/10}.
- *   <li>All other addresses, including loopback, are allowed if they are in a configured range or no range is
- *       configured.
+ *   <li>Link-local addresses are blocked by default, because cloud metadata services use them. To allow link-local
+ *       addresses, configure a range within {@code 169.254.0.0/16} or {@code fe80::/10}.
+ *   <li>All other addresses, including loopback, must be in a configured range. If no range is configured, all of these
+ *       addresses are allowed.
  * </ul>
  *
  * <p>An IPv6 address that embeds an IPv4 address is treated like that IPv4 address. Tests check these rules against
@@ -50,9 +50,9 @@ public record AllowedNetworks(List<NetworkRange> ranges) {
     }
 
     /**
-     * Returns whether {@code instance} can skip the full address check. That is true if no range is configured, and the
-     * host is a name or an IPv4 address that is not link-local. {@link ServiceInstance} already rejects addresses that
-     * are never allowed.
+     * Returns whether {@code instance} can skip the full address check. Host names and IPv4 addresses outside the
+     * link-local range can skip the check, unless a range is configured. {@link ServiceInstance} already rejects
+     * addresses that are never allowed.
      */
     public boolean isOrdinary(ServiceInstance instance) {
         String host = instance.host();
@@ -97,7 +97,7 @@ public record AllowedNetworks(List<NetworkRange> ranges) {
     }
 
     /**
-     * Returns the allowed subset of the {@code addresses} of {@code host}.
+     * Returns the {@code addresses} of {@code host} that may be called.
      *
      * @throws UnknownHostException if the list is not empty and contains no allowed address
      */

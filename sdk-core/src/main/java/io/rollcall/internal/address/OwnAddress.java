@@ -20,8 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects the address at which other processes can reach this process. The first of these sources that has an address
- * is used:
+ * Detects the address at which other processes can reach this process. Detection tries the following sources in order:
  *
  * <ol>
  *   <li>The configured host.
@@ -32,7 +31,7 @@ import org.slf4j.LoggerFactory;
  *   <li>Any address that other hosts can reach.
  * </ol>
  *
- * <p>Automatic detection skips link-local addresses and container bridges, and strips IPv6 scopes. It picks loopback
+ * <p>Automatic detection skips link-local addresses and container bridges, and strips IPv6 scopes. Loopback is chosen
  * only if the registry itself is on loopback. Detection makes no reverse DNS lookups, and waits at most 1 s to resolve
  * the registry's name.
  *
@@ -88,8 +87,8 @@ public record OwnAddress(
     }
 
     /**
-     * Returns a copy that uses loopback only as a last resort if {@code last} is true. This is needed when the registry
-     * is a local agent but callers run on other hosts.
+     * Returns a copy of this detector. If {@code last} is true, the copy uses loopback only as a last resort. Avoiding
+     * loopback matters when the registry is a local agent but callers run on other hosts.
      */
     public OwnAddress loopbackLast(boolean last) {
         return new OwnAddress(host, preferred, interfaceName, interfaces, route, last);
@@ -112,8 +111,8 @@ public record OwnAddress(
     }
 
     /**
-     * Returns whether no interface has {@code address}. Interfaces that are down are included, because their address
-     * works again when the link recovers.
+     * Returns whether {@code address} is missing from all network interfaces. Interfaces that are down are searched
+     * too, because their addresses work again when the link recovers.
      */
     @Override
     public boolean isGone(String address) {
@@ -129,8 +128,9 @@ public record OwnAddress(
     }
 
     /**
-     * Returns a new address, which is never loopback or link-local and stays within the configured network or
-     * interface. A registration never moves back, so a fallback address would remain in use after a VPN reconnects.
+     * Returns a replacement for a lost address. The replacement is never loopback or link-local, and stays within the
+     * configured network or interface. The restriction matters because Rollcall never switches back to the old address,
+     * for example after a VPN reconnects.
      */
     @Override
     public @Nullable String replacementFor(String gone) {
@@ -151,8 +151,8 @@ public record OwnAddress(
         return found == null ? onNamedInterface(present) : found;
     }
 
-    // Returns the first address in a preferred network. Uses loops, because bootstrapping lambdas would slow down
-    // startup.
+    // Returns the first address in a preferred network. This method uses loops instead of streams, because the first
+    // use of a lambda slows down startup.
 
     private @Nullable InetAddress inPreferredNetwork(List<NetworkInterfaceInfo> present) {
         for (NetworkRange range : preferred) {

@@ -18,7 +18,10 @@ final class ReachedAddresses {
 
     private ReachedAddresses() {}
 
-    /** Returns {@code address} or its IPv4 equivalent, followed by the IPv4 address that it is routed to, if any. */
+    /**
+     * Returns the addresses that a connection to {@code address} reaches. The first element is {@code address} or its
+     * IPv4 equivalent. For NAT64 and 6to4, the embedded IPv4 address follows.
+     */
     static List<InetAddress> of(InetAddress address) {
         byte[] bytes = address.getAddress();
         if (bytes.length == 4) {

@@ -39,8 +39,8 @@ public interface AttemptResult {
     }
 
     /**
-     * Returns whether the instance rejected the request without processing it. This is true for status 429, and for
-     * status 503 with the rejection header.
+     * Returns whether the instance rejected the request without processing it. A rejection is a 429 response, or a 503
+     * response with the {@code X-Rollcall-Refused} header.
      */
     default boolean isRefused() {
         return outcome() == Outcome.OVERLOADED && (status() < SERVER_ERRORS || isMarkedAsRefused());
@@ -57,7 +57,7 @@ public interface AttemptResult {
         return isSent() && (hasResponse() ? !isRefused() : kindOfFailure() != AttemptFailure.REFUSED);
     }
 
-    /** Returns the kind of failure. Applies only to an attempt without a response. */
+    /** Returns the kind of failure. Call this method only for an attempt without a response. */
     AttemptFailure kindOfFailure();
 
     /** Returns whether the attempt failed to connect, and therefore caused no load on a server. */

@@ -26,7 +26,10 @@ public final class BodyRecorder {
         return recorded != null;
     }
 
-    /** Writes the recorded body to {@code out}. If there is none, writes and records the body of {@code source}. */
+    /**
+     * Writes the recorded body to {@code out}. If no body is recorded yet, writes the body of {@code source} and
+     * records it.
+     */
     public void write(Source source, OutputStream out) throws IOException {
         byte[] known = recorded;
         if (known != null) {

@@ -13,7 +13,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attempts of one call, including those before a redirect. The history creates the call's
+ * Records the attempts of one call, including the attempts before a redirect. If the call fails, this class creates the
  * {@link ServiceCallException}.
  *
  * <p><em>Concurrency:</em> thread-safe. Hedges start on other threads, and a timer may create the exception while an
@@ -31,7 +31,7 @@ public final class CallHistory {
         return List.copyOf(attempts);
     }
 
-    /** Records that a server responded with a redirect, which means that it may have processed the request. */
+    /** Records that a server responded with a redirect. That server may have processed the request. */
     public void redirected() {
         redirected = true;
     }

@@ -27,8 +27,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that all attempts of one call share, independent of the client. It includes the request, the load balancer,
- * the policy at the start of the call, and the attempts so far.
+ * The state that all attempts of one call share, independent of the client. The state includes the request, the load
+ * balancer, the policy at the start of the call, and the attempts so far.
  *
  * <p><em>Concurrency:</em> thread-safe, because hedges start on other threads.
  */
@@ -95,7 +95,10 @@ public final class CallState {
         queuedTooLong = !bounds.hasRoomFor(TimeLimit.enough(policy.timeout()));
     }
 
-    /** Returns whether a deadline or queueing left so little time that a timeout is not the instance's fault. */
+    /**
+     * Returns whether the call had too little time for a timeout to count against the instance. The cause is a short
+     * deadline or a long wait in the queue.
+     */
     public boolean hadTooLittleTime() {
         return queuedTooLong || bounds.limit().isTooShort();
     }
@@ -123,8 +126,9 @@ public final class CallState {
     }
 
     /**
-     * Adds this call's exception as a suppressed exception to the failure of the last attempt. Returns false if that
-     * failure has suppression disabled, as Netty's timeout exceptions do.
+     * Creates the {@link ServiceCallException} of this call and attaches it to the last attempt's exception as a
+     * suppressed exception. Returns false if the attempt's exception has suppression disabled, as Netty's timeout
+     * exceptions do.
      */
     public boolean attachFailure(AttemptResult last, String why) {
         Throwable carrier = last.failure();
@@ -162,8 +166,8 @@ public final class CallState {
     }
 
     /**
-     * Returns a replacement {@code Retry-After} value if the last instance is overloaded and an earlier instance asked
-     * for a shorter delay. Returns null to keep the response's value.
+     * Returns a shorter {@code Retry-After} value for a response from an overloaded instance. The value is the shortest
+     * delay that an earlier instance requested. Returns null if the response should keep its own value.
      */
     public @Nullable String shorterRetryAfter(AttemptResult last) {
         if (!last.hasResponse() || last.outcome() != Outcome.OVERLOADED) {
@@ -263,7 +267,9 @@ public final class CallState {
         return attempts;
     }
 
-    /** Returns the selection of the latest attempt, which also records all earlier selections. */
+    /**
+     * Returns the selection of the latest attempt. That selection also records the instances of all earlier attempts.
+     */
     Selection last() {
         Selection newest = last;
         if (newest == null) {

@@ -20,8 +20,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The circuit breaker and the connection probe of one instance. This object is stored in the
- * {@linkplain Selection#memory load balancer's state} for the instance and is discarded together with that state.
+ * The circuit breaker and the connection probe of one instance. The load balancer {@linkplain Selection#memory stores}
+ * this object with its other state for the instance, and discards both together.
  *
  * <p><em>Concurrency:</em> thread-safe. The circuit breaker synchronizes itself. The running probe is guarded by this
  * object's monitor.

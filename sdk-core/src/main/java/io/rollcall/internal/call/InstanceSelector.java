@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the instances for one call. It skips insecure instances for https requests, and instances whose circuit
- * breaker is open. A selection that is not used for an attempt must be {@linkplain #release released}.
+ * Selects the instances for one call. The selector skips instances whose circuit breaker is open. For https requests,
+ * it also skips insecure instances. A selection that is not used for an attempt must be {@linkplain #release released}.
  *
  * <p><em>Concurrency:</em> thread-safe.
  */

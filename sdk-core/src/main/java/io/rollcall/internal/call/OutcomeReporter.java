@@ -117,8 +117,8 @@ public final class OutcomeReporter {
     }
 
     /**
-     * Reports that no connection was established. Unless the connection was refused, the instance may only be slow, so
-     * this method also probes the instance.
+     * Reports that no connection was established. Unless the connection was refused, this method also probes the
+     * instance to find out whether it is unreachable or only slow.
      *
      * @param connects tests the connection on a background thread
      */

@@ -21,18 +21,19 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Kind of failure.</b> A failure without a response is retried immediately, unless the caller's code threw the
  *       exception. A {@linkplain RetryPolicy#statuses retryable status} is retried after a backoff. If the instance is
  *       {@linkplain Outcome#OVERLOADED overloaded}, the backoff is skipped.
- *   <li><b>Safety.</b> Any request may be retried if the instance cannot have received all of it. If the instance
- *       rejected the request without processing it, the request needs a replayable body. After any other failure, the
- *       request must also be idempotent.
+ *   <li><b>Safety.</b> Any request may be retried if it was not sent completely. If the instance rejected the request
+ *       without processing it, a retry requires a replayable body. After any other failure, a retry requires an
+ *       idempotent request with a replayable body.
  *   <li><b>Attempt limit.</b> The policy limits the number of attempts. A refused connection does not count toward the
  *       limit as long as another instance may be reachable.
- *   <li><b>Target.</b> A retry goes to another instance if there is one. Otherwise, the same instance is retried after
- *       a delay, but only if it rejected the request or sent a short enough {@code Retry-After}. That header never
- *       delays a retry on another instance.
+ *   <li><b>Target.</b> A retry goes to another instance if there is one. If there is no other instance, the same
+ *       instance may be retried after a delay. For such a retry, the instance must have rejected the request or sent a
+ *       short enough {@code Retry-After}. {@code Retry-After} never delays a retry on another instance.
  *   <li><b>Time.</b> The call must have time left.
  *   <li><b>Retry budget.</b> There is no retry if similar requests {@linkplain Selection#isFailingEverywhere fail on
- *       all instances} or the retry budget is exhausted. This check comes last because it consumes budget. It is
- *       skipped after a failure to connect, because such an attempt causes no load on a server.
+ *       all instances} or the retry budget is exhausted. The budget is checked last, because checking also consumes
+ *       budget. A retry after a failure to connect needs no budget, because the failed attempt caused no load on a
+ *       server.
  * </ol>
  *
  * @param next the selection for the next attempt, which must be used or released; null if there is no retry
@@ -123,8 +124,8 @@ public record RetryDecision(
     }
 
     /**
-     * Returns the delay before retrying the same instance, or null for no retry. A 4xx status such as 429 indicates an
-     * exhausted quota and is not retried there.
+     * Returns the delay before retrying the same instance, or null for no retry. A 4xx response such as 429 is not
+     * retried on the same instance, because it indicates an exhausted quota.
      */
     private static @Nullable Duration waitForSame(AttemptResult attempt) {
         return attempt.status() < AttemptResult.SERVER_ERRORS ? null : attempt.retryAfter();
@@ -151,7 +152,7 @@ public record RetryDecision(
         return attempt.isFromInstance() && policy.statuses().contains(attempt.status());
     }
 
-    /** Returns why the request must not be retried after {@code failure}, or null if it may be. */
+    /** Returns why the request must not be retried after {@code failure}, or null if a retry is allowed. */
     private static @Nullable String obstacle(AttemptFailure failure, CallState call) {
         if (failure == AttemptFailure.NOT_SENT) {
             return null;

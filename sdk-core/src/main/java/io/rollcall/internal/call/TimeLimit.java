@@ -6,13 +6,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The remaining time that a call may wait for its response headers. It is the remainder of the call's timeout or the
- * time until the incoming request's deadline, whichever is shorter. Immutable.
+ * The remaining time that a call may wait for its response headers. The call's own timeout or the deadline of the
+ * incoming request applies, whichever expires first. Immutable.
  *
  * @param bound the remaining time, zero if the limit has expired, or null for no limit
- * @param timeout the configured timeout if it determines the bound, or null if the deadline does
- * @param isTooShort whether the bound is too short to blame a timeout on the instance. The minimum is 50% of the
- *     configured timeout, or one second if no timeout is configured.
+ * @param timeout the configured timeout, or null if the remaining time is not determined by a timeout
+ * @param isTooShort whether the remaining time is too short to blame a timeout on the instance. An instance needs at
+ *     least 50% of the configured timeout, or one second if no timeout is configured.
  */
 public record TimeLimit(@Nullable Duration bound, @Nullable Duration timeout, boolean isTooShort) {
     private static final Duration MIN_TIME = Duration.ofSeconds(1);

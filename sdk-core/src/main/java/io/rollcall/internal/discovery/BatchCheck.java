@@ -13,16 +13,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Revalidates all watched services of a registry with one request, shortly before the first service is due for a fetch.
- * If the registry confirms that a service is unchanged, its next fetch is postponed by one TTL. All other services keep
- * their schedule, so a failed or slow check delays nothing.
+ * Checks with one request whether the watched services of a registry have changed. The check runs shortly before a
+ * service is due to be fetched. If the registry confirms that a service is unchanged, the next fetch of that service is
+ * postponed by one TTL. All other services keep their fetch schedule, so a failed or slow check delays no fetch.
  *
  * <p><em>Concurrency:</em> only the periodic sweep calls {@link #tick}. At most one check runs on the executor at a
  * time.
  */
 final class BatchCheck {
     private static final Logger LOG = LoggerFactory.getLogger(BatchCheck.class);
-    /** With fewer services, individual requests may be cheaper than one response that covers the whole registry. */
+    /**
+     * The minimum number of services for a batch check. For fewer services, individual requests may be cheaper than one
+     * response about the whole registry.
+     */
     static final int MIN_SERVICES = 10;
 
     private final int registry;
@@ -30,7 +33,10 @@ final class BatchCheck {
     private final Executor executor;
     private final Map<String, CachedService> services;
     private final long periodNanos;
-    /** The lookahead is longer than the check period, to leave time for the request. */
+    /**
+     * A check starts if a fetch is due within this time. The value exceeds the interval between checks, to leave time
+     * for the request.
+     */
     private final long lookaheadNanos;
 
     private final AtomicBoolean running = new AtomicBoolean();

@@ -54,7 +54,7 @@ final class BoundedExecutor implements Executor {
                 waiting.clear();
             }
             throw e;
-        } catch (Error e) { // Thread creation failed. Queued tasks run after the next accepted task.
+        } catch (Error e) { // No thread could be created. The queued tasks stay queued until the executor accepts another task.
             synchronized (this) {
                 running--;
             }

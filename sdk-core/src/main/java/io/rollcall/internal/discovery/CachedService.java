@@ -23,8 +23,8 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * The cache entry of one service. The entry merges the views from all registries into a snapshot, and passes each
- * snapshot to the service's load balancer.
+ * The cache entry of one service. A view is the instance list from one registry. The entry merges the views into a
+ * snapshot, and passes each snapshot to the service's load balancer.
  *
  * <p><em>Concurrency:</em> views arrive on watch threads and fetch threads. Each view is compared, stored and compiled
  * under {@code lock}, so snapshots reach the balancer in order. Registry requests and listeners run outside the lock.
@@ -93,7 +93,7 @@ public final class CachedService {
         return known;
     }
 
-    /** Returns whether the snapshot can be used without waiting, which requires that no watch is paused. */
+    /** Returns whether the snapshot can be used without waiting. A service with a paused watch is not ready. */
     public boolean isReady() {
         return known && paused.isEmpty();
     }
@@ -119,7 +119,7 @@ public final class CachedService {
         try {
             first.await(config.lookupTimeout(), end);
         } catch (RegistryException e) {
-            if (!end.isDone()) { // If only this caller gave up, the registry may still respond in time.
+            if (!end.isDone()) { // The lookup itself failed, so use the snapshot files. If only this caller's wait ended, the registry may still respond in time.
                 views.forEach(this::restore);
             }
             if (!known) {
@@ -170,7 +170,7 @@ public final class CachedService {
         }
     }
 
-    /** Applies a view that was pushed by a watch opened at {@code openedNanos}. */
+    /** Applies an instance list that a watch pushed. {@code openedNanos} is the time at which the watch was opened. */
     void pushed(int registry, ServiceView received, long openedNanos) {
         RegistryView from = views.get(registry);
         ServiceView usable = from.source.restriction().apply(received);
@@ -178,10 +178,10 @@ public final class CachedService {
     }
 
     /**
-     * Applies a view from a mock registry in this JVM. Until the application uses the service, each view gets a new
-     * balancer. As a result, instances that a test adds one by one all start with the same state.
+     * Applies an instance list from a mock registry in this JVM. Until the application uses the service, each update
+     * creates a new balancer. As a result, instances that a test adds one by one all start with the same state.
      *
-     * @param reset whether to discard the state that was learned from calls and earlier views
+     * @param reset whether to discard the state that was learned from calls and earlier updates
      */
     public void refreshedByTest(
             int registry, ServiceView received, boolean reset, UnaryOperator<LoadBalancer> freshBalancer) {
@@ -219,7 +219,7 @@ public final class CachedService {
 
     private void noteActivity() {
         if (activity.used()) {
-            balancer.tick(); // Catch up, or the idle time would distort the statistics of the next calls.
+            balancer.tick(); // Run the missed tick now, so that the idle time does not distort the statistics of the next calls.
         }
     }
 
@@ -235,12 +235,12 @@ public final class CachedService {
         }
     }
 
-    /** Records that a watch has confirmed its last view as current. */
+    /** Records that a watch has confirmed that the service is unchanged. */
     void confirmed(int registry) {
         update(views.get(registry), Source.PUSH, RegistryView::confirm);
     }
 
-    /** Returns whether a {@link BatchCheck} could save a fetch that is due before {@code horizonNanos}. */
+    /** Returns whether a fetch is due before {@code horizonNanos} that a {@link BatchCheck} could make unnecessary. */
     boolean needsCheck(int registry, long horizonNanos) {
         synchronized (lock) {
             RegistryView view = views.get(registry);
@@ -271,8 +271,8 @@ public final class CachedService {
                 replaceSnapshot(view.actual(source), Duration.ZERO);
                 mergedViews.changed(view, balancer.snapshot());
             }
-            // Some watches confirm every service once per second. A mere confirmation does not resume a suspended
-            // service.
+            // Resume the periodic work of a suspended service only if needed, because some watches confirm every
+            // service once per second.
             if (views.size() > 1
                     || !view.isSteady()
                     || !before.equals(balancer.snapshot().instances())) {
@@ -401,7 +401,8 @@ public final class CachedService {
     }
 
     /**
-     * Publishes the views as a snapshot with the given age. The caller must hold the lock.
+     * Merges the registries' instance lists and publishes them as a snapshot with the given age. The caller must hold
+     * the lock.
      *
      * @param source the origin of the change
      */
@@ -411,7 +412,8 @@ public final class CachedService {
     }
 
     /**
-     * Replaces the snapshot and queues the notification. The caller must hold the lock, and must trigger the delivery.
+     * Replaces the snapshot and queues a change notification. The caller must hold the lock, and must start the
+     * delivery of the notification.
      */
     private void replaceSnapshot(Source source, Duration age) {
         ServiceSnapshot before = balancer.snapshot();
@@ -430,7 +432,7 @@ public final class CachedService {
 
     /**
      * Drops {@code instance} after it refused a connection, if the instance is unconfirmed. For a large service, the
-     * new snapshot waits for the next tick, because many instances may fail together.
+     * snapshot is rebuilt only on the next tick, so that many failures cause a single rebuild.
      */
     void refused(ServiceInstance instance) {
         synchronized (lock) {
@@ -447,8 +449,8 @@ public final class CachedService {
     }
 
     /**
-     * Runs the periodic work, which expires retained instances, falls back to disk, starts due fetches and ticks the
-     * balancer.
+     * Runs the periodic work for this service. This method expires retained instances, falls back to the snapshot
+     * files, starts due fetches and ticks the balancer.
      *
      * @param isWatched tests whether the registry with a given index currently pushes changes of this service
      */
@@ -473,8 +475,8 @@ public final class CachedService {
     }
 
     /**
-     * Suspends this service until its next fetch, if it has no pending work. An empty service is never suspended,
-     * because the sweep has to evict it.
+     * Suspends the periodic work for this service until the next fetch, unless work is pending. A service without
+     * instances is never suspended, because the periodic sweep has to evict it.
      */
     private void suspendIfSteady(long nowNanos) {
         synchronized (lock) {

@@ -8,11 +8,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the newest view of a service, and decides whether an incoming view replaces it.
+ * Holds the newest view (instance list) of a service, and decides whether an incoming view replaces it.
  *
- * <p>Revisions are comparable only within one incarnation of the registry. An incarnation lasts until the registry
- * loses its data. A view from the previous incarnation is stale if its request or watch started before the current
- * incarnation was first seen.
+ * <p>A registry starts a new <em>incarnation</em> whenever it loses its data. Revisions from different incarnations
+ * cannot be compared. A late response may still carry a view from the previous incarnation. Such a view is stale if its
+ * request or watch started before Rollcall first saw the current incarnation.
  *
  * <p>This class is not thread-safe.
  */
@@ -29,7 +29,10 @@ final class CurrentView {
         this.lost = new LostInstances(config);
     }
 
-    /** Applies a view stored by an earlier run. Any view from the registry replaces it. */
+    /**
+     * Applies an instance list that an earlier run stored on disk. The first response from the registry always replaces
+     * the stored list.
+     */
     void restore(ServiceView stored) {
         view = stored;
         fromDisk = true;
@@ -75,8 +78,8 @@ final class CurrentView {
     }
 
     /**
-     * Handles a view that equals the current view. Keeps the view if it has a validator, so that the next fetch can be
-     * conditional.
+     * Handles a view with the same revision as the current view. The new view is stored if it has a validator, so that
+     * the next fetch can be a conditional request.
      */
     private boolean confirmedBy(ServiceView same, long nowNanos) {
         lost.responded(nowNanos);

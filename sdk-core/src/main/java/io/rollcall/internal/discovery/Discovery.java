@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The discovery cache, which holds one {@link CachedService} for each requested service. One watch per registry keeps
  * all entries up to date. A periodic sweep fetches any service that the watch has not refreshed in time. The sweep
- * skips {@linkplain ServiceActivity idle services} until they have work due.
+ * skips {@linkplain ServiceActivity idle services} until their next fetch is due.
  *
  * <p>To keep misspelled names from accumulating, services without instances are evicted after a while. If more than
  * {@value #MAX_EMPTY} services are empty, the services that have been empty the longest are evicted immediately.
@@ -39,7 +39,7 @@ public final class Discovery implements AutoCloseable {
     private static final Duration SWEEP_INTERVAL = Duration.ofMillis(250);
     private static final int MAX_PULLS = 2;
     private static final int MAX_EMPTY = 2_000;
-    /** Empty services are counted each time this many services have been added. */
+    /** The cache checks for too many empty services once per this many added services. */
     private static final int COUNT_EVERY = 256;
 
     private final List<DiscoverySource> sources;

@@ -16,7 +16,10 @@ import java.time.Duration;
 public record DiscoveryConfig(Duration ttl, Duration unwatchedTtl, Duration lookupTimeout, Duration protection) {
     private static final Duration UNWATCHED = Duration.ofSeconds(5);
     private static final Duration FIRST_RETRY = Duration.ofMillis(100);
-    /** The number of fetches during the retention period that check whether lost instances have returned. */
+    /**
+     * The number of times that a service is fetched during the retention period, to check whether lost instances have
+     * returned.
+     */
     private static final int CONFIRMING_FETCHES = 6;
 
     /** Creates a configuration with the given TTL. While the watch is disconnected, the TTL is capped at 5 s. */
@@ -45,7 +48,7 @@ public record DiscoveryConfig(Duration ttl, Duration unwatchedTtl, Duration look
         return (long) (nanos * (1 - randomness.unit() / 5));
     }
 
-    /** Returns the longest gap between two responses during which the registry still counts as responsive. */
+    /** Returns how far apart two responses may be for the registry to still count as responsive. */
     Duration confirmationWindow() {
         return protection.multipliedBy(2).dividedBy(CONFIRMING_FETCHES);
     }
@@ -58,8 +61,8 @@ public record DiscoveryConfig(Duration ttl, Duration unwatchedTtl, Duration look
     }
 
     /**
-     * Returns the delay before a fetch that replaces an invalid push. The delay is longer if the push named no service,
-     * because all services must then be fetched.
+     * Returns how long to wait before fetching a service after the registry pushed invalid data. The delay is longer if
+     * the affected service is unknown, because all services must then be fetched.
      */
     long insteadNanos(int failures, boolean serviceUnknown, Randomness randomness) {
         return serviceUnknown

@@ -21,30 +21,32 @@ import org.jspecify.annotations.Nullable;
  * Tracks the instances of one service that a registry <em>lost</em> rather than removed. Lost instances keep getting
  * calls for a limited time, because they are probably running and about to register again.
  *
- * <p>An instance that was UP and is missing from the next view counts as lost in two cases:
+ * <p>If an UP instance is missing from the registry's next instance list, the instance counts as lost in two cases:
  *
  * <ul>
- *   <li>The view comes from a new incarnation of the registry. A registry that restarts empty learns about its
+ *   <li>The registry has lost its data and started a new incarnation. A registry that restarts empty learns about its
  *       instances one by one.
- *   <li>Two or more instances disappear together, no instance remains, and the registry does not report them as
- *       removed. A real shutdown usually drains instances one by one, so a registry failure is more likely.
+ *   <li>All instances disappear together, including at least two UP instances that the registry does not report as
+ *       removed. A registry failure is the likely cause, because a real shutdown usually drains instances one by one.
  * </ul>
  *
- * <p>If the previous view came from disk, only the first case applies, because the file may be old.
+ * <p>If the previous instance list came from a snapshot file, only a new incarnation marks instances as lost. The file
+ * may be old, so its instances may really have stopped.
  *
- * <p>When a few leases expire, the instances are assumed to have stopped. If at least two leases expired within the
- * retention period and they outnumber the UP instances, a network failure is more likely. The expired instances are
- * then retained too, as in Eureka's self-preservation mode and Envoy's panic mode.
+ * <p>When a few leases expire, the instances are assumed to have stopped. If expired leases outnumber the UP instances,
+ * a network failure is more likely. Rollcall then retains the expired instances too, as in Eureka's self-preservation
+ * mode and Envoy's panic mode. This rule needs at least two leases that expired within the retention period.
  *
  * <p>All other removals take effect immediately. Examples are the deregistration of the last instance, and the removal
  * of an instance that was DRAINING or DOWN.
  *
- * <p>An instance is retained until the registry lists it again or the retention period ends. The period starts when the
- * instance is lost, and advances only {@linkplain ResponsiveTime while the registry responds}. A registry that restarts
- * empty and then fails again therefore removes no instances.
+ * <p>An instance is retained until the registry lists it again or the retention period ends. The retention period
+ * starts when the instance is lost, and advances only {@linkplain ResponsiveTime while the registry responds}. If a
+ * registry restarts empty and then fails again, the lost instances therefore stay in use.
  *
- * <p>Some registries keep listing an instance whose lease is overdue, which is called a suspect. A suspect that is UP
- * is being preserved by the registry. A suspect that is DOWN counts as expired.
+ * <p>Some registries keep listing an instance whose lease is overdue. Such an instance is called a <em>suspect</em>. If
+ * a suspect is listed as UP, the registry is deliberately keeping it in use. If a suspect is listed as DOWN, its lease
+ * counts as expired.
  *
  * <p>Only a call can show whether an unconfirmed instance is dead. If a retained or suspect instance refuses a
  * connection, it is dropped until the registry confirms it again.
@@ -54,7 +56,7 @@ import org.jspecify.annotations.Nullable;
 final class LostInstances {
     private final long boundNanos;
     private final ResponsiveTime time;
-    /** The number of UP instances in the last view that was compared in full. */
+    /** The number of UP instances at the last full comparison of two instance lists. */
     private long up;
 
     private final Map<String, Retained> retained = new LinkedHashMap<>();
@@ -106,8 +108,8 @@ final class LostInstances {
     }
 
     /**
-     * Returns whether there are no unconfirmed instances. In this common case, an update matters only if the instance
-     * ids have changed.
+     * Returns whether all instances are confirmed. In this common case, an update needs a full comparison only if the
+     * instance ids have changed.
      */
     private boolean areAllConfirmed(ServiceView after) {
         return after.suspects().isEmpty()
@@ -194,7 +196,7 @@ final class LostInstances {
         return expired.size() >= 2 && expired.size() > up;
     }
 
-    /** Drops the instances whose retention period has ended. Returns whether any of them was still in use. */
+    /** Drops the instances whose retention period has ended. Returns whether a dropped instance was still in use. */
     boolean expire(long nowNanos) {
         boolean preserved = isPreserving();
         Predicate<Retained> isOver = r -> time.at(nowNanos) - r.lostAt >= boundNanos;
@@ -209,8 +211,8 @@ final class LostInstances {
     }
 
     /**
-     * Drops {@code instance} after it refused a connection, if the instance is unconfirmed. The instance still counts
-     * as an expired lease, so that the other instances stay retained.
+     * Drops {@code instance} after it refused a connection, if the instance is unconfirmed. A dropped instance still
+     * counts toward the number of expired leases, so that dropping it does not end the retention of other instances.
      *
      * @return whether the instance was in use until now
      */

@@ -10,13 +10,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The views of one service whose watch is {@linkplain io.rollcall.registry.WatchListener#paused paused}. A paused view
- * may be a minute old, and another process may have taken over an instance's address. The next use of the service
- * therefore waits for a refresh.
+ * Tracks which registries have {@linkplain io.rollcall.registry.WatchListener#paused paused} their watch of one
+ * service. While a watch is paused, the cached instances may be a minute old. Another process may have taken over an
+ * instance's address in that time, so the next use of the service waits for a refresh.
  *
- * <p><em>Concurrency:</em> this class is thread-safe. State changes happen under this object's monitor, and
- * {@link #isEmpty()} takes no lock. The future may complete under the service's lock, so application callbacks must be
- * attached asynchronously.
+ * <p><em>Concurrency:</em> this class is thread-safe. State changes happen under this object's monitor, and {@link
+ * #isEmpty()} takes no lock. The {@code refreshed} future may complete under the service's lock, so application
+ * callbacks must be attached asynchronously.
  */
 final class PausedViews {
     private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(1);
@@ -40,7 +40,7 @@ final class PausedViews {
         }
     }
 
-    /** Stops waiting for {@code view}, because it is watched again or its registry is down. */
+    /** Stops waiting for a refresh of {@code view}, because the watch has resumed or the registry is down. */
     synchronized void remove(RegistryView view) {
         CompletableFuture<Void> waiting = refreshed;
         if (views.remove(view) && views.isEmpty() && waiting != null) {
@@ -79,7 +79,10 @@ final class PausedViews {
         return waiting;
     }
 
-    /** Waits for {@link #refresh}, or until {@code end} completes. The cached instances are used in any case. */
+    /**
+     * Waits until {@link #refresh} or {@code end} completes. If the refresh fails, the caller continues with the cached
+     * instances.
+     */
     void awaitRefresh(Consumer<RegistryView> fetch, CompletableFuture<?> end) {
         try {
             CompletableFuture.anyOf(refresh(fetch), end).get();

@@ -21,7 +21,10 @@ final class RefreshSchedule {
     private long nextNanos;
     /** The number of watch failures since the last valid push. */
     private int watchFailures;
-    /** Whether an invalid push requires a new fetch. A fetch that is already running may return older data. */
+    /**
+     * Whether a new fetch is needed because the registry pushed invalid data. A fetch that is already running is not
+     * enough, because it may return older data.
+     */
     private boolean fetchesInstead;
 
     private long insteadNanos;

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The state of one service in one registry. Pushes and fetches update the state, and the last state is kept during a
- * registry outage. Methods report each change to the caller, which publishes it.
+ * registry outage. The caller of a method is responsible for publishing any change.
  *
  * <p><em>Concurrency:</em> this class is not thread-safe. Unless documented otherwise, it is guarded by the lock of its
  * {@link CachedService}.
@@ -25,12 +25,13 @@ import org.slf4j.LoggerFactory;
 final class RegistryView {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryView.class);
     /**
-     * How long a registry is distrusted after a failure. A recovering registry learns about its instances one by one.
+     * After a failed request, the registry's instance list counts as incomplete for this long. A recovering registry
+     * learns about its instances one by one.
      */
     private static final long RETURNING_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final String name;
-    /** The registry. Apply its restriction outside the lock, because the restriction notifies listeners. */
+    /** The registry. Call its {@code restriction} filter outside the lock, because the filter notifies listeners. */
     final DiscoverySource source;
 
     final boolean pushes;
@@ -141,8 +142,8 @@ final class RegistryView {
     }
 
     /**
-     * Handles a fetch that returned no new view. If {@code known} is null, the registry has no data yet and a retry is
-     * scheduled.
+     * Handles a fetch that returned no new view. If {@code known} is null, the registry has no data yet, so this method
+     * schedules another fetch.
      *
      * @return whether {@code known} is still the current view
      */
@@ -239,7 +240,7 @@ final class RegistryView {
         return any;
     }
 
-    /** Returns whether nothing is due before the next regular fetch. */
+    /** Returns whether this service needs no work before its next regular fetch. */
     boolean isSteady() {
         return schedule.isRegular() && !current.lost.hasDeadlines() && !isOutOfReach(now());
     }

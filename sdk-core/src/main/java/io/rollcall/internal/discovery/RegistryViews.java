@@ -20,8 +20,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Merges the views of one service from all registries. The fallback's view is included only while another registry is
- * unreachable. The fallback is always watched, so its view is already current when it is needed.
+ * Merges the instance lists of one service from all registries. The fallback registry's instances are included only
+ * while another registry is unreachable. Rollcall always watches the fallback registry, so its instance list is already
+ * up to date during a failover.
  *
  * <p>This class is not thread-safe, and is guarded by the lock of its {@link CachedService}.
  */
@@ -101,7 +102,7 @@ final class RegistryViews {
 
     /**
      * Adds an entry to {@code merged}. Two registries may list different processes under one id, for example if two
-     * regions run the same StatefulSet. In that case, the address of the second process is appended to its id.
+     * regions run the same StatefulSet. To keep the ids unique, the second process gets its address appended to its id.
      */
     private void add(Entry entry, Map<String, Entry> merged) {
         String id = entry.instance().id();
@@ -118,8 +119,8 @@ final class RegistryViews {
     }
 
     /**
-     * Returns whether {@code newer} replaces {@code older}. That is true if both are the same registration, or if the
-     * older process may have stopped unnoticed.
+     * Returns whether {@code newer} replaces {@code older}. An entry is replaced if both entries describe the same
+     * registration, or if the older process may have stopped unnoticed.
      */
     private boolean isReplaced(Entry older, Entry newer) {
         ServiceInstance one = older.instance();
@@ -145,8 +146,8 @@ final class RegistryViews {
     }
 
     /**
-     * Handles an update of one view. If the fallback lists an instance that the other registries lack, they may be
-     * unreachable. An early fetch is scheduled to find out.
+     * Handles an update from one registry. If only the fallback registry lists an instance, the other registries may be
+     * unreachable. This method then schedules an early fetch from the other registries to test them.
      */
     void changed(RegistryView changed, ServiceSnapshot snapshot) {
         if (changed.source.isFallback() && !fallsBack) {
@@ -169,8 +170,8 @@ final class RegistryViews {
     }
 
     /**
-     * Returns whether {@code snapshot} can complete the first lookup. An empty snapshot must wait for the other
-     * registries, because the fastest registry may not know the service.
+     * Returns whether {@code snapshot} can complete the first lookup. If the snapshot is empty, the lookup waits for
+     * the remaining registries, because the fastest registry may not know the service.
      */
     boolean completesLookup(ServiceSnapshot snapshot) {
         return stoppedWaiting || !snapshot.instances().isEmpty() || isSettled();

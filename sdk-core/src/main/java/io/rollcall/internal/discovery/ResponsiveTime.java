@@ -3,8 +3,8 @@ package io.rollcall.internal.discovery;
 import java.time.Duration;
 
 /**
- * A clock that advances only while the registry responds. The time between two responses counts only if they are close
- * together. The clock stops while requests fail or get no response.
+ * A clock that advances only while the registry responds. A long gap between two responses is not counted. The clock
+ * stops while requests fail or get no response.
  *
  * <p>This class is not thread-safe.
  */
@@ -14,7 +14,7 @@ final class ResponsiveTime {
     private long respondedNanos;
     private boolean responsive;
 
-    /** Creates a clock that ignores gaps between responses that are longer than {@code window}. */
+    /** Creates a clock. If two responses are more than {@code window} apart, the time between them is not counted. */
     ResponsiveTime(Duration window) {
         this.windowNanos = window.toNanos();
     }

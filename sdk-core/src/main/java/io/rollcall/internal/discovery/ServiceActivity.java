@@ -35,7 +35,10 @@ final class ServiceActivity {
         return true;
     }
 
-    /** Records a visit by the sweep. Returns whether the service has been idle for long enough to be suspended. */
+    /**
+     * Records that the periodic sweep has processed the service. Returns whether the service has been idle for long
+     * enough to be suspended.
+     */
     boolean tick(long nowNanos) {
         suspended = false;
         if (usedSinceTick) {

@@ -15,9 +15,9 @@ import org.slf4j.LoggerFactory;
  * A single watch on the registry. The watch counts as connected after its first event or keep-alive.
  *
  * <p><em>Concurrency:</em> the backend calls this listener on its own threads, possibly before it has returned the
- * {@link Watch}. {@link #opened} and {@link #close} each write their own field before reading the other method's field.
- * This order ensures that the backend's watch is closed even if the two methods race. The feed is called without a
- * lock.
+ * {@link Watch}. {@link #opened} writes {@code watch} before reading {@code closed}, and {@link #close} does the
+ * opposite. This order ensures that the backend's watch is closed even if the two methods race. The feed is called
+ * without a lock.
  */
 final class WatchConnection implements WatchListener {
     private static final Logger LOG = LoggerFactory.getLogger(WatchConnection.class);
@@ -136,7 +136,10 @@ final class WatchConnection implements WatchListener {
         return feed.isInUse(service);
     }
 
-    /** Ignored until the watch is connected, because no call should wait for a registry that is down. */
+    /**
+     * Reports that the watch of a service is paused. The report is ignored before the watch has connected, so that
+     * calls never wait for a registry that is down.
+     */
     @Override
     public void paused(String service) {
         if (connected && !closed) {
@@ -147,7 +150,7 @@ final class WatchConnection implements WatchListener {
     @Override
     public void moved() {
         outdated = true;
-        feed.servicesChanged(); // This replaces the current connection with a new connection.
+        feed.servicesChanged(); // The feed replaces this connection with a new connection.
     }
 
     @Override

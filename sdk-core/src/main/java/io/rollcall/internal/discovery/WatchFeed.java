@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one watch open that covers all services. If the watch closes, the feed reopens it after an exponential backoff
- * with full jitter. Only a long-lived watch resets the backoff. When a service is added, the feed opens a new watch and
- * closes the old watch after the new one has connected. This overlap ensures that no service is left unwatched.
+ * Keeps one watch open for all services. If the watch closes, this class reopens it after an exponential backoff with
+ * full jitter. The backoff is reset only after a watch has stayed open for a while. When a service is added, this class
+ * opens a new watch. The old watch stays open until the new watch has connected, so that no service is left unwatched.
  *
  * <p><em>Concurrency:</em> {@code lock} guards the current watch and the watch that is being opened. The backend and
  * the services are called outside the lock. Backend calls run on the I/O executor.
@@ -87,7 +87,7 @@ final class WatchFeed implements AutoCloseable {
         }
     }
 
-    /** Schedules a new watch if the current watch does not cover all services. */
+    /** Schedules a new watch if the current watch does not include all services. */
     void servicesChanged() {
         synchronized (lock) {
             scheduleBatch();
@@ -95,8 +95,8 @@ final class WatchFeed implements AutoCloseable {
     }
 
     /**
-     * Schedules a new watch after the batching delay. Batching matters because each new watch transfers all services
-     * again. The caller must hold the lock.
+     * Schedules a new watch after the batching delay. Batching matters because the registry resends the instances of
+     * all services for each new watch. The caller must hold the lock.
      */
     private void scheduleBatch() {
         if (scheduled || opening != null) {
@@ -221,7 +221,7 @@ final class WatchFeed implements AutoCloseable {
         }
     }
 
-    /** Applies a view that was pushed by a watch opened at {@code openedNanos}. */
+    /** Applies an instance list that a watch pushed. {@code openedNanos} is the time at which the watch was opened. */
     void pushed(ServiceView view, long openedNanos) {
         CachedService service = services.get(view.service());
         if (service != null) {
@@ -229,7 +229,7 @@ final class WatchFeed implements AutoCloseable {
         }
     }
 
-    /** Records that a watch has confirmed the last view of {@code service}. */
+    /** Records that a watch has confirmed that {@code service} is unchanged. */
     void confirmed(String service) {
         CachedService known = services.get(service);
         if (known != null) {

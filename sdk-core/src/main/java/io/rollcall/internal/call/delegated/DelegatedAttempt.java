@@ -29,15 +29,15 @@ import org.jspecify.annotations.Nullable;
  * An attempt that is sent by the application's own client. The outcome and latency are reported when the response
  * headers arrive. The attempt stays in flight until it is closed or garbage-collected.
  *
- * <p><em>Concurrency:</em> thread-safe. The result is set atomically, and the thread that sets it also reports it. A
- * response may be closed before it is added to {@link OpenResponses}. To handle that race, each thread writes its own
- * field before it reads the other thread's field.
+ * <p><em>Concurrency:</em> thread-safe. The thread that atomically sets the result also reports the result. A response
+ * may be closed before it is added to {@link OpenResponses}. To handle that race, the closing thread writes {@code
+ * closed} before reading {@code unread}, and the responding thread does the opposite.
  */
 final class DelegatedAttempt implements CallAttempt, AttemptResult {
     private static final int OK = 200;
     /**
-     * The number of consecutive lost connections that count as an instance failure. Fewer losses can happen when a
-     * server closes idle pooled connections.
+     * An instance counts as failing after this many consecutive lost connections. One or two lost connections are
+     * normal, because servers close idle pooled connections.
      */
     private static final int MAX_BROKEN = 3;
 
@@ -151,9 +151,12 @@ final class DelegatedAttempt implements CallAttempt, AttemptResult {
      * attempt has a result.
      *
      * <p>A client that follows redirects throws the same exception for an unreachable instance and for an unreachable
-     * redirect target. In the second case, the instance has already processed the request. The request therefore counts
-     * as unsent only if the exception names no other address and a probe of the instance also fails. Requests that are
-     * safe to retry skip the probe if the exception names the instance or if the probe could be slow.
+     * redirect target. If the redirect target is unreachable, the instance has already processed the request. To
+     * distinguish the two cases, this method probes the instance, unless the exception names another address. The
+     * request counts as unsent if the probe fails too.
+     *
+     * <p>A request that is safe to retry does not always need the probe. For such a request, the probe is skipped if
+     * the exception names the instance, or if probing could be slow.
      */
     CompletableFuture<?> threw(Throwable cause) {
         thrown = cause;
@@ -182,14 +185,15 @@ final class DelegatedAttempt implements CallAttempt, AttemptResult {
     }
 
     /**
-     * Records a connection failure after which the request may have been sent. Does nothing if the attempt already has
-     * a result.
+     * Records a connection failure that may have happened after the request was sent. Does nothing if the attempt
+     * already has a result.
      */
     void failedAfterSending(Throwable cause) {
         if (!settle(new Result(0, null, false, AttemptFailure.BROKEN, cause))) {
             return;
         }
-        // A successful TCP probe proves nothing if TLS handshakes fail or the instance accepts connections too slowly.
+        // Skip the TCP probe after a TLS failure or a connect timeout, because the probe could succeed although real
+        // connections fail.
         if (!ConnectErrors.isAboutOther(cause, instance())
                 && (ConnectErrors.isHandshake(cause) || ConnectErrors.isTimedOut(cause))) {
             report.ended(Outcome.CONNECTION_ERROR, cause);
@@ -218,8 +222,8 @@ final class DelegatedAttempt implements CallAttempt, AttemptResult {
     }
 
     /**
-     * Returns the last exception that the client threw, even after it reported a response. Returns null if the client
-     * threw none.
+     * Returns the last exception that the client threw, or null if there was no exception. An exception is returned
+     * even if the client had already reported a response.
      */
     @Nullable
     Throwable thrown() {

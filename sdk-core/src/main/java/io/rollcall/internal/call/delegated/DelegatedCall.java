@@ -78,7 +78,7 @@ public final class DelegatedCall {
                 try {
                     await(attempt.threw(e));
                 } finally {
-                    attempt.failedAfterSending(e); // No effect unless the probe was not awaited.
+                    attempt.failedAfterSending(e); // Gives the attempt a result if the wait for the probe ended early.
                 }
             }
             RetryDecision decision = next(attempt);
@@ -209,7 +209,7 @@ public final class DelegatedCall {
         return call.calls().outgoing();
     }
 
-    /** Cancels the call before it makes the attempt on {@code next}. */
+    /** Cancels the call between two attempts, and releases the unused selection {@code next}. */
     void cancel(Selection next) {
         call.selector().release(next);
         cancelled();
@@ -244,7 +244,10 @@ public final class DelegatedCall {
         return bounds.left();
     }
 
-    /** Returns whether the request is a protocol upgrade, whose reply may arrive only when the connection closes. */
+    /**
+     * Returns whether the request is a protocol upgrade. The client may deliver the reply to an upgrade only when the
+     * connection closes.
+     */
     boolean isUpgrade() {
         return LongLivedRequests.isUpgrade(call.request().context()::attribute);
     }

@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
  * running attempt.
  *
  * <p><em>Concurrency:</em> attempts run sequentially. A retry starts on the thread that completed the previous attempt.
- * After a delay, it starts on a background thread that may block.
+ * A delayed retry starts on a background thread that may block.
  */
 public final class PendingCall<R extends @Nullable Object> extends CompletableFuture<R>
         implements OutgoingCalls.Abortable {
     private final DelegatedCall call;
     private final AttemptSender<? extends CompletionStage<R>> sender;
     private final Bulkheads.Ticket ticket;
-    /** The step that this call is waiting for, which is a lookup, a reply or a retry delay. */
+    /** The step that this call is waiting for: a lookup, a reply or a retry delay. */
     private volatile CompletableFuture<?> running = new CompletableFuture<>();
 
     private volatile boolean aborted;
@@ -54,8 +54,8 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
         if (ticket.admitted().isDone()) {
             runOrFail(() -> lookUp(lookup));
         } else {
-            // Continue on another thread. Otherwise each call that completes immediately would admit the next call
-            // recursively.
+            // Continue on another thread to avoid deep recursion. A queued call that completes immediately would start
+            // the next queued call on the same stack.
             await(ticket.admitted().thenRunAsync(() -> {}, call::background), call.timeLeft(), (admitted, failure) -> {
                 call.dequeued();
                 lookUp(lookup);
@@ -119,7 +119,7 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
     }
 
     private void send(DelegatedAttempt attempt) {
-        if (aborted) { // The caller may already have been listener_ that nothing was processed.
+        if (aborted) { // Do not send, because the caller may already have been told that the request was not processed.
             attempt.close();
             return;
         }
@@ -146,7 +146,7 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
             return;
         }
         await(classified.copy(), call.timeLeft(), (probed, cutShort) -> {
-            attempt.failedAfterSending(thrown); // No effect unless the probe was not awaited.
+            attempt.failedAfterSending(thrown); // Gives the attempt a result if the wait for the probe ended early.
             ended(attempt, noReply, immediate);
         });
     }

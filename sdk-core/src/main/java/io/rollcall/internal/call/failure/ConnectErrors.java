@@ -91,8 +91,8 @@ public final class ConnectErrors {
     }
 
     /**
-     * Returns whether no connection was established. The causes include a refused connection, a connect timeout, a
-     * missing route and an unknown host.
+     * Returns whether {@code failure} means that no connection was established. Examples are a refused connection, a
+     * connect timeout, a missing route and an unknown host.
      */
     public static boolean isCauseOf(Throwable failure) {
         return causes(failure).anyMatch(ConnectErrors::isUnmade);
@@ -116,8 +116,8 @@ public final class ConnectErrors {
     }
 
     /**
-     * Returns whether the connect timeout of the operating system or of Netty expired. The JDK has no exception type
-     * for either case.
+     * Returns whether the connect timeout of the operating system or of Netty expired. Only the message identifies
+     * these timeouts, because the JDK has no exception type for them.
      */
     private static boolean isTimeout(Throwable e) {
         return message(e.getCause() instanceof ConnectException inner ? inner : e)

@@ -41,7 +41,8 @@ public final class ConnectionFailures {
      * {@code ConnectionFailuresTest} and {@code ClientMessagesTest} fail if an upgrade changes a message.
      */
     private static final Map<String, AttemptFailure> BY_MESSAGE = Map.of(
-            // Reactor Netty found a pooled connection closed. Its similar messages may refer to an incoming connection.
+            // Reactor Netty found that a pooled connection was closed. Similar Reactor Netty messages are not listed,
+            // because they may refer to an incoming connection.
             "Connection has been closed BEFORE send operation", AttemptFailure.NOT_SENT,
             // The JDK's client received REFUSED_STREAM.
             "Received RST_STREAM: Stream not processed", AttemptFailure.REFUSED);
@@ -49,8 +50,9 @@ public final class ConnectionFailures {
     private ConnectionFailures() {}
 
     /**
-     * Classifies {@code thrown}. Returns {@link AttemptFailure#CALLER} if it is not a network failure or if the current
-     * thread was interrupted. An interrupt closes sockets, which can cause any kind of exception.
+     * Classifies {@code thrown}. Returns {@link AttemptFailure#CALLER} if the exception is not a network failure. The
+     * result is also {@code CALLER} on an interrupted thread, because an interrupt closes sockets and can cause any
+     * exception.
      */
     public static AttemptFailure of(Throwable thrown) {
         if (Thread.currentThread().isInterrupted()) {

@@ -22,7 +22,10 @@ public final class OkHttpFailures {
     private static final String STREAM_RESET = "stream was reset: ";
     private static final String REFUSED_STREAM = STREAM_RESET + "REFUSED_STREAM";
 
-    /** OkHttp's message for the streams of an HTTP/2 connection that the server closes without an error code. */
+    /**
+     * The message that OkHttp uses for an open stream when the server closes the HTTP/2 connection without an error
+     * code.
+     */
     private static final String ENDED_CONNECTION = STREAM_RESET + "CANCEL";
 
     /** The failures that can be recognized only by their message. */
@@ -84,7 +87,7 @@ public final class OkHttpFailures {
         return REFUSED_STREAM.equals(e.getMessage());
     }
 
-    /** Returns whether the failure is consistent with the server closing an idle connection. */
+    /** Returns whether the failure could have been caused by the server closing an idle connection. */
     public static boolean isLostConnection(IOException e) {
         boolean otherReset = String.valueOf(e.getMessage()).startsWith(STREAM_RESET)
                 && !isRefusedStream(e)

@@ -74,7 +74,7 @@ public final class Bulkheads {
         Ticket ticket = new Ticket(compartment, limit, platformThread);
         if (compartment.queue.isEmpty() && compartment.hasRoomFor(ticket)) {
             compartment.start(ticket);
-            ticket.admitted.complete(true); // Nothing depends on this future yet.
+            ticket.admitted.complete(true); // Completing the future under the lock is safe, because it has no callbacks yet.
         } else if (compartment.isFull(maxQueued)) {
             ticket.admitted.complete(false);
         } else {
@@ -160,7 +160,7 @@ public final class Bulkheads {
                 start(next);
                 started.add(next);
                 queueMovedNanos = time.nanoTime();
-                waitingForThread.remove(this); // Other services get the next free thread.
+                waitingForThread.remove(this); // Go to the back of the line, so that another service gets the next free thread.
             }
             if (!queue.isEmpty() && running < next().limit) {
                 waitingForThread.add(this);

@@ -32,7 +32,10 @@ public record CallConfig(
         @Nullable CallObserver observer,
         List<String> deadlineHeaders,
         @Nullable CircuitBreakers circuitBreaker) {
-    /** Shorter than the usual idle timeouts of servers, which range from 20 s (Tomcat) to 75 s (nginx). */
+    /**
+     * The default keep-alive time is shorter than the usual idle timeouts of servers, which range from 20 s (Tomcat) to
+     * 75 s (nginx).
+     */
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(15);
 
     /** Returns the default configuration, which has no listener and no circuit breakers. */

@@ -9,11 +9,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Waits for outgoing calls to complete during shutdown. An incoming request may make several calls in sequence, so the
- * drain waits until no call has run for 200 ms. It does not wait at all if no call has run since it was created.
+ * Waits for outgoing calls to complete during shutdown. The wait lasts until no call has run for 200 ms, because an
+ * incoming request may make several calls in sequence. If no call has run since shutdown started, there is no wait.
  *
- * <p><em>Concurrency:</em> one thread creates and starts the drain. It then polls on the scheduler without blocking a
- * thread.
+ * <p><em>Concurrency:</em> one thread creates and starts this object. The checks then run on the scheduler, without
+ * blocking a thread.
  */
 public final class CallDrain {
     private static final long QUIET_NANOS = Duration.ofMillis(200).toNanos();
@@ -32,7 +32,7 @@ public final class CallDrain {
         this.count = calls.outgoing().count();
     }
 
-    /** Blocks until no call has run for 200 ms. Returns false if that takes longer than {@code bound}. */
+    /** Blocks until no call has run for 200 ms. Returns false if {@code bound} elapses first. */
     public boolean await(Duration bound) {
         try {
             return whenOver(bound).get(bound.plusSeconds(1).toNanos(), TimeUnit.NANOSECONDS);

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates one circuit breaker per instance, named {@code service:id}. If a {@link CircuitBreakerRegistry} is
- * configured, each breaker is registered on the first call to its instance and removed together with the instance.
+ * configured, this class adds a breaker to it on the first call to an instance. The breaker is removed when the
+ * instance leaves.
  *
  * <p><em>Concurrency:</em> thread-safe. This object's monitor guards the registered breakers. Calls acquire the monitor
  * only once per instance.
@@ -31,8 +32,8 @@ public final class CircuitBreakers implements RollcallListener, AutoCloseable {
      * Creates the factory.
      *
      * @param byDefault the configuration for services that are not in {@code byService}, or null for no breakers
-     * @param byService the configuration for each service; must not change, because it is used without a copy to
-     *     preserve its case sensitivity
+     * @param byService the configuration for each service; the map must not change. It is not copied, because a copy
+     *     would lose its case-insensitive lookup.
      * @param registry receives the breakers, or null
      */
     public CircuitBreakers(
@@ -56,7 +57,8 @@ public final class CircuitBreakers implements RollcallListener, AutoCloseable {
     }
 
     /**
-     * Creates a closed circuit breaker. It replaces the breaker of an earlier process that had the same instance ID.
+     * Creates a circuit breaker in the closed state. If an earlier process had the same instance ID, its breaker is
+     * replaced.
      */
     public CircuitBreaker create(ServiceInstance instance, CircuitBreakerConfig config) {
         String name = instance.service() + ":" + instance.id();
@@ -74,8 +76,8 @@ public final class CircuitBreakers implements RollcallListener, AutoCloseable {
     }
 
     /**
-     * Removes the breakers of instances that are gone. All breakers of the service are checked, because a call may
-     * create a breaker just after its instance was removed.
+     * Removes the breakers of instances that are gone. This method checks all breakers of the service, because a late
+     * call may have created a breaker for an instance that was removed earlier.
      */
     @Override
     public synchronized void onServiceChanged(ServiceChangedEvent event) {
@@ -104,7 +106,8 @@ public final class CircuitBreakers implements RollcallListener, AutoCloseable {
         }
         for (String id : Set.copyOf(breakers.keySet())) {
             CircuitBreaker breaker = ids.contains(id) ? null : breakers.remove(id);
-            // Another Rollcall with the same registry may have replaced the breaker.
+            // Remove only our own breaker. Another Rollcall that shares the resilience4j registry may have registered a
+            // breaker with the same name.
             if (breaker != null
                     && registry.find(breaker.getName()).filter(breaker::equals).isPresent()) {
                 registry.remove(breaker.getName());

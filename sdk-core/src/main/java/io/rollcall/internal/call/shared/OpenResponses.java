@@ -10,9 +10,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the responses whose body is incomplete. A response that the caller never closes would otherwise stay in flight
- * forever. This class completes such a leaked response after its attempt is garbage-collected, as OkHttp does for
- * leaked connections.
+ * Tracks the responses whose body is incomplete. If the caller never closes a response, the call could stay in flight
+ * forever. This class completes a leaked response after its attempt is garbage-collected, as OkHttp does for leaked
+ * connections.
  *
  * <p><em>Concurrency:</em> thread-safe. The garbage collector enqueues leaked responses, and the next attempt of any
  * call completes them.
@@ -35,8 +35,8 @@ public final class OpenResponses {
     }
 
     /**
-     * Returns false for event streams and upgraded connections. They may last indefinitely, so shutdown does not wait
-     * for them.
+     * Returns false for event streams and upgraded connections. Shutdown does not wait for such responses, because they
+     * may last indefinitely.
      */
     private static boolean hasEnd(int status, @Nullable String contentType) {
         return status != SWITCHING_PROTOCOLS

@@ -63,8 +63,8 @@ public final class OutgoingCalls {
     }
 
     /**
-     * Returns whether any call is running. The completed count is read before the started count, so equal counts prove
-     * that no call ran between the two reads.
+     * Returns whether any call is running. This method reads the number of completed calls before the number of started
+     * calls. In that order, equal numbers prove that no call ran between the two reads.
      */
     public boolean isAnyRunning() {
         long over = answered.sum();

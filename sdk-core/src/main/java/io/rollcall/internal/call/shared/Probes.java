@@ -6,8 +6,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Provides the probes for unreachable instances. Each service is probed with the settings of the last client that
- * failed to connect to it, because only that client's DNS may know the host. Thread-safe.
+ * Provides the probes for unreachable instances. A probe uses the settings of the client that most recently failed to
+ * connect to the service. That client may have a custom DNS resolver, without which the host cannot be resolved.
+ * Thread-safe.
  */
 public final class Probes {
     private final AllowedNetworks networks;

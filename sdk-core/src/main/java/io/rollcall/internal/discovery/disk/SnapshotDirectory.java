@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * then renamed atomically, so readers never see a partial file. On file systems with permissions, only the owner can
  * read the files.
  *
- * <p>Reading and writing never throw. Unreadable files are logged and ignored. Write failures are logged once when they
- * start and once when they stop.
+ * <p>Reading and writing never throw. Unreadable files are logged and ignored. This class logs one message when writes
+ * start to fail, and another message when they succeed again.
  *
  * <p><em>Concurrency:</em> this class is thread-safe, and several processes can share the directory.
  */
@@ -71,7 +71,7 @@ public final class SnapshotDirectory {
         this.restriction = restriction;
     }
 
-    /** Returns the interval at which an unchanged service is rewritten, to keep its file from expiring. */
+    /** Returns how often the file of an unchanged service is rewritten, so that the file does not expire. */
     Duration renewal() {
         return format.maxAge().dividedBy(24);
     }
@@ -103,7 +103,10 @@ public final class SnapshotDirectory {
         }
     }
 
-    /** Writes {@code view}, or deletes the file if the view has no instances. Returns false if that fails. */
+    /**
+     * Writes {@code view}, or deletes the file if the view has no instances. Returns false if writing or deleting
+     * fails.
+     */
     boolean write(ServiceView view) {
         Path file = file(view.service());
         try {
@@ -181,8 +184,8 @@ public final class SnapshotDirectory {
     }
 
     /**
-     * Returns the file of {@code service}. Colons are escaped because Windows forbids them, and the prefix avoids
-     * reserved file names.
+     * Returns the file of {@code service}. Colons are escaped because Windows forbids them in file names. The {@code
+     * rollcall-} prefix avoids reserved file names.
      */
     private Path file(String service) {
         return directory.resolve("rollcall-" + service.replace(":", "%3A") + ".json");

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The snapshot file of one service. The file is read once, as a fallback for a failed first lookup. It is written when
- * the service changes, at most once per second.
+ * The snapshot file of one service. The file is read once, as a fallback for a failed first lookup. The file is written
+ * when the service changes, at most once per second.
  *
  * <p><em>Concurrency:</em> this object's monitor guards the state. The monitor is never held during disk access or
  * callbacks.
@@ -90,13 +90,16 @@ public final class SnapshotFile {
         }
     }
 
-    /** Returns whether the file is still being read. If so, {@code lookupFailure} is reported again after the read. */
+    /**
+     * Returns whether the file is still being read. If the read is still running, {@code lookupFailure} is reported
+     * again when the read completes.
+     */
     public synchronized boolean isPending(RegistryException lookupFailure) {
         failure = lookupFailure;
         return reading;
     }
 
-    /** Returns the view that was read from disk and clears it. Returns null if no view is available. */
+    /** Returns the instance list that was read from disk, or null if there is none. Later calls return null. */
     public synchronized @Nullable StoredView take() {
         StoredView taken = stored;
         stored = null;

@@ -16,16 +16,19 @@ import java.util.stream.Collectors;
 /**
  * Chooses which registry entry to use when several entries have the same address.
  *
- * <p>Normally the newest entry wins, because older entries may be left over from a crashed process. When an entry
- * drains or is removed, the same applies to all entries that are not newer. However, a live replica behind the same
- * router looks exactly like a leftover entry. If this rule would disable an address that still has an UP entry with a
- * current lease, there are three cases:
+ * <p>Normally the newest entry is used, because older entries may be left over from a crashed process. When an entry is
+ * drained or removed, Rollcall also drains or ignores all entries of the same age or older.
+ *
+ * <p>However, a live replica behind the same router looks exactly like a leftover entry. Draining the older entries
+ * could therefore disable a working address. If the address still has an UP entry with a valid lease, there are three
+ * cases:
  *
  * <ol>
  *   <li>If one process is registered twice, the address gets no traffic.
- *   <li>If two processes have been listed together for longer than a leftover entry can last, the address is
- *       <em>shared</em>. A shared address keeps getting traffic, and stays shared until only one entry remains.
- *   <li>Otherwise, the address is used only as a last resort.
+ *   <li>If two processes have been listed together for more than five minutes, neither entry is a leftover, and the
+ *       address is <em>shared</em>. A shared address keeps getting traffic, and stays shared until only one entry
+ *       remains.
+ *   <li>In all other cases, the address is used only as a last resort.
  * </ol>
  *
  * <p>This class is not thread-safe.
@@ -40,7 +43,10 @@ final class AddressEntries {
      */
     private static final long ENDED_NANOS = Duration.ofMinutes(2).toNanos();
 
-    /** With its defaults, Eureka lists a crashed process for up to four minutes. */
+    /**
+     * Two entries that coexist for this long belong to live processes. With its defaults, Eureka lists a crashed
+     * process for up to four minutes.
+     */
     private static final long SHARED_AFTER_NANOS = Duration.ofMinutes(5).toNanos();
 
     /**
@@ -70,7 +76,10 @@ final class AddressEntries {
      */
     private record Ended(long nanos, boolean isSameProcess) {}
 
-    /** Identifies a process by its generation if Rollcall registered it, and otherwise by its id. */
+    /**
+     * Identifies a process. A process that Rollcall registered is identified by its generation, and a third-party entry
+     * by its id.
+     */
     private record Registrant(long generation, String foreignId) {
         static Registrant of(Entry entry) {
             return new Registrant(
@@ -104,8 +113,8 @@ final class AddressEntries {
     }
 
     /**
-     * Returns whether the address has become shared. A Rollcall entry and a third-party entry are not enough, because
-     * they usually describe the same process.
+     * Returns whether several live processes share the address. One Rollcall entry plus one third-party entry does not
+     * count as sharing, because both usually describe the same process.
      */
     private boolean haveOutlivedLeftovers(long nowNanos, List<Entry> entries) {
         Map<Registrant, Long> before = listedSince;
@@ -123,7 +132,7 @@ final class AddressEntries {
     private void endWithDeparted(Set<Entry> listed, Predicate<Entry> hasLeft, long nowNanos) {
         Ended end = new Ended(nowNanos, isOneProcess(previous));
         for (Entry left : previous) {
-            // An entry without a generation or a timestamp may be older than all other entries.
+            // Removing an entry of unknown age does not affect other entries, because it may be the oldest entry.
             boolean hasAge = !left.isForeign() || left.instance().registeredAt() > 0;
             if (hasAge && !listed.contains(left) && hasLeft.test(left)) {
                 previous.stream()
@@ -156,9 +165,9 @@ final class AddressEntries {
     }
 
     /**
-     * Returns whether one process is registered more than once. That is the case if all entries have the same
-     * registrant. It is also assumed if one Rollcall process is paired with one third-party entry without a timestamp,
-     * as Nomad creates in Consul.
+     * Returns whether the entries all describe one process that is registered more than once. Entries with the same
+     * generation describe one process. A Rollcall entry and a single third-party entry without a timestamp are also
+     * assumed to be one process. Nomad creates such entries in Consul.
      */
     private static boolean isOneProcess(List<Entry> entries) {
         List<Entry> heard = entries.stream().filter(entry -> !entry.isOverdue()).toList();
@@ -176,8 +185,8 @@ final class AddressEntries {
     }
 
     /**
-     * Returns whether {@code entry} drains {@code other}. A draining third-party entry also drains Rollcall's entries,
-     * because it means that an operator disabled the address.
+     * Returns whether {@code other} must be treated as DRAINING because {@code entry} is DRAINING. A draining
+     * third-party entry means that an operator disabled the address, so Rollcall's entries are drained too.
      */
     private static boolean drains(Entry entry, Entry other) {
         return entry.instance().status() == InstanceStatus.DRAINING

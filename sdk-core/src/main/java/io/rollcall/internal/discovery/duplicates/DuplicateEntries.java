@@ -26,8 +26,9 @@ import okhttp3.HttpUrl;
  *   <li>Several replicas register the address of their router.
  * </ul>
  *
- * <p>A last-resort address counts as UP if no other address accepts traffic. Otherwise it counts as DRAINING, so the
- * balancer uses it only if a request's route matches no UP instance.
+ * <p>An address that may belong to a stopped process is used only as a last resort. Such an address counts as UP only
+ * if no other address accepts traffic. While another address accepts traffic, the last-resort address counts as
+ * DRAINING. The balancer uses a DRAINING address only if a request's route matches no UP instance.
  *
  * <p>This class is not thread-safe.
  */
@@ -51,8 +52,8 @@ public final class DuplicateEntries {
         }
 
         /**
-         * Returns a DRAINING copy of this entry. A metadata flag shows the relay and users that Rollcall set the
-         * status, not an operator.
+         * Returns a DRAINING copy of this entry. A metadata flag tells the relay and users that the status was set by
+         * Rollcall rather than by an operator.
          */
         Entry asLastResort() {
             ServiceInstance.Builder marked = instance.toBuilder().status(InstanceStatus.DRAINING);
@@ -73,8 +74,8 @@ public final class DuplicateEntries {
     }
 
     /**
-     * Returns whether {@code served} has no duplicate addresses and no history applies. {@code before} is the previous
-     * list of the same registry.
+     * Returns whether {@code served} can be used unchanged, because no address has or recently had duplicate entries.
+     * {@code before} is the previous instance list of the same registry.
      */
     public boolean areNone(List<ServiceInstance> served, List<ServiceInstance> before) {
         Set<String> addresses = new HashSet<>();
