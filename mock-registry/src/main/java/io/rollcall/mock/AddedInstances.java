@@ -43,7 +43,7 @@ final class AddedInstances {
         return instance;
     }
 
-    /** Stops tracking a removed or replaced instance, and returns whether the instance was tracked. */
+    /** Stops tracking an instance that was removed or replaced. Returns false if the instance was not tracked. */
     boolean remove(String service, String id) {
         return keys.remove(new Key(service, id));
     }
@@ -63,7 +63,10 @@ final class AddedInstances {
                 .toList();
     }
 
-    /** Sets the service's draining added instances back to UP, and removes the service's other held instances. */
+    /**
+     * Resets the added instances of a service from DRAINING to UP. Also removes the instances that were supplied
+     * through {@link MockRegistry#hold}.
+     */
     void reset(InstanceStore store, String service) {
         keys.removeIf(key -> store.find(key.service, key.id).isEmpty());
         store.hold(

@@ -9,8 +9,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes instance lists directly to each {@code Rollcall} client in this JVM that is connected to the registry. This
- * class uses reflection because the mock registry does not depend on the SDK (see ADR 7). Thread-safe.
+ * Passes instance lists directly to the registry's {@code Rollcall} clients in this JVM, without HTTP. This class uses
+ * reflection because the mock registry does not depend on the SDK (see ADR 7). Thread-safe.
  */
 final class CallerRefresh {
     private static final @Nullable Method REFRESH_ALL = find();
@@ -32,7 +32,7 @@ final class CallerRefresh {
     /**
      * Updates the clients, and blocks until they use the new instance lists.
      *
-     * @param lists returns the instances of a service as JSON, or null to skip the service
+     * @param lists a function that returns the instances of a service as JSON, or null to skip the service
      * @param reset whether the clients also reset their call statistics
      */
     static void run(URI registry, Function<String, byte @Nullable []> lists, boolean reset) {

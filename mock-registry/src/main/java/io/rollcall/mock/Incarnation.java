@@ -34,7 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** One run of a registry, from start to stop. Each incarnation has its own store, timers and HTTP listener. */
+/** One run of a registry, from start to stop. Each run has its own store, timers and HTTP listener. */
 final class Incarnation {
     private static final AtomicInteger STARTS = new AtomicInteger();
 
@@ -141,8 +141,8 @@ final class Incarnation {
     }
 
     /**
-     * Updates the clients in this JVM directly. Services are skipped if an injected fault could block their push
-     * events.
+     * Updates the clients in this JVM directly. If an injected fault could block a service's push events, that service
+     * is not updated.
      *
      * @param reset whether the clients also reset their call statistics
      */
@@ -169,7 +169,10 @@ final class Incarnation {
         return store;
     }
 
-    /** Returns the registrations to restore after a restart. Held and static instances are excluded. */
+    /**
+     * Returns the registrations to restore after a restart. The result excludes static instances and instances without
+     * a lease.
+     */
     RegistryData registrations() {
         return RegistryData.of(
                 store.services().stream()
@@ -180,7 +183,7 @@ final class Incarnation {
                 store.drains().all());
     }
 
-    /** Registers the missing static instances. */
+    /** Registers each static instance that is not currently registered. */
     void registerStatic() {
         standing.register();
     }

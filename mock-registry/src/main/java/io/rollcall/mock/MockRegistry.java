@@ -45,13 +45,15 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Methods that change instances synchronously update each {@code Rollcall} client in this JVM that is connected to
- * {@link #uri()}. A test therefore does not have to wait for the change to propagate. Other processes, and Eureka,
- * Consul or Nacos clients, receive changes asynchronously. The synchronous update is skipped while the registry is
- * stopped or an injected fault affects push events.
+ * <p>When you change instances through this class, the {@code Rollcall} clients in this JVM are updated before the
+ * method returns. This applies only to clients that are connected to {@link #uri()}. A test therefore does not have to
+ * wait for the change to propagate. Other processes, and Eureka, Consul or Nacos clients, receive changes
+ * asynchronously. If the registry is stopped, or an injected fault affects push events, the clients in this JVM are not
+ * updated synchronously.
  *
  * <p>To test how a client handles outages, stop the registry and restart it with or without its instances. The registry
- * always restarts on the same port. Each restart creates a new incarnation ID and resets the revision numbers.
+ * always restarts on the same port. Each restart resets the revision numbers and creates a new incarnation ID, which
+ * identifies one run of the registry.
  *
  * <p><b>Concurrency.</b> This class is thread-safe. One lock guards starting and stopping. Other methods read the
  * running server's state through a volatile field.
@@ -73,7 +75,10 @@ public final class MockRegistry implements AutoCloseable {
     private volatile boolean running = true;
     /** Reserves the port while the registry is stopped, so that no other process can bind it. */
     private @Nullable HeldPort port;
-    /** The registrations at the time of the last stop. Clients cache these instances until they see a removal. */
+    /**
+     * The instances that were registered when the registry last stopped. Clients keep these instances in their caches
+     * until the registry reports their removal.
+     */
     private RegistryData retained = RegistryData.of(List.of());
 
     MockRegistry(RegistryConfig config) {
@@ -110,7 +115,10 @@ public final class MockRegistry implements AutoCloseable {
         }
     }
 
-    /** A stopped registry receives no heartbeats, so saving later would drop instances as their leases expire. */
+    /**
+     * Do not save while the registry is stopped. Leases expire without heartbeats, and the expired instances would be
+     * lost from the file.
+     */
     private void saveWhileRunning() {
         if (running) {
             save();
@@ -159,7 +167,7 @@ public final class MockRegistry implements AutoCloseable {
     }
 
     /**
-     * Returns the incarnation ID, which changes on each restart. Clients receive the ID in the
+     * Returns the ID of the registry's current run. The ID changes on each restart. Clients receive the ID in the
      * {@code X-Rollcall-Incarnation} header.
      */
     public String incarnation() {
@@ -190,8 +198,8 @@ public final class MockRegistry implements AutoCloseable {
 
     /**
      * Adds the server at {@code baseUrl}, such as a WireMock stub, as an instance of {@code service}. The instance
-     * needs no heartbeats. It stays registered until you deregister it, or call {@link #reset()} or
-     * {@link #restartEmpty()}.
+     * needs no heartbeats. The instance stays registered until you deregister it, or call {@link #reset()} or {@link
+     * #restartEmpty()}.
      *
      * @param baseUrl {@code http://host:port}, or {@code https://host:port} for a secure instance
      * @return the registered instance
@@ -257,13 +265,13 @@ public final class MockRegistry implements AutoCloseable {
     }
 
     /**
-     * Replaces the held instances of a service. A held instance is managed by the application that runs the registry,
-     * and needs no heartbeats. If a client has registered the same ID, the held instance replaces that registration
-     * only if it has a higher generation.
+     * Sets the instances of a service that need no heartbeats. The application that runs the registry manages these
+     * <em>held</em> instances, and each call replaces the previous set. If a client has registered the same ID, the
+     * client's registration wins unless the held instance has a higher generation.
      *
      * @param service the service name
-     * @param instances the instances to hold; an empty collection removes all held instances; null tells clients that
-     *     the instances are not known yet
+     * @param instances the new held instances, or an empty collection to remove all held instances. Pass null to tell
+     *     clients that the instances are not known yet.
      * @throws RefusedException if the instances exceed the registry's capacity
      */
     public void hold(String service, @Nullable Collection<RegisteredInstance> instances) {
@@ -271,14 +279,17 @@ public final class MockRegistry implements AutoCloseable {
         refreshCallers(service);
     }
 
-    /** Returns the instances of a service that have a lease. {@linkplain #hold Held} instances are excluded. */
+    /**
+     * Returns the instances of a service that have a lease. Instances that were supplied through {@link #hold} are
+     * excluded.
+     */
     public List<LeasedInstance> leased(String service) {
         return current.store().leased(service);
     }
 
     /**
      * Starts or stops draining an instance. If {@code now} is true, the instance is listed as DRAINING regardless of
-     * the status that it reports. Draining continues after {@link #restart()} and stops on {@link #reset()}.
+     * the status that it reports. The instance keeps draining after {@link #restart()}, but not after {@link #reset()}.
      *
      * @return false if the instance is not registered
      */
@@ -348,9 +359,9 @@ public final class MockRegistry implements AutoCloseable {
     }
 
     /**
-     * Resets the registry for the next test, and restarts it if it is stopped. This method removes all faults,
-     * upstreams, instances and recorded requests. Event streams stay open and receive the removals. Clients in this JVM
-     * also reset their ejections, slow start, retry budgets and circuit breakers.
+     * Resets the registry for the next test, and restarts it if it is stopped. This method removes all faults, stub
+     * servers, instances and recorded requests. Event streams stay open and receive an event for the removed instances.
+     * Clients in this JVM also reset their ejections, slow start, retry budgets and circuit breakers.
      */
     public void reset() {
         reset(instance -> false);
@@ -403,7 +414,7 @@ public final class MockRegistry implements AutoCloseable {
         running = false;
         retained = current.registrations();
         boolean interrupted =
-                Thread.interrupted(); // Clear the interrupt flag so that the bounded waits below still run.
+                Thread.interrupted(); // Clear the interrupt flag so that the shutdown below can still wait.
         try {
             current.stop();
             save();

@@ -51,11 +51,12 @@ public final class MockRegistryBuilder {
 
     /**
      * Sets the token that clients must send. Clients can send the token as a bearer token, as a basic authentication
-     * password, or in {@code X-Consul-Token}. The registry rejects requests without the token with status 401. The
+     * password, or in {@code X-Consul-Token}. If the token is missing, the registry responds with status 401. The
      * health probes, the OpenAPI document and the web UI's HTML page need no token. The web UI prompts for the token
      * before it loads data.
      *
-     * <p>By default, no token is required, and the registry logs a warning if other machines can reach it.
+     * <p>By default, no token is required. A registry without a token logs a warning if it is reachable from other
+     * machines.
      */
     public MockRegistryBuilder token(String secret) {
         Require.that(!secret.isBlank(), "token", "blank", "at least one character");
@@ -90,9 +91,9 @@ public final class MockRegistryBuilder {
     }
 
     /**
-     * Sets whether {@link MockRegistry} methods that change instances synchronously update the {@code Rollcall} clients
-     * in this JVM. If false, clients receive changes only over HTTP, as in production. Disable this option to test push
-     * events or to register thousands of instances quickly. The default is true.
+     * Sets whether the {@code Rollcall} clients in this JVM are updated synchronously when you change instances through
+     * {@link MockRegistry}. If false, clients receive changes only over HTTP, as in production. Disable this option to
+     * test push events or to register thousands of instances quickly. The default is true.
      */
     public MockRegistryBuilder refreshCallers(boolean enabled) {
         config.refreshCallers = enabled;
@@ -121,11 +122,13 @@ public final class MockRegistryBuilder {
     }
 
     /**
-     * Sets the maximum duration of self-preservation. When many leases expire together, the likely cause is a network
-     * failure. The registry then keeps the instances and marks them as suspect until their heartbeats resume.
+     * Sets how long self-preservation may suspend lease expiry. When many leases expire together, the likely cause is a
+     * network failure. During self-preservation, the registry keeps the affected instances and marks them as suspect
+     * until their heartbeats resume.
      *
-     * <p>Self-preservation starts if more than 15% of all leases, and at least two, would expire within one TTL. It
-     * also starts for a service of three or more instances if more than 50% of its leases would expire.
+     * <p>Self-preservation starts for the whole registry if more than 15% of all leases would expire within one TTL. At
+     * least two leases must be affected. Self-preservation starts for a single service if more than 50% of that
+     * service's leases would expire. The service must have at least three instances.
      *
      * <p>The default is {@link Duration#ZERO}, which disables self-preservation. {@code ./rollcall registry} and relays
      * use 5 minutes.
@@ -166,9 +169,9 @@ public final class MockRegistryBuilder {
      * Sets the maximum number of open connections. At the maximum, new connections wait until another connection
      * closes. The default is 20,000.
      *
-     * <p>Idle connections are limited to 50% of the maximum or 64, whichever is greater. A connection is idle if it has
-     * not delivered a complete request since its last response. Above the idle limit, the registry closes the
-     * connection that has been idle longest.
+     * <p>Idle connections are limited to 50% of the maximum or 64, whichever is greater. A connection counts as idle
+     * while the registry is waiting for a complete request on it. If there are too many idle connections, the registry
+     * closes the connection that has been idle longest.
      */
     public MockRegistryBuilder maxConnections(int number) {
         config.maxConnections = atLeastOne("maxConnections", number);
@@ -176,9 +179,9 @@ public final class MockRegistryBuilder {
     }
 
     /**
-     * Sets the maximum number of open connections per IPv4 address or IPv6 /64 network. Above this limit, the registry
-     * closes the client's longest-idle connection. If the client has no idle connection, the registry closes the new
-     * connection. The default is 50% of {@link #maxConnections}, but at least 64.
+     * Sets the maximum number of open connections per IPv4 address or IPv6 /64 network. If a client exceeds this limit,
+     * the registry closes that client's connection that has been idle longest. If the client has no idle connection,
+     * the registry closes the new connection. The default is 50% of {@link #maxConnections}, but at least 64.
      */
     public MockRegistryBuilder maxConnectionsPerAddress(int number) {
         config.maxConnectionsPerAddress = atLeastOne("maxConnectionsPerAddress", number);
@@ -186,9 +189,10 @@ public final class MockRegistryBuilder {
     }
 
     /**
-     * Sets the timeout for receiving a request's headers, and separately for receiving its body. If sending a response
-     * takes longer than this timeout, the client must read at least 64 KiB per second. The registry closes connections
-     * that are too slow. Event streams use {@link #streamStallTimeout} instead. The default is 30 seconds.
+     * Sets the timeout for receiving a request. The timeout applies separately to the headers and to the body. If
+     * sending a response takes longer than this timeout, the client must read at least 64 KiB per second. The registry
+     * closes connections that are too slow. Event streams use {@link #streamStallTimeout} instead. The default is 30
+     * seconds.
      *
      * @throws IllegalArgumentException if the timeout is shorter than 1 millisecond or longer than 1 hour
      */
@@ -219,8 +223,8 @@ public final class MockRegistryBuilder {
     }
 
     /**
-     * Sets the random seed for {@link MockRegistry#faults()}. The seed determines which requests fail and how long
-     * random delays are. The default is 0.
+     * Sets the random seed for {@link MockRegistry#faults()}. The seed determines which requests fail and the length of
+     * each random delay. The default is 0.
      */
     public MockRegistryBuilder faultSeed(long seed) {
         config.faultSeed = seed;
@@ -228,8 +232,9 @@ public final class MockRegistryBuilder {
     }
 
     /**
-     * Sets how many requests {@link MockRegistry#requests()} keeps. Pass 0 to disable recording. The journal is also
-     * limited to 8 MiB or 1/64 of the maximum heap, whichever is smaller. The default is 10,000.
+     * Sets how many requests {@link MockRegistry#requests()} keeps. Pass 0 to disable recording. The memory for
+     * recorded requests is also limited to 8 MiB or 1/64 of the maximum heap, whichever is smaller. The default is
+     * 10,000.
      */
     public MockRegistryBuilder journalSize(int requests) {
         Require.that(requests >= 0, "journalSize", requests, "at least 0");
@@ -260,8 +265,8 @@ public final class MockRegistryBuilder {
 
     /**
      * Adds a static instance, which needs no heartbeats because the registry renews its lease. The registry registers
-     * static instances on each start and on each {@link MockRegistry#reset()}. A static instance that a test removes
-     * stays absent until the next start or reset.
+     * static instances on each start and on each {@link MockRegistry#reset()}. If a test removes a static instance, the
+     * instance stays absent until the next start or reset.
      */
     public MockRegistryBuilder staticInstance(RegistrationRequest registration) {
         config.staticInstances.add(registration);

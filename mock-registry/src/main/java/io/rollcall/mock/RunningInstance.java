@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.LongAdder;
  * A stub HTTP server that registers as an instance and returns a configured response to every request.
  *
  * <p><b>Concurrency.</b> Stopping and renewing share one lock, so a stopped instance never renews its lease. Request
- * handlers do not take that lock, because stopping waits for them. The configured response is an immutable value in a
- * volatile field. The random generator has a separate lock.
+ * handlers must not take that lock, because {@code stop()} holds it while waiting for the handlers. The configured
+ * response is an immutable value in a volatile field. The random generator has a separate lock.
  */
 final class RunningInstance implements UpstreamInstance {
     private static final String HOST = "127.0.0.1";

@@ -5,7 +5,7 @@ import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.internal.store.InstanceStore;
 import java.util.List;
 
-/** The configured instances whose leases the registry renews itself. Immutable. */
+/** The static instances from the registry's configuration. The registry renews their leases itself. Immutable. */
 record StaticInstances(InstanceStore store, List<RegistrationRequest> requests) {
     /** Registers each static instance whose ID is not already in use. */
     void register() {
@@ -16,7 +16,7 @@ record StaticInstances(InstanceStore store, List<RegistrationRequest> requests) 
         return store.find(instance.serviceName(), instance.id()).isPresent();
     }
 
-    /** Returns whether the instance has the service, ID and generation of a static instance. */
+    /** Returns whether the given instance matches a static instance by service, ID and generation. */
     boolean contains(RegisteredInstance instance) {
         return requests.stream()
                 .map(RegistrationRequest::instance)

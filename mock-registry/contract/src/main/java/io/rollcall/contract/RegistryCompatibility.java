@@ -53,8 +53,9 @@ public abstract class RegistryCompatibility {
     }
 
     /**
-     * Advances the registry's clock by one lease TTL. Override this method if your test controls that clock. By
-     * default, the expiry test waits in real time, and is skipped if the TTL exceeds 10 seconds.
+     * Advances the registry's clock by one lease TTL. Override this method if your test controls the registry's clock.
+     * By default, the expiry test waits in real time. If the TTL exceeds 10 seconds, the default implementation skips
+     * the expiry test.
      */
     protected void pass(Duration ttl) {
         assumeTrue(ttl.compareTo(LONGEST_WAIT) <= 0, "leases last " + ttl + ", longer than " + LONGEST_WAIT);

@@ -37,8 +37,8 @@ public interface RegistryClock {
     void advance(Duration duration);
 
     /**
-     * Returns whether a test has advanced this clock. If so, the registry reports expired instances as terminated, and
-     * clients stop using them immediately.
+     * Returns whether a test has advanced this clock. Once a test has advanced the clock, the registry reports expired
+     * instances as terminated. Clients stop using terminated instances immediately.
      */
     default boolean isMoved() {
         return true;

@@ -14,12 +14,12 @@ public interface Fault extends AutoCloseable {
     int hits();
 
     /**
-     * Returns whether the fault can still affect requests. A fault becomes inactive when it is cleared or reaches its
-     * request count or duration.
+     * Returns whether the fault can still affect requests. A fault becomes inactive when you clear it, or when its
+     * request count or duration is used up.
      */
     boolean active();
 
-    /** Removes the fault and closes the connections of any requests that it left hanging. */
+    /** Removes the fault. If the fault left requests hanging, their connections are closed. */
     void clear();
 
     /** Removes the fault by calling {@link #clear()}. */

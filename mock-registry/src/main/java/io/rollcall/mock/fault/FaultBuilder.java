@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A builder that selects the requests for a fault and then the effect. Each effect method returns a {@link FaultOrder},
- * which sets the duration and injects the fault. This class is immutable.
+ * A builder for a fault. First select the affected requests, then choose the effect. Each effect method returns a
+ * {@link FaultOrder}, which sets the duration and injects the fault. This class is immutable.
  *
  * @since 0.1
  */

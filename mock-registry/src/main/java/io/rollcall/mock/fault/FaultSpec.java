@@ -15,9 +15,9 @@ import java.util.Set;
  * @param share the fraction of matching requests to affect, greater than 0 and at most 1
  * @param effect the effect on each affected request
  * @param minDelay the minimum delay before the effect, at least 0
- * @param maxDelay the upper bound of the uniformly distributed delay
+ * @param maxDelay the maximum delay before the effect; the actual delay is uniformly distributed
  * @param times the maximum number of affected requests, at least 1
- * @param lasting how long the fault is active on the registry's clock, or empty for no limit
+ * @param lasting the duration of the fault, measured on the registry's clock, or empty for no limit
  * @since 0.1
  */
 public record FaultSpec(

@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
  * Validates the host name or IP address of an instance, without resolving names.
  *
  * <p>Unspecified, link-local, multicast and broadcast addresses are rejected, even when embedded in an IPv6 address.
- * Such addresses could direct clients to internal services of their machine or cloud. Loopback addresses are allowed.
- * Names that end in a numeric label are rejected, because URL parsers interpret them inconsistently as IPv4 addresses.
+ * Such addresses could direct clients to internal services of their machine or cloud. Loopback addresses are allowed. A
+ * host name must not end in a numeric label, because some URL parsers would read the name as an IPv4 address.
  */
 final class HostRule {
     private static final int MAX_LENGTH = 253;

@@ -12,8 +12,8 @@ import java.util.concurrent.CompletionStage;
 public interface InstanceSource {
     /**
      * Loads the instances of a service when a client requests them. The registry delays its response until the returned
-     * stage completes. If the source has not published a list by then, the registry responds that the instances are not
-     * known yet.
+     * stage completes. If the source has not published an instance list when the stage completes, the registry responds
+     * that the instances are not known yet.
      *
      * @param service the service name
      * @return a stage that completes exceptionally if the upstream registry does not respond

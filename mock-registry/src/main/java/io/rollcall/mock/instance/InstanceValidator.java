@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Validates the fields of a registration. Each check returns the valid value or throws {@link RefusedException}. The
- * SDK enforces the same limits separately, and {@code mock-registry/contract/instance-limits.csv} holds the test cases
- * for both.
+ * SDK has its own checks for the same limits. Both sets of checks are tested against {@code
+ * mock-registry/contract/instance-limits.csv}.
  */
 public final class InstanceValidator {
     /** The maximum length of a service name or instance ID, in characters. */
@@ -67,8 +67,8 @@ public final class InstanceValidator {
     }
 
     /**
-     * Converts any string to a valid instance ID. A valid ID is returned unchanged. Otherwise, this method truncates
-     * the string, replaces invalid characters with {@code -}, and appends a checksum to avoid collisions.
+     * Converts any string to a valid instance ID. A valid ID is returned unchanged. For an invalid ID, this method
+     * truncates the string, replaces invalid characters with {@code -}, and appends a checksum to avoid collisions.
      */
     public static String legalId(String text) {
         if (isName(text, ID_SIGNS)) {
@@ -82,7 +82,8 @@ public final class InstanceValidator {
     }
 
     /**
-     * Validates a host name or IP address. Clients insert the host into URLs, so URL delimiters are rejected.
+     * Validates a host name or IP address. Clients insert the host into URLs, so the host must not contain URL
+     * delimiters.
      *
      * @throws RefusedException if the host is malformed, or is an unspecified, link-local, multicast or broadcast
      *     address
@@ -132,8 +133,8 @@ public final class InstanceValidator {
      * Validates and copies the metadata of an instance.
      *
      * @return an immutable copy
-     * @throws RefusedException if the metadata exceeds a size limit, contains an empty key or a control character, or
-     *     has a {@code weight} that is not an integer between 0 and 10,000
+     * @throws RefusedException if the metadata is too large, a key is empty, an entry contains a control character, or
+     *     {@code weight} is not an integer from 0 to 10,000
      */
     public static Map<String, String> metadata(Map<String, String> metadata) {
         Map<String, String> copy = Map.copyOf(metadata);

@@ -42,7 +42,7 @@ public final class RefusedException extends RuntimeException {
      * The process that currently owns an instance ID.
      *
      * @param generation the generation of the process
-     * @param age a lower bound on how long the process has been registered
+     * @param age how long the process has been registered, at least
      * @param left the remaining time of the lease
      * @since 0.1
      */
@@ -61,7 +61,7 @@ public final class RefusedException extends RuntimeException {
     }
 
     /**
-     * Creates an exception for a registration whose instance ID is owned by a newer generation.
+     * Creates an exception for a rejected registration. A newer generation already owns the instance ID.
      *
      * @param generation the generation in the rejected request
      * @param holder the process that owns the instance ID
@@ -94,7 +94,10 @@ public final class RefusedException extends RuntimeException {
         return reason;
     }
 
-    /** Returns the wire protocol name of the invalid field, or null if no single field is at fault. */
+    /**
+     * Returns the name of the invalid field, as spelled in the wire protocol. Returns null if no single field caused
+     * the error.
+     */
     public @Nullable String field() {
         return field;
     }

@@ -48,7 +48,10 @@ public final class RegistrationRequest {
         return instance;
     }
 
-    /** Returns whether the request has an explicit timestamp. If not, the registry uses its own clock. */
+    /**
+     * Returns whether the request has an explicit timestamp. Without an explicit timestamp, the registry uses its own
+     * clock.
+     */
     public boolean timed() {
         return timed;
     }
@@ -109,7 +112,7 @@ public final class RegistrationRequest {
         }
 
         /**
-         * Sets the version for routing rules to match, such as {@code 2.0.0}. This is a shortcut for
+         * Sets the version of the instance, such as {@code 2.0.0}, for use in routing rules. This is a shortcut for
          * {@code metadata("version", …)}.
          */
         public Builder version(String version) {

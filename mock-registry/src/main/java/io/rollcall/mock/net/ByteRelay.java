@@ -17,7 +17,7 @@ final class ByteRelay {
     private boolean inputEnded;
     private boolean finished;
 
-    /** @param whenRead receives the number of bytes after each read */
+    /** @param whenRead a callback that receives the number of bytes after each read */
     ByteRelay(SocketChannel from, SocketChannel to, IntConsumer whenRead) {
         this.from = from;
         this.to = to;

@@ -5,9 +5,9 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 
 /**
- * A port that is bound but does not accept connections. The operating system refuses connections to the port and does
- * not assign it as a free port. Use this class to reserve the port of a stopped server, or to test connection failures
- * reliably.
+ * A port that is bound but does not accept connections. The operating system refuses connections to the port. Programs
+ * that ask for a free port are not given this port. Use this class to reserve the port of a stopped server, or to test
+ * connection failures reliably.
  *
  * <p><b>Concurrency.</b> This class is thread-safe.
  *

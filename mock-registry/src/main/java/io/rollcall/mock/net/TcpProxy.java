@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A loopback TCP proxy that simulates network faults between a client and a server. The proxy can reset, stall or
- * refuse connections. It never modifies the data.
+ * refuse connections. The proxy never modifies the data.
  *
  * <pre>{@code
  * try (TcpProxy network = TcpProxy.to(registry.uri())) {
@@ -77,8 +77,8 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     /**
-     * Starts a proxy for {@code target} on the given loopback port. A fixed port helps with clients that derive a
-     * second port from the first.
+     * Starts a proxy for {@code target} on the given loopback port. Use a fixed port if the client computes a second
+     * port number from the configured port.
      *
      * @throws UncheckedIOException if the port is in use
      */
@@ -167,8 +167,8 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     /**
-     * Blocks all data on the open connections without closing them, to simulate a firewall that lost its connection
-     * state. New connections work normally.
+     * Blocks all data on the currently open connections, without closing them. This simulates a firewall that has lost
+     * its connection state. New connections work normally.
      */
     public void strand() {
         execute(() -> List.copyOf(connections).forEach(connection -> connection.setStalled(Stall.BOTH)));
@@ -244,7 +244,8 @@ public final class TcpProxy implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException("The proxy at " + address + " failed", e);
         } finally {
-            // From now on, each calling thread runs its own command, which has no effect.
+            // The proxy's thread is exiting. From now on, callers run their commands on their own threads, and the
+            // commands have no effect.
             ended = true;
             executeCommands();
         }

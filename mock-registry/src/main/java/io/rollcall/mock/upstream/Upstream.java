@@ -3,8 +3,8 @@ package io.rollcall.mock.upstream;
 import java.util.List;
 
 /**
- * A group of stub HTTP servers that are registered as instances of a service. Their leases are renewed in-process, so
- * injected registry faults do not affect them. Implementations are thread-safe.
+ * A group of stub HTTP servers that are registered as instances of a service. The servers' leases are renewed without
+ * HTTP requests, so injected registry faults do not affect the renewals. Implementations are thread-safe.
  *
  * @since 0.1
  */

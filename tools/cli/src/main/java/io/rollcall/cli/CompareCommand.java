@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
         description = "Lists the instances that are up in only one of two registries. Exits with 0 if there are none.",
         sortOptions = false)
 final class CompareCommand extends ReadingCommand implements Callable<Integer> {
-    /** Consul lists its own servers under this service name. They are not part of a migration. */
+    /** Consul lists its own servers under this service name. Consul's servers are not part of a migration. */
     private static final String CONSUL_SERVICE = "consul";
 
     @Parameters(paramLabel = "URL", description = "The URL of the second registry, including any credentials.")
@@ -73,7 +73,10 @@ final class CompareCommand extends ReadingCommand implements Callable<Integer> {
                     .map(instance -> new Row(instance.service(), instance.id(), instance.authority(), registry));
         }
 
-        /** Instances match by ID or by address, as they do for clients that read both registries. */
+        /**
+         * Two instances match if they have the same ID or the same address. Clients that read both registries use the
+         * same rule.
+         */
         private static Stream<String> names(ServiceInstance instance) {
             return Stream.of(instance.id(), instance.authority()).map(name -> instance.service() + " " + name);
         }

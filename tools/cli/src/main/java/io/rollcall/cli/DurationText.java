@@ -9,7 +9,7 @@ import picocli.CommandLine.TypeConversionException;
 final class DurationText implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
-        // The second attempt accepts ISO 8601 without its prefix, such as 30S.
+        // As a fallback, accept ISO 8601 durations without the PT prefix, such as 30S.
         return DurationParser.parse(text)
                 .or(() -> DurationParser.parse("PT" + text).filter(any -> Character.isDigit(text.charAt(0))))
                 .orElseThrow(() -> new TypeConversionException("\"" + text + "\" (expected: 500ms, 30s, 5m or PT30S)"));

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
         sortOptions = false)
 final class GossipCommand implements Callable<Integer> {
     private static final long PERIOD_MILLIS = 500;
-    /** A table that is taller than the terminal cannot be redrawn in place. */
+    /** The maximum number of table rows. A table that is taller than the terminal cannot be redrawn in place. */
     private static final int MAX_ROWS = 30;
 
     @Option(

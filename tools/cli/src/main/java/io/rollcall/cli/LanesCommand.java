@@ -11,7 +11,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
-/** Lists the lanes. A lane is a preview environment that shares the other services of a deployment. */
+/**
+ * Lists the lanes. A lane is a preview environment that runs its own version of some services and shares all other
+ * services with the main deployment.
+ */
 @Command(
         name = "lanes",
         description = "Lists the lanes (preview environments) and their instances.",

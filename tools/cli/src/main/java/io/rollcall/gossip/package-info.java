@@ -1,6 +1,6 @@
 /**
- * Supports {@code ./rollcall gossip}. This code shares the gossip backend's package because no public API lists the
- * members.
+ * Supports {@code ./rollcall gossip}. This code is in the same package as the gossip backend, because there is no
+ * public API for listing the cluster's members.
  */
 @NullMarked
 package io.rollcall.gossip;

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Mirrors the site's instances into another registry, which is either the upstream registry or the site's other relay.
- * When an instance leaves the site, it is also removed from that registry.
+ * Copies the registrations of an edge site to a target registry. The target is either the upstream registry or the
+ * site's other relay. When an instance leaves the site, the instance is also removed from the target registry.
  *
  * <p>This class is not thread-safe, and is used only by the relay thread.
  */
@@ -79,10 +79,11 @@ final class Forwarding implements AutoCloseable {
     }
 
     /**
-     * Deregisters an instance that has left the site but is still listed in the target registry. This can happen when a
-     * delayed registration request arrives after the removal.
+     * Deregisters an instance that has left the site but is still listed in the target registry. A stale entry can
+     * appear if a delayed registration request arrives after the deregistration.
      *
-     * @param whenDone receives, on another thread, whether the registry confirmed the removal
+     * @param whenDone a callback that is told whether the registry confirmed the removal. The callback runs on another
+     *     thread.
      */
     void remove(ManagedRegistration ended, Consumer<Boolean> whenDone) {
         removals.execute(() -> {
@@ -114,7 +115,7 @@ final class Forwarding implements AutoCloseable {
         }
     }
 
-    /** Updates a registration, unless it has ended because a newer process took over its id. */
+    /** Updates a registration. Does nothing if the registration has ended because a newer process took over its id. */
     private static void update(ManagedRegistration registration, ServiceInstance instance) {
         ServiceInstance before = registration.instance();
         if (!registration.state().isOver() && !before.equals(instance)) {

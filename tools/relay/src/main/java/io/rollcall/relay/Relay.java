@@ -12,8 +12,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A local registry for an edge site, such as a shop or a factory. The relay watches an upstream registry of any kind
- * and serves the site from memory. While the site is offline, its instances can still register and find each other.
+ * A local registry for an edge site, such as a shop or a factory. The relay watches an upstream registry of any kind,
+ * and answers the site's lookups from memory. While the site is offline, its instances can still register and find each
+ * other.
  *
  * <pre>{@code
  * try (Relay relay = Relay.to(Rollcall.builder().registry("consul://consul.example:8500"))
@@ -78,8 +79,8 @@ public final class Relay implements AutoCloseable {
     }
 
     /**
-     * Stops the relay. Forwarded instances stay registered until their leases expire, so that the site's other relay or
-     * a restarted relay can take over.
+     * Stops the relay. Instances that the relay registered in other registries stay registered until their leases
+     * expire. The site's other relay or a restarted relay can therefore take over the renewals.
      */
     @Override
     public void close() {

@@ -49,9 +49,9 @@ public final class RelayBuilder {
     }
 
     /**
-     * Adds services whose instances the relay also registers upstream, using its own credentials. A name that ends with
-     * {@code *} matches a prefix. Instances of other services are visible only within the site. By default, no service
-     * is registered upstream.
+     * Registers the instances of the given services in the upstream registry, too. The relay uses its own credentials
+     * for these registrations. A trailing {@code *} in a service name is a wildcard. Instances of other services are
+     * visible only within the site. By default, no service is registered upstream.
      */
     public RelayBuilder register(String... services) {
         registered.addAll(List.of(services));
@@ -59,9 +59,9 @@ public final class RelayBuilder {
     }
 
     /**
-     * Sets the connection to the site's other relay, to which this relay forwards its registrations. The URL must end
-     * with {@code /relayed}, as in {@code http://relay-2:8848/relayed}. Configure each of the two relays with the
-     * address of its peer. By default, the relay has no peer.
+     * Sets the connection to the site's other relay. This relay forwards its registrations to the other relay. The URL
+     * must end with {@code /relayed}, as in {@code http://relay-2:8848/relayed}. Configure each of the two relays with
+     * the address of the other relay. By default, the site has only one relay.
      */
     public RelayBuilder otherRelay(RollcallBuilder connection) {
         this.otherRelay = Objects.requireNonNull(connection);

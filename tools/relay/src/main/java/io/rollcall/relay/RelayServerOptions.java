@@ -11,7 +11,10 @@ import java.time.Duration;
  * @since 0.1
  */
 public final class RelayServerOptions {
-    /** The embedded registry, with its test features disabled and a grace period for responses at shutdown. */
+    /**
+     * The embedded registry. Its test features are disabled, and pending responses have 10 seconds to complete at
+     * shutdown.
+     */
     final MockRegistryBuilder registry = MockRegistry.builder()
             .refreshCallers(false)
             .pageControls(false)
@@ -35,8 +38,8 @@ public final class RelayServerOptions {
 
     /**
      * Allows additional names in the {@code Host} header, such as {@code relay.till.example}. The name {@code "*"}
-     * allows all hosts. The relay rejects requests for any other name. IP addresses, {@code localhost} and the
-     * {@link #host} are always allowed.
+     * allows all hosts. The relay rejects requests for host names that are not allowed. IP addresses, {@code localhost}
+     * and the {@link #host} are always allowed.
      */
     public RelayServerOptions allowedHosts(String... names) {
         registry.allowedHosts(names);

@@ -14,7 +14,10 @@ final class SiteInstances {
 
     private SiteInstances() {}
 
-    /** Returns a generation of at least 1, because the SDK would replace 0 with a generation of its own. */
+    /**
+     * Returns the instance's generation, but at least 1. The SDK would replace a generation of 0 with a generated
+     * value.
+     */
     static long generation(RegisteredInstance instance) {
         return Math.max(1, instance.generation());
     }
@@ -36,7 +39,10 @@ final class SiteInstances {
         return InstanceStatus.valueOf(instance.status().name());
     }
 
-    /** Converts an upstream instance, or returns null if the embedded server's stricter validation rejects it. */
+    /**
+     * Converts an upstream instance for the embedded server. Returns null if the server, which validates more strictly
+     * than the SDK, rejects the instance.
+     */
     static @Nullable RegisteredInstance toServer(ServiceInstance instance) {
         try {
             return new RegisteredInstance(

@@ -26,9 +26,10 @@ import org.jspecify.annotations.Nullable;
  * Merges the upstream instances of one service with the instances that registered in the site.
  *
  * <p>The relay forwards local instances, so the upstream registry lists them too. While the site is offline, the
- * upstream list may still contain instances that have left. Local data therefore takes precedence for every generation
- * that the site has seen. The exception is an upstream status that the instance never reported. Such a status must come
- * from an operator, so it overrides the local status.
+ * upstream list may still contain instances that have left. If the site has seen the same generation of an instance,
+ * the local data therefore takes precedence. There is one exception. If the upstream list shows a status that the
+ * instance never reported, an operator must have set that status. The operator's status then overrides the local
+ * status.
  *
  * <p>This class is not thread-safe, and is used only by the relay thread.
  */
@@ -36,7 +37,10 @@ final class SiteService {
     private static final Set<InstanceStatus> OPERATORS_STATUSES =
             EnumSet.of(InstanceStatus.DRAINING, InstanceStatus.DOWN);
 
-    /** Limits repeated removals, because two relays that cannot reach each other may both claim an instance. */
+    /**
+     * The maximum number of upstream removals per instance. Without a limit, a relay could keep removing an instance
+     * that the other, unreachable relay keeps registering.
+     */
     private static final int MAX_REMOVALS = 3;
 
     private final String name;
@@ -54,11 +58,17 @@ final class SiteService {
         final String address;
         final Set<InstanceStatus> reported = EnumSet.noneOf(InstanceStatus.class);
         boolean isInSite;
-        /** This relay's upstream registration of the instance, which is kept after it ends. */
+        /**
+         * This relay's registration of the instance in the upstream registry. The field stays set after the
+         * registration ends.
+         */
         @Nullable
         ManagedRegistration forwarded;
 
-        /** The remaining number of upstream removals after the instance has left the site. */
+        /**
+         * How many more times the relay may remove the instance from the upstream registry after the instance has left
+         * the site.
+         */
         final AtomicInteger removals = new AtomicInteger(MAX_REMOVALS);
 
         final AtomicBoolean isRemoving = new AtomicBoolean();
@@ -147,7 +157,10 @@ final class SiteService {
         }
     }
 
-    /** Returns the upstream instances that did not originate in this site, converting only the changed instances. */
+    /**
+     * Returns the upstream instances that did not originate in this site. Unchanged instances are taken from the cache
+     * instead of being converted again.
+     */
     private List<RegisteredInstance> fromElsewhere(Collection<ServiceInstance> upstream) {
         IdentityHashMap<ServiceInstance, RegisteredInstance> now = new IdentityHashMap<>();
         List<RegisteredInstance> inOrder = new ArrayList<>();

@@ -25,16 +25,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages all services that the site provides or requests. The relay starts to watch a service upstream when a client
- * first requests it, or when an instance must be forwarded.
+ * Manages all services that the site provides or requests. The relay starts watching a service in the upstream registry
+ * when a client first requests that service. The relay also watches each service whose instances it registers upstream.
  *
  * <p><b>Concurrency.</b> This class is thread-safe. Any thread may mark a service as changed, but only the relay thread
- * updates it.
+ * updates the service.
  */
 final class SiteServices implements InstanceSource {
     private static final Logger LOG = LoggerFactory.getLogger(SiteServices.class);
     static final int MAX_WATCHED = 10_000;
-    /** This timeout is shorter than the request timeout of clients. */
+    /**
+     * How long a client's request waits for the upstream instances. This timeout is shorter than the request timeout of
+     * clients.
+     */
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(1);
 
     private final Rollcall upstream;
@@ -49,7 +52,7 @@ final class SiteServices implements InstanceSource {
     /** Only the relay thread accesses this map. */
     private final Map<String, SiteService> services = new HashMap<>();
     /**
-     * The instances of each service that have left the site but are still listed upstream. Only the relay thread
+     * For each service, the instances that have left the site but are still listed upstream. Only the relay thread
      * accesses this map.
      */
     private final Map<String, Set<Ended>> ended;
@@ -57,7 +60,10 @@ final class SiteServices implements InstanceSource {
     /** A service that the relay watches upstream. */
     private static final class Followed {
         final DiscoveredService service;
-        /** Completes when the site lists the upstream instances, or fails if the first lookup fails. */
+        /**
+         * Completes when the site's registry lists the upstream instances. Completes exceptionally if the first
+         * upstream lookup fails.
+         */
         final CompletableFuture<Void> listed = new CompletableFuture<>();
 
         volatile boolean isKnown;
@@ -80,7 +86,7 @@ final class SiteServices implements InstanceSource {
      *
      * @param toUpstream forwards the site's instances upstream
      * @param toPeer forwards the site's instances to the other relay, or null if there is no other relay
-     * @param stored the state that an earlier run stored
+     * @param stored the state that was saved before the relay restarted
      * @param thread the relay thread, which drops tasks after shutdown
      * @param maxWatched the maximum number of watched services. At this limit, services without instances are evicted.
      */
@@ -100,7 +106,10 @@ final class SiteServices implements InstanceSource {
         this.maxWatched = maxWatched;
     }
 
-    /** Starts to synchronize the site's registry, and immediately watches the services that the previous run stored. */
+    /**
+     * Starts synchronizing the site's registry. The services that were watched before a restart are watched again
+     * immediately.
+     */
     void start(MockRegistry registry, Duration heartbeat) {
         site.complete(registry);
         thread.execute(() -> List.copyOf(ended.keySet()).forEach(this::follow));
@@ -136,7 +145,10 @@ final class SiteServices implements InstanceSource {
         return fresh;
     }
 
-    /** Waits asynchronously for the first lookup, because an empty result triggers no change event. */
+    /**
+     * Waits asynchronously for the first upstream lookup. A change listener is not enough, because an empty result
+     * triggers no change event.
+     */
     private void lookUp(String name, Followed service) {
         service.service.ready().whenComplete((snapshot, failure) -> found(name, service, failure == null));
     }
@@ -157,7 +169,10 @@ final class SiteServices implements InstanceSource {
         }
     }
 
-    /** Refreshes all services and logs any exception, because an exception would cancel the periodic task. */
+    /**
+     * Refreshes all services. Exceptions are caught and logged, because an uncaught exception would cancel the periodic
+     * task.
+     */
     private void runRound() {
         try {
             refreshAll();
@@ -166,7 +181,7 @@ final class SiteServices implements InstanceSource {
         }
     }
 
-    /** Refreshes every service, because instances can move between the two relays without a change event. */
+    /** Refreshes every service, because no change event occurs when an instance switches to the other relay. */
     private void refreshAll() {
         boolean isFull = followed.size() >= maxWatched;
         followed.forEach((name, service) -> {
@@ -184,8 +199,8 @@ final class SiteServices implements InstanceSource {
     }
 
     /**
-     * Evicts a service that has no instances. Otherwise, misspelled names could permanently fill the limit of watched
-     * services.
+     * Stops watching a service that has no instances. Without this cleanup, misspelled service names could permanently
+     * use up the limit on watched services.
      */
     private void forgetIfAbsent(String name, Followed service) {
         SiteService inSite = services.get(name);
@@ -222,7 +237,7 @@ final class SiteServices implements InstanceSource {
             } else if (service.isEmpty()) {
                 services.remove(name);
             } else if (toUpstream.concerns(name)) {
-                follow(name); // An upstream operator may drain the site's instances.
+                follow(name); // Watch upstream, where an operator may drain these instances.
             }
         } catch (RuntimeException | Error e) {
             LOG.warn("Failed to refresh {}; retrying at the next heartbeat.", name, e);

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file in which a relay stores its watched services, so that it can resume watching them after a restart. The file
- * also lists instances that left the site but are still listed upstream. This list keeps a stored upstream snapshot
- * from reviving those instances.
+ * A file that lists the services that a relay watches, so that the relay can resume watching them after a restart. The
+ * file also lists instances that left the site but are still listed upstream. Without that list, the cached upstream
+ * snapshot would bring those instances back after a restart.
  *
  * <p>Each line has a service name, optionally followed by an instance's id, generation, host and port. This class is
  * not thread-safe.

@@ -20,7 +20,7 @@ public final class Expectation {
     private final BooleanSupplier condition;
     private final Supplier<String> failure;
 
-    /** @param errors creates an AssertJ error from a message */
+    /** @param errors a function that creates an AssertJ error from a message */
     Expectation(Function<String, AssertionError> errors, BooleanSupplier condition, Supplier<String> failure) {
         this.errors = errors;
         this.condition = condition;

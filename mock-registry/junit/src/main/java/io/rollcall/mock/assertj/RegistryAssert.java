@@ -59,7 +59,7 @@ public final class RegistryAssert extends AbstractAssert<RegistryAssert, MockReg
         return this;
     }
 
-    /** Passes the message as an argument, so that AssertJ does not treat it as a format string. */
+    /** Pass the message as a format argument, so that AssertJ does not interpret percent signs in the message. */
     private AssertionError error(String message) {
         return failure("%n%s", message);
     }
@@ -89,7 +89,7 @@ public final class RegistryAssert extends AbstractAssert<RegistryAssert, MockReg
         return table.toString();
     }
 
-    /** Returns 0 if the request matches, 1 if only its operation matches, and 2 otherwise. */
+    /** Ranks a request for sorting: 0 for a full match, 1 if only the operation matches, and 2 for no match. */
     private static int distance(RegistryRequest request, RequestPattern pattern) {
         if (pattern.test(request)) {
             return 0;

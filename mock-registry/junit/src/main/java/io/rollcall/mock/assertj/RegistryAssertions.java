@@ -13,7 +13,7 @@ import org.assertj.core.util.CheckReturnValue;
  * }</pre>
  *
  * <p>An expectation is checked only when you call {@code within(duration)} or {@code now()}. Error Prone and SpotBugs
- * report an expectation that lacks this call.
+ * report an expectation that has neither {@code within} nor {@code now}.
  *
  * @since 0.1
  */

@@ -29,12 +29,12 @@ import org.junit.platform.commons.support.AnnotationSupport;
  * }
  * }</pre>
  *
- * <p>In a static field, the extension starts one registry for the test class and its nested classes. Before each test,
- * the extension clears the registry's instances, faults and recorded requests. If the tests run in parallel, the
- * registry is not cleared, so each test must use different service names.
+ * <p>If you declare the extension in a static field, it starts one registry for the test class and its nested classes.
+ * Before each test, the extension clears the registry's instances, faults and recorded requests. If the tests run in
+ * parallel, the registry is not cleared between tests. Parallel tests must therefore use different service names.
  *
- * <p>In an instance field, the extension starts a new registry for each test. You can also enable the extension with
- * the {@link WithMockRegistry} annotation.
+ * <p>If you declare the extension in an instance field, it starts a new registry for each test. You can also enable the
+ * extension with the {@link WithMockRegistry} annotation.
  *
  * <p><b>Concurrency.</b> This class is thread-safe. Each registry is kept in the JUnit store of its test or class.
  *
@@ -44,9 +44,12 @@ public final class MockRegistryExtension implements BeforeAllCallback, BeforeEac
     private static final Namespace NAMESPACE = Namespace.create(MockRegistryExtension.class);
 
     private final UnaryOperator<MockRegistryBuilder> configuration;
-    /** The registry of the current thread's test. Test classes that inherit this extension may run in parallel. */
+    /**
+     * The registry for the test on the current thread. This field is thread-local because several test classes may
+     * share the extension and run in parallel.
+     */
     private final ThreadLocal<@Nullable MockRegistry> own = new ThreadLocal<>();
-    /** The most recently used registry, as a fallback for threads that a test starts. */
+    /** The most recently used registry. If a test starts its own threads, those threads use this registry. */
     private volatile @Nullable MockRegistry latest;
 
     /** Creates the extension for {@link WithMockRegistry}. To initialize a field, use {@link #create()} instead. */
@@ -139,7 +142,10 @@ public final class MockRegistryExtension implements BeforeAllCallback, BeforeEac
                 .orElse(false);
     }
 
-    /** Returns the registry of this context or a parent context, and starts a new registry if none exists. */
+    /**
+     * Returns the registry that is stored in this JUnit context or a parent context. Starts a new registry if none
+     * exists.
+     */
     private synchronized MockRegistry running(ExtensionContext context) {
         MockRegistry registry = find(context);
         if (registry == null) {
@@ -165,8 +171,8 @@ public final class MockRegistryExtension implements BeforeAllCallback, BeforeEac
     }
 
     /**
-     * JUnit versions before 5.13 close only a {@code CloseableResource}. Later versions expect an
-     * {@code AutoCloseable}.
+     * Implements both interfaces, because JUnit before 5.13 closes only a {@code CloseableResource}, while later
+     * versions expect an {@code AutoCloseable}.
      */
     @SuppressWarnings("deprecation")
     private record Stored(MockRegistry registry) implements Store.CloseableResource, AutoCloseable {

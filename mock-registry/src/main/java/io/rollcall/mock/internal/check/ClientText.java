@@ -15,8 +15,8 @@ public final class ClientText {
     }
 
     /**
-     * Decodes bytes as strict UTF-8. The decoders in JSON and XML parsers are unsuitable because they accept overlong
-     * encodings.
+     * Decodes bytes as strict UTF-8. Do not leave decoding to a JSON or XML parser, because those parsers accept
+     * overlong UTF-8 sequences.
      *
      * @throws CharacterCodingException if the bytes are not valid UTF-8
      */

@@ -66,7 +66,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Reads the saved registrations. Returns empty data if the file is missing or corrupt, and renames a corrupt file.
+     * Reads the saved registrations. Returns empty data if the file is missing or corrupt. A corrupt file is renamed.
      */
     public synchronized RegistryData read() {
         try {
@@ -110,7 +110,7 @@ public final class DataDirectory implements AutoCloseable {
      * Saves the registrations if they have changed. If saving fails, this method logs a warning and keeps the previous
      * file.
      *
-     * @param state a value that differs whenever the registrations have changed
+     * @param state a value that changes whenever the registrations change
      */
     public synchronized void save(Object state, Supplier<RegistryData> registrations) {
         if (state.equals(saved)) {

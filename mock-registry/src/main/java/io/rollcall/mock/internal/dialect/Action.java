@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The work that a parsed Eureka, Consul or Nacos request asks the registry to do.
+ * The operation to run for a parsed Eureka, Consul or Nacos request.
  *
  * @param services the affected services, used for fault matching and the request journal; empty for all services
  * @param id the affected instance ID, or an empty string
@@ -41,7 +41,8 @@ public record Action(
     }
 
     /**
-     * Returns a copy of this action that waits for {@code change}, or that runs immediately if {@code change} is null.
+     * Returns a copy of this action that waits for {@code change}. If {@code change} is null, the copy runs
+     * immediately.
      */
     public Action after(@Nullable Change change) {
         return new Action(services, id, change, step);

@@ -14,7 +14,7 @@ public final class BoundedOutput extends ByteArrayOutputStream {
     private final long maximum = Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / HEAP_SHARE);
     private final LongConsumer room;
 
-    /** @param room reserves memory for the new total size, and throws if no memory is available */
+    /** @param room a callback that reserves memory for the buffer's new size, and throws if no memory is available */
     public BoundedOutput(LongConsumer room) {
         super(SMALL);
         this.room = room;

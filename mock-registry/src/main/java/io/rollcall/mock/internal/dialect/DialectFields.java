@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores Eureka, Consul or Nacos fields that Rollcall's instance model lacks. Each field becomes a metadata entry with
- * a prefixed key, which all clients can see. Immutable.
+ * Stores Eureka, Consul or Nacos fields that Rollcall's instance model lacks. Each field is stored as a metadata entry
+ * with a prefixed key. All clients can see these entries. Immutable.
  *
  * @param prefix the key prefix, such as {@code eureka.}
  */
@@ -64,9 +64,10 @@ public record DialectFields(String prefix) {
     }
 
     /**
-     * Sets the Rollcall weight, capped at 10,000, and hides that entry from clients of the emulated API.
+     * Sets the Rollcall weight, capped at 10,000. Clients of the emulated API do not see this weight in the metadata.
      *
-     * @param other the {@code weight} metadata value that those clients see, or an empty string for none
+     * @param other the {@code weight} metadata value to show to clients of the emulated API, or an empty string for
+     *     none
      */
     public void addWeight(RegistrationRequest.Builder builder, long weight, String other) {
         builder.metadata(WEIGHT, Long.toString(Math.min(InstanceValidator.MAX_WEIGHT, weight)));

@@ -77,7 +77,7 @@ public final class DialectJson {
         return MAPPER.writeValueAsBytes(node);
     }
 
-    /** Creates a reply that streams its JSON, so that long lists do not need a tree in memory. */
+    /** Creates a reply that streams its JSON, which avoids building a JSON tree in memory for long lists. */
     public static Reply list(Consumer<JsonGenerator> content) {
         return Reply.list("application/json", to -> {
             try (JsonGenerator json = MAPPER.createGenerator(to)) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param path the path parameters
  * @param query the query parameters, where a parameter without a value maps to an empty string
- * @param headers returns the first value of a header, or null if the header is absent
+ * @param headers a function that returns the first value of a header, or null if the header is absent
  * @param body the request body, at most 64 KiB
  */
 public record DialectRequest(

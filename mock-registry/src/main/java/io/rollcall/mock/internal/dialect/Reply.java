@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param type the media type of the body
  * @param headers additional response headers
  * @param body the body, which may be shared and must not be modified
- * @param list if not null, streams a large body instead of {@code body}
+ * @param list a function that streams a large body, or null to send {@code body}
  */
 public record Reply(
         int status,
@@ -44,7 +44,7 @@ public record Reply(
         return new Reply(status, type, newHeaders, body, list);
     }
 
-    /** Returns a reply with a fully rendered body that several clients can share. */
+    /** Returns a copy of this reply whose body is serialized to bytes, so that several clients can share the body. */
     public Reply written() {
         if (list == null) {
             return this;

@@ -15,10 +15,11 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A view of the store for one request, which applies the request's injected fault. Thread-safe.
+ * Gives one request access to the instance store, and applies any fault that was injected into the request.
+ * Thread-safe.
  *
  * @param store the underlying store
- * @param origin the kind of sender
+ * @param origin whether the request came from a client or a relay
  * @param fault the injected effect, or null if no fault applies
  */
 public record StoreAccess(InstanceStore store, Origin origin, FaultEffect.@Nullable Kind fault) {
@@ -27,7 +28,7 @@ public record StoreAccess(InstanceStore store, Origin origin, FaultEffect.@Nulla
         return fault == FaultEffect.Kind.EMPTY_LIST;
     }
 
-    /** Returns whether an injected fault makes instance lists differ from the store. */
+    /** Returns whether an injected fault changes the instance lists that the client receives. */
     public boolean altersLists() {
         return isEmptied() || fault == FaultEffect.Kind.STALE_REVISION;
     }

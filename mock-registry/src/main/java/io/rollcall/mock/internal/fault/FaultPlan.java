@@ -30,7 +30,7 @@ public final class FaultPlan implements Faults {
     private volatile List<ActiveFault> faults = List.of();
 
     /**
-     * Creates a plan with no faults.
+     * Creates an empty set of faults.
      *
      * @param clock the clock that measures fault durations
      * @param seed the random seed for selecting requests and delays
@@ -51,7 +51,7 @@ public final class FaultPlan implements Faults {
         return null;
     }
 
-    /** Returns true if the plan has no request faults. */
+    /** Returns true if no request faults are injected. */
     public boolean isEmpty() {
         return faults.isEmpty();
     }

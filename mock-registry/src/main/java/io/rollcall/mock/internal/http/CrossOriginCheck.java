@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Rejects cross-origin browser requests, to prevent cross-site request forgery. Browsers send forms and plain text to
- * local addresses without a preflight request, and the emulated APIs accept both formats. This check uses headers that
- * only browsers send. Links from other sites may still open the web UI.
+ * local addresses without a CORS preflight request. The emulated APIs accept both formats, so they need this check.
+ * This check uses headers that only browsers send. Links from other sites may still open the web UI.
  */
 public final class CrossOriginCheck {
     private static final HttpString FETCH_SITE = new HttpString("Sec-Fetch-Site");
@@ -32,7 +32,10 @@ public final class CrossOriginCheck {
         }
     }
 
-    /** Ignores the scheme, which differs behind a TLS-terminating proxy. */
+    /**
+     * Compares the origin with the Host header. The scheme is ignored because it differs behind a TLS-terminating
+     * proxy.
+     */
     private static boolean isOwn(String origin, @Nullable String host) {
         int authority = origin.indexOf("://");
         return authority >= 0 && origin.substring(authority + 3).equalsIgnoreCase(host);

@@ -31,7 +31,10 @@ public record ErrorHandler(Responder responder) {
         }
     }
 
-    /** Fails only this request, even for an {@link Error}, because the I/O thread also serves other connections. */
+    /**
+     * Fails only the current request, even after an {@link Error}. The I/O thread must survive because it also serves
+     * other connections.
+     */
     private void failed(HttpServerExchange exchange, Throwable failure) {
         if (!exchange.getConnection().isOpen()) {
             // Undertow throws an exception if a handler continues after the connection has closed.

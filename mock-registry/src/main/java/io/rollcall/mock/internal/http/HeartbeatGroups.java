@@ -7,15 +7,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the members of each heartbeat group, so that clients can omit the list from later batched heartbeats. When the
- * cache is full, the least recently used groups are evicted.
+ * Caches the instances of each heartbeat group. After the first batched heartbeat, a client can then send only the
+ * group's ID. When the cache is full, the least recently used groups are evicted.
  *
  * <p><b>Concurrency.</b> All state is guarded by this object's monitor.
  */
 public final class HeartbeatGroups {
     /** The estimated memory of one group or member, in bytes. */
     private static final int BYTES = 400;
-    /** The maximum number of groups plus members. The cache uses at most 5% of the heap. */
+    /** The maximum number of cache entries, counting both groups and members. The cache uses at most 5% of the heap. */
     private static final long MAX_ENTRIES =
             Math.min(100_000, Runtime.getRuntime().maxMemory() / 20 / BYTES);
 

@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Validates the {@code Host} header to prevent DNS rebinding attacks. In such an attack, a website resolves its domain
- * to the registry's address, so requests carry the attacker's domain in {@code Host}. This policy allows only IP
- * addresses, {@code localhost}, the listening host and configured names. Immutable.
+ * Validates the {@code Host} header to prevent DNS rebinding attacks. In a DNS rebinding attack, the attacker's domain
+ * resolves to the registry's address. The browser's requests then carry the attacker's domain in {@code Host}. This
+ * policy allows only IP addresses, {@code localhost}, the listening host and configured names. Immutable.
  */
 public final class HostPolicy {
     /** The wildcard that allows every host name. */

@@ -34,7 +34,7 @@ public record JsonWriter(String incarnation) {
     /** The blank line that terminates a server-sent event. */
     private static final byte[] END = {'\n', '\n'};
 
-    /** Renders a service's state as a server-sent event. All subscribers share the result. */
+    /** Serializes a service's state as a server-sent event. All subscribers share the result. */
     public byte[] event(ServiceState state) {
         return state.rendered().event().get(() -> {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -52,13 +52,15 @@ public record JsonWriter(String incarnation) {
         });
     }
 
-    /** Renders the event fields that precede the single line of JSON. */
+    /**
+     * Returns the {@code id} and {@code event} lines of a server-sent event, and the prefix of its {@code data} line.
+     */
     private static byte[] head(ServiceState state) {
         String type = state instanceof Snapshot ? "snapshot" : "changes";
         return ("id: " + state.revision() + "\nevent: " + type + "\ndata: ").getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Returns the snapshot as JSON, reusing the bytes of the rendered event. */
+    /** Returns the snapshot as JSON, reusing the bytes of the serialized event. */
     public ByteBuffer snapshot(Snapshot snapshot) {
         byte[] event = event(snapshot);
         int start = head(snapshot).length;
@@ -165,7 +167,7 @@ public record JsonWriter(String incarnation) {
         });
     }
 
-    /** Renders the instances whose leases a batched heartbeat failed to renew. */
+    /** Serializes the instances that a batched heartbeat could not renew. */
     public Consumer<OutputStream> refused(List<HeartbeatGroups.Member> members) {
         return object(json -> objects(json, "refused", members, member -> {
             json.writeStringProperty("serviceName", member.serviceName());

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * An error response in the format of RFC 9457.
  *
  * @param detail a description of the error
- * @param field the invalid field, or null if no single field is at fault
+ * @param field the invalid field, or null if no single field caused the error
  * @param rule a description of the valid values, or null
  * @param action advice on how the client can resolve the error
  * @param holder the process that owns the instance ID, for generation conflicts

@@ -27,8 +27,8 @@ import org.xnio.IoUtils;
 /**
  * Records each API request in the journal and injects faults. Immutable.
  *
- * <p>Each route calls {@link #handle} after it has parsed the service names. A request that is rejected before that
- * call is recorded without service names.
+ * <p>Each route calls {@link #handle} after it has parsed the service names. If a request is rejected earlier, it is
+ * recorded without service names.
  */
 public record RequestInterceptor(
         FaultPlan faults,
@@ -112,7 +112,8 @@ public record RequestInterceptor(
     }
 
     /**
-     * Rollcall clients get status 202 or 424, so that they do not fail over. Other clients get the conventional 503.
+     * Rollcall clients get status 202 or 424, because a 503 would make them fail over to another registry. Other
+     * clients get the conventional 503.
      */
     private static ProblemException notKnown(HttpServerExchange exchange, List<String> services, boolean isSilent) {
         boolean isDialect = !exchange.getRelativePath().startsWith("/services/");
@@ -156,8 +157,8 @@ public record RequestInterceptor(
     }
 
     /**
-     * Returns whether a fault could affect an instance in a batched heartbeat. If so, the client must renew that
-     * instance separately.
+     * Returns whether a fault could affect an instance in a batched heartbeat. The client must renew an affected
+     * instance with a separate request.
      */
     public boolean mayAffect(HttpServerExchange exchange, String service, String instance) {
         return !faults.isEmpty() && faults.mayAffect(request(exchange, List.of(service), List.of(instance)));
@@ -179,7 +180,7 @@ public record RequestInterceptor(
     public void ended(HttpServerExchange exchange) {
         Operation operation = exchange.getAttachment(OPERATION);
         if (operation != null) {
-            // Remove the entry, because the connection retains its last exchange.
+            // Remove the journal entry from the exchange, because the connection keeps its last exchange in memory.
             RequestJournal.Entry entry = exchange.removeAttachment(ENTRY);
             (entry == null ? journal.received(request(exchange, List.of(), List.of())) : entry)
                     .ended(exchange.isResponseStarted() ? exchange.getStatusCode() : 0);

@@ -32,12 +32,12 @@ public record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent
     private static final AttachmentKey<Unsent> UNSENT = AttachmentKey.create(Unsent.class);
     private static final AttachmentKey<Boolean> TRUNCATED = AttachmentKey.create(Boolean.class);
 
-    /** Renders and sends a JSON response. */
+    /** Serializes and sends a JSON response. */
     public void json(HttpServerExchange exchange, int status, Consumer<OutputStream> body) {
         write(exchange, status, JSON, body);
     }
 
-    /** Renders and sends a body that is not shared. Memory is reserved before the buffer grows. */
+    /** Serializes and sends a body that belongs to this response only. Memory is reserved before the buffer grows. */
     public void write(HttpServerExchange exchange, int status, String type, Consumer<OutputStream> body) {
         BoundedOutput bytes = new BoundedOutput(size -> hold(exchange, exchange, size));
         body.accept(bytes);
@@ -53,9 +53,9 @@ public record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent
     /**
      * Sends a JSON body that all clients share.
      *
-     * @param shared the identity of the body, for memory accounting
+     * @param shared an object that identifies the body, so that its memory is counted only once
      * @param size an upper bound on the body size, in bytes
-     * @param body renders the body or returns the cached bytes
+     * @param body a function that serializes the body or returns the cached bytes
      */
     public void json(HttpServerExchange exchange, SharedBytes shared, long size, Supplier<ByteBuffer> body) {
         hold(exchange, shared, size);
@@ -71,8 +71,8 @@ public record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent
     }
 
     /**
-     * Sends an error response and closes the connection. Further input is discarded so that the client receives the
-     * response.
+     * Sends an error response and closes the connection. Remaining input is read and discarded, because a connection
+     * reset could make the client lose the response.
      */
     void problemAndClose(HttpServerExchange exchange, ProblemDetail problem) {
         if (!canRespond(exchange)) {
@@ -85,7 +85,7 @@ public record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent
         problem(exchange, problem);
     }
 
-    /** Marks the response to be truncated, as an injected fault. */
+    /** Marks the response for truncation, which an injected fault has requested. */
     static void truncate(HttpServerExchange exchange) {
         exchange.putAttachment(TRUNCATED, true);
     }
@@ -103,7 +103,10 @@ public record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent
         awaited(exchange, () -> exchange.getResponseSender().close(IoCallback.END_EXCHANGE));
     }
 
-    /** Sends with a deadline. Most responses complete synchronously, so the timer starts only when necessary. */
+    /**
+     * Sends a response with a deadline. Most responses complete synchronously and need no timer, so the timer starts
+     * only when necessary.
+     */
     private void awaited(HttpServerExchange exchange, Runnable send) {
         boolean isWholeRequest = exchange.isRequestComplete();
         if (!isWholeRequest) {
@@ -134,8 +137,8 @@ public record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent
     }
 
     /**
-     * Sends a small copy of the first bytes separately. Undertow retains the buffer that it wrote with the headers
-     * until the next response, and that buffer would otherwise be the whole body.
+     * Sends a large body in two parts, starting with a small copy of its first bytes. Undertow keeps the first buffer
+     * in memory until the next response, so that buffer must be small.
      */
     private static void sendLarge(HttpServerExchange exchange, ByteBuffer body) {
         exchange.setResponseContentLength(body.remaining());

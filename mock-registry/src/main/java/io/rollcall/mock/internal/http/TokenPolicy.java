@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * token formats of Consul and Nacos. Immutable.
  */
 public final class TokenPolicy {
-    /** These paths need no token because they reveal no registrations. The web UI prompts for the token. */
+    /** The paths in this set need no token because they reveal no registrations. The web UI prompts for the token. */
     private static final Set<String> OPEN = Set.of("/", "/openapi.yaml", "/healthz", "/readyz");
 
     private static final Pattern NACOS_LOGIN = Pattern.compile("/nacos/v[123]/auth/(users?/)?login/?");

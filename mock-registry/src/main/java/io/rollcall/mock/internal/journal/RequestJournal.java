@@ -13,13 +13,16 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Records the most recent requests, limited by count and by memory.
+ * Records the most recent requests, up to a maximum count and a memory limit.
  *
  * <p><b>Concurrency.</b> One lock guards the list, and the mutable fields of each entry are volatile. Under load,
  * recording takes less than 10% of a request's time.
  */
 public final class RequestJournal {
-    /** The limit is small because instances, subscriptions and responses may use most of a small heap. */
+    /**
+     * The memory limit for recorded requests. The limit is low because instances, subscriptions and responses may
+     * already use most of a small heap.
+     */
     private static final long MAX_BYTES =
             Math.min(8 * 1024 * 1024, Runtime.getRuntime().maxMemory() / 64);
 

@@ -8,12 +8,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the next event for a subscriber, which is either a full snapshot or an incremental change. Events have
+ * Selects the next event for a subscriber. An event is either a full snapshot or an incremental change. Events have
  * increasing revisions, so a subscriber can resume from its last revision without missing changes.
  *
- * <p>Each pass first reads the registry's revision as a watermark, and then reads the revision of each service. The
- * pass sends the changed services up to the watermark in revision order. If a service changes again during the pass,
- * the cursor skips it until the next pass. Between events, the cursor retains only revision numbers.
+ * <p>The cursor works in passes over the subscribed services. Each pass first reads the registry's revision as a
+ * watermark, and then reads the revision of each service. The pass then sends each changed service whose revision does
+ * not exceed the watermark, in revision order. If a service changes again during the pass, the cursor skips that
+ * service until the next pass. Between events, the cursor retains only revision numbers.
  *
  * <p>Not thread-safe.
  */
@@ -21,7 +22,10 @@ final class EventCursor {
     private final InstanceQueries store;
     private final List<String> services;
     private final long[] sent;
-    /** For each service, whether the subscriber accepts incremental changes and already has a snapshot. */
+    /**
+     * For each service, whether the next event may be incremental. This is true if the subscriber accepts incremental
+     * changes and already has a snapshot.
+     */
     private final boolean[] mayFollow;
 
     private final boolean withChanges;

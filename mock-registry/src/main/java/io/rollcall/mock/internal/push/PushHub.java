@@ -57,7 +57,8 @@ public final class PushHub extends Waiters<Subscriber> {
     }
 
     /**
-     * Estimates the memory of a subscription conservatively. The estimate counts each index entry even if it is shared.
+     * Estimates the memory of a subscription conservatively. Index entries are counted for each subscription, even if
+     * several subscriptions share an entry.
      *
      * @param headBytes the size of the request headers, which the connection retains
      */

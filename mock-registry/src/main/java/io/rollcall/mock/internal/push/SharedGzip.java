@@ -10,8 +10,8 @@ import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 
 /**
- * A gzip stream (RFC 1952) made of independently compressed parts, which all subscribers can share. Each stream keeps
- * only a checksum, whereas a dedicated compressor would need 256 KiB per stream. Not thread-safe.
+ * A gzip stream (RFC 1952) made of independently compressed parts, which all subscribers can share. Each stream needs
+ * only its own checksum. A separate compressor would need 256 KiB per stream. Not thread-safe.
  */
 final class SharedGzip {
     private static final byte[] HEAD = {0x1f, (byte) 0x8b, 8, 0, 0, 0, 0, 0, 0, (byte) 0xff};
@@ -41,7 +41,7 @@ final class SharedGzip {
                 .array();
     }
 
-    /** Compresses a part so that any number of streams can send it. */
+    /** Compresses one part independently, so that any number of gzip streams can reuse the result. */
     static byte[] part(byte[] plain) {
         Deflater deflater = new Deflater(Deflater.BEST_SPEED, true);
         ByteArrayOutputStream packed = new ByteArrayOutputStream();

@@ -24,8 +24,8 @@ import org.xnio.channels.StreamSinkChannel;
  * One open event stream. The subscriber writes one event at a time, directly from bytes that all subscribers share. No
  * events are queued for a slow client. When the socket becomes writable again, the subscriber sends the latest state.
  *
- * <p>Undertow's server-sent event support is not used because it copies each event for each subscriber and cannot send
- * comment text.
+ * <p>Undertow's server-sent event support is not used, for two reasons. Undertow copies each event for each subscriber,
+ * and it cannot send comment text.
  *
  * <p><b>Concurrency.</b> Any thread may call {@link #wake}, {@link #keepAlive} and {@link #end}, which only schedule a
  * task. All other work is confined to the connection's I/O thread.
@@ -52,7 +52,7 @@ public final class Subscriber implements Waiters.Waiter {
     private final UnsentBytes unsent;
     /** The gzip state, or null if the stream is not compressed. */
     private final @Nullable SharedGzip gzip;
-    /** True while the socket's send buffer is full. Wake-ups are skipped during that time. */
+    /** True while the socket's send buffer is full. Calls to {@link #wake} have no effect while the buffer is full. */
     private volatile boolean awaitsRoom;
 
     private @Nullable ByteBuffer pending;
@@ -71,7 +71,7 @@ public final class Subscriber implements Waiters.Waiter {
      * @param memory the memory reserved for this subscriber, in bytes
      * @param since the last revision that the client received, or -1 for none
      * @param withChanges whether the client accepts incremental changes instead of snapshots
-     * @param renderer renders a state as an event that all streams share
+     * @param renderer a function that serializes a service's state as an event that all streams share
      * @param isCompressed whether the stream is compressed with gzip
      * @param unsent limits the memory of events that clients have not read
      * @param stallTimeout how long the client may stop reading before its connection is closed
@@ -234,7 +234,10 @@ public final class Subscriber implements Waiters.Waiter {
         wake();
     }
 
-    /** Retries after a delay, because unread data for other clients has used up the memory limit. */
+    /**
+     * Schedules another send attempt after a delay. The memory limit is currently used up by data that other clients
+     * have not read.
+     */
     private void wakeLater() {
         try {
             thread.executeAfter(this::wake, RETRY_MILLIS, TimeUnit.MILLISECONDS);

@@ -12,16 +12,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the memory of responses and events that clients have not read yet. Memory is reserved before rendering, and
- * shared bytes are counted once. At the limit, the slowest connections are closed, except for connections that started
- * reading less than one second ago. Until those connections have closed, memory use may exceed the limit by 50%.
+ * Limits the memory of responses and events that clients have not read yet. Memory is reserved before a body is
+ * serialized. A body that several clients share is counted once. When the limit is reached, the slowest connections are
+ * closed. A connection that started reading less than one second ago is exempt. While connections are still closing,
+ * memory use may exceed the limit by 50%.
  *
  * <p><b>Concurrency.</b> Thread-safe. This object's monitor guards all state, and is not held while connections are
  * closed.
  */
 public final class UnsentBytes {
     private static final long SLOW_NANOS = Duration.ofSeconds(1).toNanos();
-    /** Responses below this size are not counted. */
+    /** Responses below this size do not count toward the memory limit. */
     private static final int SMALL = 4 * 1024;
 
     private final RegistryClock clock;
@@ -31,7 +32,7 @@ public final class UnsentBytes {
 
     private final Set<Hold> holds = new LinkedHashSet<>();
     private long total;
-    /** The bytes still held by evicted connections that have not closed yet. */
+    /** The bytes that are reserved for connections that were evicted but have not closed yet. */
     private long closing;
 
     public UnsentBytes(RegistryClock clock, long maximum) {
@@ -50,7 +51,7 @@ public final class UnsentBytes {
     /**
      * Reserves memory for a body until it is sent.
      *
-     * @param content the identity of the body, which may not be rendered yet
+     * @param content an object that identifies the body, even before the body is serialized
      * @param size an upper bound on the body size, in bytes
      * @param abort closes the client's connection, and may be called on any thread
      * @return the reservation to release after sending, or null if no memory is available
@@ -97,7 +98,8 @@ public final class UnsentBytes {
         if (!isShared) {
             readers.remove(hold.content);
         }
-        // Drop the reference to the body, because a connection retains its last reservation.
+        // Drop the reference to the body, so that it can be garbage collected. A connection keeps its last reservation
+        // in memory.
         hold.content = hold;
         long freed = isShared ? 0 : hold.size;
         total -= freed;

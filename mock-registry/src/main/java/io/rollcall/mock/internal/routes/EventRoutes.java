@@ -67,7 +67,7 @@ record EventRoutes(
                     "at most " + hub.maxSubscribers(),
                     "Poll the instances with If-None-Match, or try again later.");
         }
-        // The stream may stay open for days, so release the memory of the query.
+        // Free the query parameters now, because the stream may stay open for days.
         exchange.getQueryParameters().clear();
         exchange.setQueryString("");
         exchange.getResponseHeaders().put(Headers.CONTENT_TYPE, "text/event-stream");
@@ -111,8 +111,8 @@ record EventRoutes(
     }
 
     /**
-     * Returns the revision to resume from, or -1 if the client's revision comes from another incarnation. If the client
-     * sends no incarnation, any revision up to the current revision is accepted.
+     * Returns the revision to resume from, or -1 if the client's revision comes from another run of the registry. If
+     * the client does not identify the run, any revision up to the current revision is accepted.
      */
     private long since(HttpServerExchange exchange) {
         Long last = lastEventId(exchange.getRequestHeaders().getFirst(LAST_EVENT_ID));

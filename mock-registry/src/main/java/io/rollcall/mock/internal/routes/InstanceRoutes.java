@@ -56,7 +56,10 @@ record InstanceRoutes(
         });
     }
 
-    /** Renews a batch of leases. If the body is empty, this method reuses the last list that was sent for the group. */
+    /**
+     * Renews a batch of leases. If the body is empty, this method reuses the instance list that the client last sent
+     * for the group.
+     */
     void heartbeats(HttpServerExchange exchange) throws Exception {
         String group = InstanceValidator.id("group", RequestParameters.query(exchange, "group"));
         body.receive(exchange, (received, bytes) -> {

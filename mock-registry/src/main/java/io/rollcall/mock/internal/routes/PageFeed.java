@@ -38,9 +38,12 @@ final class PageFeed implements EventCallback {
     private static final long TICK_MILLIS = 200;
     private static final int TICKS_PER_SECOND = 5;
     private static final int MAX_LEASES = 1_000;
-    /** The size limit for the instance lists in one event. An event always contains at least one pending list. */
+    /**
+     * The size limit for the instance lists in one event. The first changed list is always sent, even if it exceeds the
+     * limit.
+     */
     private static final int MAX_EVENT_BYTES = 2 * 1024 * 1024;
-    /** Each list is in memory three times: as a string, inside the event string, and as encoded bytes. */
+    /** Each instance list is in memory three times: as a string, inside the event string, and as encoded bytes. */
     private static final int COPIES = 3;
 
     private static final int LEASE_BYTES = 128;
@@ -132,7 +135,8 @@ final class PageFeed implements EventCallback {
         Map<String, List<LeaseInfo>> leases = leases(names);
         long size = COPIES * changed.stream().mapToLong(Snapshot::size).sum()
                 + LEASE_BYTES * leases.values().stream().mapToLong(List::size).sum();
-        // Cap the reservation, so that a very large state can still be sent when memory is otherwise free.
+        // Cap the memory reservation. Without the cap, a very large state could never be sent, even if all memory were
+        // free.
         sending = unsent.hold(this, Math.min(size, unsent.maximum() / 2), this::close);
         if (sending != null) {
             int instances = all.stream().mapToInt(RegisteredService::instances).sum();
@@ -147,7 +151,10 @@ final class PageFeed implements EventCallback {
         thread.execute(() -> IoUtils.safeClose(connection));
     }
 
-    /** Returns the snapshots that the browser has not received yet, including those of services that became empty. */
+    /**
+     * Returns the snapshots that the browser has not received yet. The result includes services whose last instance has
+     * left.
+     */
     private List<Snapshot> changed(List<String> names) {
         Set<String> wanted = new LinkedHashSet<>(names);
         wanted.addAll(sent.keySet());

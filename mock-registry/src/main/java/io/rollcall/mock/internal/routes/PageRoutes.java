@@ -41,10 +41,10 @@ import tools.jackson.databind.json.JsonMapper;
  * Serves the web UI's private endpoints, which stream the state, inject faults, and drain or expire instances. These
  * endpoints are not part of the public contract.
  *
- * <p>Commands use PUT and DELETE, so browsers send them cross-origin only after a CORS preflight. The registry never
- * approves a preflight.
+ * <p>Commands use PUT and DELETE. Browsers send these methods cross-origin only after a successful CORS preflight, and
+ * the registry rejects every preflight.
  *
- * <p><b>Concurrency.</b> Thread-safe. This object's monitor guards the fault numbers.
+ * <p><b>Concurrency.</b> Thread-safe. This object's monitor guards the numbers that identify faults in the web UI.
  */
 final class PageRoutes {
     /** The path of the web UI's event stream. */

@@ -32,7 +32,7 @@ record PageState(
         Map<String, List<LeaseInfo>> leases) {
 
     /**
-     * The state that does not depend on the search or the page number.
+     * The state that all browser tabs share, regardless of their search string and page number.
      *
      * @param controls whether the web UI may modify the registry; if false, the drained instances, faults and requests
      *     are empty

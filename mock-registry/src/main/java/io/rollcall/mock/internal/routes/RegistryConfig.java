@@ -42,7 +42,10 @@ public final class RegistryConfig implements Cloneable {
     public long instanceBytes = HEAP / 10 * 4;
     /** The memory limit for event stream subscriptions, in bytes. */
     public long subscriptionBytes = HEAP / 10;
-    /** The memory limit for unsent responses and events, in bytes. Incomplete requests may use half as much. */
+    /**
+     * The memory limit for unsent responses and events, in bytes. Incomplete requests have a separate limit of 50% of
+     * this value.
+     */
     public long unsentBytes = HEAP / 100 * 15;
 
     public int maxInstances = 100_000;

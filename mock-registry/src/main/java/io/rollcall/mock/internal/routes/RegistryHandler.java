@@ -68,7 +68,7 @@ public final class RegistryHandler implements HttpHandler {
      * Creates the handler for one run of the registry.
      *
      * @param incarnation the ID of this run
-     * @param gate the connection limiter, which the handler notifies when requests start and complete
+     * @param gate the connection limiter, which is notified when a request starts or completes
      * @param faults the injected faults
      * @param journal the journal that records API requests
      * @param dialects the emulated APIs of other registries

@@ -19,7 +19,10 @@ import java.util.Map;
 
 /** Serves the endpoints that list services, instances and leases. Immutable. */
 record ServiceRoutes(LeaseConfig leaseConfig, JsonWriter writer, Responder responder, RequestInterceptor interceptor) {
-    /** The minimum number of instances for gzip. Shorter lists fit into one packet uncompressed. */
+    /**
+     * Instance lists are compressed only if they have at least this many instances. Shorter lists fit into one packet
+     * uncompressed.
+     */
     private static final int MIN_GZIP_INSTANCES = 5;
 
     void services(HttpServerExchange exchange) throws Exception {
@@ -60,7 +63,10 @@ record ServiceRoutes(LeaseConfig leaseConfig, JsonWriter writer, Responder respo
         });
     }
 
-    /** An unfiltered list is rendered once and shared. A filtered list is rendered for each request. */
+    /**
+     * An unfiltered instance list is serialized once and shared by all clients. A filtered list is serialized for each
+     * request.
+     */
     private void respond(HttpServerExchange exchange, Snapshot snapshot, InstanceFilter filter, boolean isCompressed) {
         if (isCompressed) {
             responder.json(exchange, snapshot.rendered().gzipList(), snapshot.size(), () -> {

@@ -100,7 +100,7 @@ public final class AccessLog implements HttpHandler, AutoCloseable {
         next.handleRequest(exchange);
     }
 
-    /** Tries to write even after a failure, because disk space may have been freed. */
+    /** Writes a line. Tries again even after an earlier failure, because disk space may have been freed. */
     private void write(Line line) {
         long left = omitted.getAndSet(0);
         try {

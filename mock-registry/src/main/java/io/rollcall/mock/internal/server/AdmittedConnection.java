@@ -31,7 +31,7 @@ public final class AdmittedConnection extends AbstractStreamSourceConduit<Stream
     long unfinished;
     /** The size of the request that is being served, in bytes. */
     long request;
-    /** The gate closes the connection after this tick. */
+    /** The deadline of the connection, measured in timer ticks of the {@link ConnectionGate}. */
     long closeAt = NEVER;
     /** Whether the connection is sending its final response. */
     boolean ending;
@@ -51,13 +51,16 @@ public final class AdmittedConnection extends AbstractStreamSourceConduit<Stream
         this.key = key;
     }
 
-    /** Installs this conduit, which then reports the size of each non-empty read to {@code received}. */
+    /**
+     * Installs this conduit on the connection. The conduit then passes the byte count of each non-empty read to {@code
+     * received}.
+     */
     void open(LongConsumer received) {
         count = received;
         connection.getSourceChannel().setConduit(this);
     }
 
-    /** Discards all further input. Reads report the end of the stream after at most 4 MiB of discarded data. */
+    /** Discards all further input. After 4 MiB have been discarded, reads report the end of the stream. */
     void dropRest() {
         dropping = true;
     }
@@ -79,7 +82,7 @@ public final class AdmittedConnection extends AbstractStreamSourceConduit<Stream
         return read;
     }
 
-    /** Discards the available input. Returns -1 at the end of the stream, and 0 otherwise. */
+    /** Discards the available input. Returns -1 at the end of the stream, or 0 if more input may follow. */
     private int drop() throws IOException {
         ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
         int read = next.read(buffer);

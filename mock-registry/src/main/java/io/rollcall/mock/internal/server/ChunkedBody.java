@@ -16,8 +16,9 @@ import org.xnio.conduits.ConduitReadableByteChannel;
 import org.xnio.conduits.StreamSourceConduit;
 
 /**
- * Reads a chunked request body in place of Undertow's reader. Undertow's reader accepts malformed chunks, logs a stack
- * trace for oversized bodies, and closes the connection before an error response can be sent. Not thread-safe.
+ * Reads a chunked request body in place of Undertow's reader. Undertow's reader accepts malformed chunks and logs a
+ * stack trace for oversized bodies. Undertow also closes the connection before an error response can be sent. Not
+ * thread-safe.
  */
 final class ChunkedBody extends AbstractStreamSourceConduit<StreamSourceConduit> {
     private final HttpServerExchange exchange;
@@ -58,7 +59,8 @@ final class ChunkedBody extends AbstractStreamSourceConduit<StreamSourceConduit>
         if (count > 0 || !decoder.isDone()) {
             return count;
         }
-        // Terminate only now, because a terminated request hands the connection to the next request.
+        // Terminate the request only after the whole body has been read, because Undertow then starts on the next
+        // request.
         Connectors.terminateRequest(exchange);
         return -1;
     }

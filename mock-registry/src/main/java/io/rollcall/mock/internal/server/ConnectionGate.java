@@ -26,21 +26,27 @@ import org.xnio.StreamConnection;
  * Limits connections so that misbehaving clients cannot lock out other clients.
  *
  * <p>A connection is <em>serving</em> from the arrival of a complete request until the response is sent. At all other
- * times, the connection is <em>waiting</em>. At most 50% of the allowed connections may be waiting. To make room for a
- * new connection, the gate closes the connection that has waited longest. Clients that send their requests promptly are
- * therefore always served.
+ * times, the connection is <em>waiting</em>. The number of waiting connections is limited to 50% of the maximum number
+ * of connections. To make room for a new connection, the gate closes the connection that has waited longest. Clients
+ * that send their requests promptly are therefore always served.
  *
  * <p>The gate identifies a client by its IPv4 address or IPv6 /64 network. The gate also limits the size and duration
- * of incomplete requests. This deadline covers requests that Undertow rejects before they reach the registry's
- * handlers.
+ * of incomplete requests. The time limit applies even to requests that Undertow rejects before they reach the
+ * registry's handlers.
  *
  * <p><b>Concurrency.</b> This object's monitor guards all collections, except that {@code byPeer} is read without
  * locking. The monitor is never held while a connection is closed.
  */
 public final class ConnectionGate {
-    /** The minimum for derived connection limits. A lower limit would not protect any client. */
+    /**
+     * The lower bound for the per-client and idle connection limits that are computed from the total limit. A lower
+     * limit would not protect any client.
+     */
     private static final int MIN_SHARE = 64;
-    /** Closing a connection with fewer buffered request bytes than this would free too little memory. */
+    /**
+     * When memory is short, only connections that buffer more request bytes than this value are closed. Closing a
+     * smaller connection would free too little memory.
+     */
     private static final int SMALL = 4 * 1024;
 
     private static final int LARGE_HEAD = 8 * 1024;
@@ -52,7 +58,9 @@ public final class ConnectionGate {
 
     static final int TICK_MILLIS = 500;
     private static final int LINGER_TICKS = 2;
-    /** Extra ticks that leave time to send an error response to a slow request. */
+    /**
+     * Extra timer ticks before a slow request's connection is closed, so that there is time to send an error response.
+     */
     private static final int SLACK_TICKS = 2;
 
     private static final AttachmentKey<AdmittedConnection> ADMITTED = AttachmentKey.create(AdmittedConnection.class);
@@ -75,7 +83,8 @@ public final class ConnectionGate {
      * @param maxConnections the maximum total number of connections
      * @param maxPerClient the maximum number of connections per client, or 0 for 50% of the total
      * @param maxUnfinishedBytes the maximum total size of incomplete requests
-     * @param requestTimeout the timeout for the headers and for the body; the gate allows twice this time per request
+     * @param requestTimeout the timeout for the headers, and again for the body, so a whole request may take twice this
+     *     time
      */
     public ConnectionGate(int maxConnections, int maxPerClient, long maxUnfinishedBytes, Duration requestTimeout) {
         this.maxPerClient =
@@ -112,7 +121,10 @@ public final class ConnectionGate {
         }
     }
 
-    /** Marks the connection as serving a complete request, which protects it from eviction. */
+    /**
+     * Marks the connection as serving a complete request. A serving connection is never closed to make room for a new
+     * connection.
+     */
     public void serving(HttpServerExchange exchange) {
         AdmittedConnection admitted = of(exchange);
         if (admitted != null) {
@@ -140,8 +152,8 @@ public final class ConnectionGate {
     }
 
     /**
-     * Prepares to close the connection after the next response. The gate briefly discards further input, because
-     * closing a socket with unread data resets the connection and could lose the response.
+     * Prepares to close the connection after the next response. Further input is read and discarded for a short time.
+     * Closing a socket with unread data would reset the connection, and the client could lose the response.
      */
     public void dropRest(HttpServerExchange exchange) {
         AdmittedConnection admitted = of(exchange);
@@ -163,8 +175,8 @@ public final class ConnectionGate {
     }
 
     /**
-     * Returns whether the request headers are too large to reuse the connection. Undertow's parser never shrinks its
-     * buffers.
+     * Returns whether the request headers are so large that the connection should not be reused. Undertow's parser
+     * never shrinks its buffers, so a reused connection would keep the memory.
      */
     public boolean hasLargeHead(HttpServerExchange exchange) {
         return received(exchange) > (exchange.isRequestComplete() ? LARGE_HEAD : LARGE_HEAD_AND_BODY);

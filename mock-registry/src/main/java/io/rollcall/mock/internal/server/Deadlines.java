@@ -22,7 +22,7 @@ public final class Deadlines {
     /**
      * Starts the timeout for the request body. Call this method after the request headers have arrived.
      *
-     * @param whenLate sends an error response and closes the connection
+     * @param whenLate a task that sends an error response and closes the connection
      */
     public void awaitBody(HttpServerExchange exchange, Runnable whenLate) {
         new Timer(exchange).start(() -> {

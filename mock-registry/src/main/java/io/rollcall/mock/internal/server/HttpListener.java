@@ -132,7 +132,8 @@ public final class HttpListener {
         HttpOpenListener http = new HttpOpenListener(
                 new DefaultByteBufferPool(false, RequestLimits.BUFFER, -1, THREAD_LOCAL_BUFFERS),
                 OptionMap.builder()
-                        // The body limit is set per request, because Undertow's chunk reader would log a stack trace.
+                        // Disable Undertow's global body limit, because its chunk reader would log a stack trace. The
+                        // limit is set per request instead.
                         .set(UndertowOptions.MAX_ENTITY_SIZE, -1L)
                         .set(UndertowOptions.MAX_HEADER_SIZE, RequestLimits.MAX_HEAD)
                         .set(UndertowOptions.MAX_PARAMETERS, 2 * RequestLimits.MAX_SERVICES)

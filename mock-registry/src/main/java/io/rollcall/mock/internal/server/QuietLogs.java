@@ -9,11 +9,14 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
 /**
- * Suppresses Undertow's startup banners and the harmless stack traces that clients or a shutdown can cause. Log levels
- * and filters that the application has set take precedence.
+ * Suppresses Undertow's startup banners. Also suppresses harmless stack traces that are caused by clients or by a
+ * shutdown. Log levels and filters that the application has set take precedence.
  */
 final class QuietLogs {
-    /** Strong references, because java.util.logging loses the level of a logger that is garbage collected. */
+    /**
+     * Keep strong references to the loggers, because java.util.logging loses a logger's level when the logger is
+     * garbage collected.
+     */
     private static final List<Logger> LOGGERS = List.of(
             Logger.getLogger("io.undertow"), Logger.getLogger("org.xnio"), Logger.getLogger("org.jboss.threads"));
 
@@ -25,8 +28,8 @@ final class QuietLogs {
             List.of(Logger.getLogger("io.undertow.request.io"), Logger.getLogger("org.xnio.listener"));
 
     /**
-     * This Undertow class throws on some malformed trailers. It runs only for requests that Undertow has already
-     * rejected.
+     * The name of an Undertow class that throws on some malformed trailers. The class runs only for requests that
+     * Undertow has already rejected.
      */
     private static final String TRAILER_READER = "io.undertow.conduits.ChunkReader";
 

@@ -5,8 +5,8 @@ public final class RequestLimits {
     static final int MAX_HEAD = 256 * 1024;
     public static final int MAX_BODY = 64 * 1024;
     /**
-     * The registry reads and discards an oversized body up to this size, so that the client receives the error
-     * response.
+     * The registry reads and discards up to this many bytes of an oversized body, so that the client still receives the
+     * error response.
      */
     static final long MAX_DRAINED = 16L * MAX_BODY;
     /** The size of a connection's read buffer. */

@@ -29,8 +29,8 @@ final class Capacity {
     }
 
     /**
-     * Reserves capacity for an instance, minus the size of the instance it replaces. The caller must hold the entry's
-     * lock.
+     * Reserves capacity for an instance. If the instance replaces another instance, only the difference in size is
+     * reserved. The caller must hold the service entry's lock.
      *
      * @throws RefusedException if a limit would be exceeded, in which case nothing is reserved
      */

@@ -7,13 +7,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /**
- * The most recent departures of one service. All services share one size limit. Above that limit, departures are
- * dropped, and clients do not learn why an instance left.
+ * Records which instances recently left one service, and why. The number of records is limited across all services. If
+ * the limit is exceeded, records are dropped, and clients do not learn why an instance left.
  *
  * <p><b>Concurrency.</b> This object's monitor guards the list. No other lock is acquired while the monitor is held.
  */
 final class Departures {
-    /** The maximum number of departures across all services, which take a few megabytes. */
+    /** The maximum number of departure records across all services. This many records use a few megabytes. */
     static final int MAX = 20_000;
 
     private static final int MAX_OF_SERVICE = 32;

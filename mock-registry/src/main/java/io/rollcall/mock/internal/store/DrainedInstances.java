@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * Tracks the instances that an operator is draining. These instances are listed as DRAINING regardless of the status
  * that they report.
  *
- * <p>Thread-safe. A drain is recorded before the status changes, and the store checks for drains under the lock that
- * guards the status. A concurrent heartbeat therefore cannot undo a drain.
+ * <p>Thread-safe. An instance is marked as drained before its status changes. The store checks this mark while it holds
+ * the lock that guards the status. A concurrent heartbeat therefore cannot undo the draining.
  */
 public final class DrainedInstances {
     private static final int MAX_ORDERS = 1_000;
@@ -28,8 +28,8 @@ public final class DrainedInstances {
     public record Instance(String service, String id) {}
 
     /**
-     * Drains an instance until {@link #resume} is called, even if it registers again. Returns false if the instance is
-     * not registered.
+     * Drains an instance until {@link #resume} is called. The instance keeps draining even if it registers again.
+     * Returns false if the instance is not registered.
      */
     public boolean drain(String service, String id) {
         Instance instance = new Instance(service, id);
@@ -56,7 +56,10 @@ public final class DrainedInstances {
         return Set.copyOf(drained);
     }
 
-    /** Restores the drains from a previous run of the registry. Call this method before restoring the instances. */
+    /**
+     * Restores the set of drained instances from a previous run of the registry. Call this method before restoring the
+     * instances.
+     */
     public void restore(Set<Instance> instances) {
         drained.addAll(instances);
     }
@@ -66,7 +69,7 @@ public final class DrainedInstances {
         all().forEach(instance -> resume(instance.service(), instance.id()));
     }
 
-    /** Returns DRAINING if the instance is being drained, and the reported status otherwise. */
+    /** Returns DRAINING if the instance is being drained. For any other instance, returns the reported status. */
     @Nullable
     RegisteredStatus status(String service, String id, @Nullable RegisteredStatus reported) {
         return isDrained(service, id) ? RegisteredStatus.DRAINING : reported;

@@ -7,7 +7,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes instances whose leases have expired. Expiry runs on each sweep, and before each read or write of a service.
+ * Removes instances whose leases have expired. Expired instances are removed periodically, and also before each read or
+ * write of a service.
  *
  * <p><b>Concurrency.</b> Thread-safe. Each service entry is modified under its lock, and the listener is notified after
  * the lock is released.
@@ -63,8 +64,8 @@ final class Expiry {
     }
 
     /**
-     * Removes expired leases and then runs {@code change}, both under the entry's lock. If the revision has changed,
-     * this method notifies the listener after releasing the lock.
+     * Removes expired leases and then runs {@code change}, while holding the service entry's lock. If the revision has
+     * changed, this method notifies the listener after releasing the lock.
      */
     <T extends @Nullable Object> T changing(ServiceEntry entry, Supplier<T> change) {
         long before = entry.revision();
@@ -80,7 +81,10 @@ final class Expiry {
         }
     }
 
-    /** Recomputes the service's suspects, which are instances that are kept despite an overdue lease. */
+    /**
+     * Recomputes which instances of the service are suspect. A suspect instance is still listed although its lease is
+     * overdue.
+     */
     void updateSuspects(ServiceEntry entry) {
         boolean preserves = isSuspended(entry);
         if (preserves || entry.hasGrace() || entry.suspects() > 0) {
@@ -91,12 +95,14 @@ final class Expiry {
         }
     }
 
-    /** Returns whether a renewal rescued a lease that was in its grace period. */
+    /** Returns whether the lease was in its grace period when it was renewed. */
     static boolean isRenewedInGrace(ServiceEntry entry, Lease lease) {
         return lease.hasGrace() && entry.isSuspect(lease.instance().id());
     }
 
-    /** Recomputes the suspects and publishes any change. The caller must hold the entry's lock. */
+    /**
+     * Recomputes which instances are suspect, and publishes any change. The caller must hold the service entry's lock.
+     */
     void publishSuspects(ServiceEntry entry) {
         if (entry.updateSuspects(time, isSuspended(entry))) {
             revisions.publish(entry);

@@ -18,7 +18,7 @@ public abstract sealed class InstanceQueries permits InstanceStore {
     final Capacity capacity;
     final LeaseTime time;
     final Expiry expiry;
-    /** The services whose instances the upstream registry has not reported yet. */
+    /** The services that are still waiting for an instance list from the upstream registry. */
     final Set<String> awaited = ConcurrentHashMap.newKeySet();
 
     InstanceQueries(LeaseTime time, LeaseConfig leases, StoreLimits limits, ChangeListener listener) {
@@ -27,7 +27,7 @@ public abstract sealed class InstanceQueries permits InstanceStore {
         this.expiry = new Expiry(time, new Preservation(leases), capacity, revisions, listener);
     }
 
-    /** Removes a service's expired instances and returns its entry, or null if the service is unknown. */
+    /** Returns the entry of a service after removing its expired instances. Returns null if the service is unknown. */
     final @Nullable ServiceEntry entry(String service) {
         ServiceEntry entry = entries.get(service);
         if (entry != null) {
@@ -108,7 +108,7 @@ public abstract sealed class InstanceQueries permits InstanceStore {
         return entry == null || entry.isForgotten(time);
     }
 
-    /** Returns the number of instances that are kept despite an overdue lease. */
+    /** Returns the number of instances that are still listed although their lease is overdue. */
     public int suspects() {
         return entries.values().stream().mapToInt(ServiceEntry::suspects).sum();
     }

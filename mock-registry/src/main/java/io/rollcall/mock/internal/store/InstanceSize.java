@@ -7,7 +7,7 @@ import java.util.Map;
  * Conservative estimates of an instance's size, in bytes.
  *
  * @param json the size of the instance as JSON
- * @param memory the heap size of the instance, including its lease and its rendered JSON
+ * @param memory the heap size of the instance, including its lease and its serialized JSON
  */
 record InstanceSize(int json, int memory) {
     private static final int JSON_FRAME = 260;
@@ -48,7 +48,7 @@ record InstanceSize(int json, int memory) {
         return bytes;
     }
 
-    /** Strings take one byte per character if they are ASCII, and at most two bytes otherwise. */
+    /** An ASCII string takes one byte per character. Any other string takes at most two bytes per character. */
     private static int memory(String key, String value, int json) {
         int characters = key.length() + value.length();
         return 2 * STRING + (json == characters ? characters : 2 * characters);

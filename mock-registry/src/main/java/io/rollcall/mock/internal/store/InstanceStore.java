@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * removes expired instances and notifies the listener even if no client is reading.
  *
  * <p><b>Concurrency.</b> Each service has a write lock. Writers of different services share only the revision counter
- * in {@link Revisions}. A heartbeat that changes nothing takes no lock. A reader locks only if the service has changed
- * since the last read or an instance may have expired.
+ * in {@link Revisions}. A heartbeat that changes nothing takes no lock. Readers usually take no lock. A reader locks
+ * only after the service has changed, or when an instance may have expired.
  */
 public final class InstanceStore extends InstanceQueries {
     /** A wildcard that matches every generation. */
@@ -61,15 +61,15 @@ public final class InstanceStore extends InstanceQueries {
         return register(request, Origin.CLIENT);
     }
 
-    /** Registers an instance on behalf of the given origin. */
+    /** Registers an instance. The {@code origin} tells who sent the registration. */
     public RegisteredInstance register(RegistrationRequest request, Origin origin) {
         InstanceSize size = InstanceSize.of(request.instance());
         return adding(request.instance().serviceName(), entry -> registerIn(entry, request, size, origin));
     }
 
     /**
-     * Replaces the held instances of a service, which have no lease. A held instance replaces a leased instance with
-     * the same ID only if it has a higher generation.
+     * Replaces the held instances of a service. A held instance has no lease and never expires. If a client has
+     * registered the same ID, the client's registration wins unless the held instance has a higher generation.
      *
      * @param instances the instances to hold, or null if they are not known yet
      * @throws RefusedException if the store is full, in which case some of the instances may have been added
@@ -109,7 +109,10 @@ public final class InstanceStore extends InstanceQueries {
         }
     }
 
-    /** Adds a held instance. Returns false if the instance is unchanged or a leased instance takes precedence. */
+    /**
+     * Adds an instance that has no lease. Returns false if the instance is unchanged, or if a client's registration
+     * takes precedence.
+     */
     private boolean holdIn(ServiceEntry entry, RegisteredInstance instance) {
         Lease existing = entry.lease(instance.id());
         boolean isNew = existing == null
@@ -170,7 +173,7 @@ public final class InstanceStore extends InstanceQueries {
         return heartbeat(service, id, status, generation, Origin.CLIENT);
     }
 
-    /** Renews a lease on behalf of the given origin. */
+    /** Renews a lease. The {@code origin} tells who sent the heartbeat. */
     public UpdateResult heartbeat(
             String service, String id, @Nullable RegisteredStatus status, long generation, Origin origin) {
         ServiceEntry entry = entries.get(service);
@@ -209,7 +212,10 @@ public final class InstanceStore extends InstanceQueries {
         }
     }
 
-    /** Records a direct heartbeat. Notifies the listener if the instance has just moved here from another relay. */
+    /**
+     * Records a heartbeat that came directly from the instance. If the instance has just switched from another relay to
+     * this registry, the listener is notified.
+     */
     private void heardHere(ServiceEntry entry, Lease lease) {
         boolean isChange = !lease.isHeardHere(time);
         lease.heard(time);
@@ -221,7 +227,7 @@ public final class InstanceStore extends InstanceQueries {
     /**
      * Atomically updates an instance and renews its lease.
      *
-     * @param change returns the updated instance, which must have the same service and ID
+     * @param change a function that returns the updated instance, which must have the same service and ID
      * @throws RefusedException if the updated instance exceeds a capacity limit
      */
     public UpdateResult update(String service, String id, UnaryOperator<RegisteredInstance> change) {
@@ -242,8 +248,8 @@ public final class InstanceStore extends InstanceQueries {
     }
 
     /**
-     * Removes an instance on behalf of the given origin. A relay cannot remove an instance that sends direct
-     * heartbeats.
+     * Removes an instance. The {@code origin} tells who sent the request. A relay cannot remove an instance that sends
+     * its heartbeats directly to this registry.
      */
     public UpdateResult deregister(String service, String id, long generation, Origin origin) {
         return changing(service, id, (entry, lease) -> {
@@ -286,14 +292,16 @@ public final class InstanceStore extends InstanceQueries {
 
     /**
      * Removes expired leases, unless {@link Preservation} has suspended expiry. Call this method once per sweep
-     * interval. A very late call indicates a process pause, and extends every lease to one TTL from now.
+     * interval. If a call is very late, the store assumes that the process was paused, and extends every lease to one
+     * TTL from now.
      */
     public void sweep() {
         expiry.sweep(entries.values());
     }
 
     private <T> @Nullable T changeUnlessForgotten(ServiceEntry entry, Function<ServiceEntry, T> change) {
-        // Only empty entries are evicted, and no other thread can empty this entry while its lock is held.
+        // A non-empty entry cannot be evicted here, because no other thread can empty the entry while this thread holds
+        // its lock.
         if (entry.isEmpty() && !revisions.revive(entry)) {
             return null;
         }
@@ -346,7 +354,8 @@ public final class InstanceStore extends InstanceQueries {
     }
 
     /**
-     * Checks for drains again under the lock, because an operator may have started or stopped draining the instance.
+     * Changes the status of an instance. This method checks again under the lock whether the instance is drained,
+     * because an operator may have just started or stopped draining it.
      */
     private UpdateResult changeStatus(
             String service, String id, @Nullable RegisteredStatus reported, long generation, Origin origin) {

@@ -25,14 +25,14 @@ final class Lease {
     private final long since;
     private final boolean held;
     private volatile long deadline;
-    /** The time of the instance's last direct request, or {@link #ENDED} if it has sent none. */
+    /** The time when the instance last contacted this registry directly, or {@link #ENDED} if it never has. */
     private volatile long heardHere;
 
     /**
      * Creates a lease that starts at {@code now}.
      *
      * @param since the time when this generation of the instance first registered
-     * @param origin the kind of sender that registered the instance
+     * @param origin who registered the instance
      * @param replaced the previous lease of the same generation, or null
      */
     Lease(
@@ -52,7 +52,7 @@ final class Lease {
         this.deadline = now + terms.ttl();
     }
 
-    /** Returns whether the instance is held by the registry's process and therefore never expires. */
+    /** Returns whether the registry's own process manages the instance, which then never expires. */
     boolean isHeld() {
         return held;
     }
@@ -74,7 +74,7 @@ final class Lease {
         return size;
     }
 
-    /** Returns the state of the lease, or an empty result if the lease has ended or the instance is held. */
+    /** Returns the state of the lease. The result is empty if the lease has ended or the instance needs no lease. */
     Optional<LeaseInfo> info(LeaseTime time, long now) {
         long current = deadline;
         if (current == ENDED || held) {
@@ -94,7 +94,7 @@ final class Lease {
         return time.notBefore(deadline, terms) + terms.grace();
     }
 
-    /** Returns whether the instance has missed enough heartbeats to count as late. */
+    /** Returns whether the instance's heartbeat is late, according to the threshold that self-preservation uses. */
     boolean isLate(LeaseTime time, long now) {
         return now >= end(time) - time.lateBefore(terms);
     }

@@ -28,16 +28,16 @@ public record LeaseConfig(Duration ttl, Duration heartbeat, Duration sweep, Dura
     }
 
     /**
-     * Returns the time without a heartbeat after which a lease is late. This time is halfway between the heartbeat
-     * interval and the TTL.
+     * Returns how long a lease may go without a heartbeat before it counts as late. The threshold is halfway between
+     * the heartbeat interval and the TTL.
      */
     Duration lateAfter() {
         return heartbeat.plus(ttl.minus(heartbeat).dividedBy(2));
     }
 
     /**
-     * Returns the longest gap between sweeps that does not count as a process pause. A shorter pause cannot make a
-     * healthy client lose its lease.
+     * Returns the longest normal gap between two scans for expired leases. A longer gap counts as a process pause. A
+     * shorter gap cannot make a healthy client lose its lease.
      */
     Duration maxSweepGap() {
         return sweep.plus(ttl.minus(heartbeat).dividedBy(2));

@@ -4,8 +4,9 @@ import io.rollcall.mock.clock.RegistryClock;
 import io.rollcall.mock.instance.RegisteredInstance;
 
 /**
- * The monotonic clock for leases, with detection of process pauses. A paused registry cannot receive heartbeats, so no
- * lease expires until the next sweep. That sweep extends every lease to at least one TTL.
+ * The monotonic clock for leases, with detection of process pauses. A paused registry cannot receive heartbeats, so
+ * leases must not expire because of a pause. After a pause, expiry is suspended until the next sweep, which extends
+ * every lease to at least one TTL.
  *
  * <p><b>Concurrency.</b> The sweeper thread writes the two volatile timestamps, and any thread may read them.
  */
@@ -44,19 +45,21 @@ final class LeaseTime {
     }
 
     /**
-     * Returns whether the sweep is so overdue that the process must have been paused. Call this method before
-     * {@link #notBefore}, whose result changes after a pause.
+     * Returns whether the process must have been paused, because the next scan for expired leases is long overdue. Call
+     * this method before {@link #notBefore}, because a pause changes that method's result.
      */
     boolean isPaused(long now) {
         return now - lastSweep > maxSweepGap;
     }
 
-    /** Returns how long before its expiry a lease counts as late. */
+    /** Returns the length of the period before expiry during which a lease counts as late. */
     long lateBefore(LeaseTerms terms) {
         return terms.ttl() == ttl ? lateBefore : (long) ((double) lateBefore / ttl * terms.ttl());
     }
 
-    /** Returns the departure reason for an expired lease, which depends on whether a test advanced the clock. */
+    /**
+     * Returns the departure reason for an expired lease: ENDED if a test has advanced the clock, and EXPIRED if not.
+     */
     Departure.Reason expired() {
         return clock.isMoved() ? Departure.Reason.ENDED : Departure.Reason.EXPIRED;
     }
@@ -71,7 +74,10 @@ final class LeaseTime {
         return now - moment < ttls * ttl;
     }
 
-    /** Returns the deadline, extended if necessary to one TTL after the last process pause. */
+    /**
+     * Returns the effective deadline of a lease. The effective deadline is at least one TTL after the last process
+     * pause.
+     */
     long notBefore(long deadline, LeaseTerms terms) {
         return Math.max(deadline, resumed + terms.ttl());
     }

@@ -6,12 +6,12 @@ import java.util.Collection;
  * Implements self-preservation, as in Eureka. When many leases are about to expire together, the likely cause is a
  * network failure, so this class suspends expiry.
  *
- * <p>A lease counts as lost if it is late or has expired within the last TTL. Expiry stops for all services if more
- * than 15% of the leases, and at least two, are lost. Expiry stops for a service of three or more instances if more
- * than 50% of its leases are lost.
+ * <p>A lease counts as lost if it is late or has expired within the last TTL. Expiry is suspended for all services if
+ * more than 15% of all leases are lost. At least two leases must be lost. Expiry is suspended for a single service if
+ * more than 50% of that service's leases are lost. The service must have at least three instances.
  *
- * <p>Expiry resumes when the losses fall to 15% or to one lease, or when the maximum duration elapses. Deregistration
- * is never suspended.
+ * <p>Expiry resumes when at most 15% of the leases, or only one lease, is still lost. Expiry also resumes after the
+ * maximum duration of self-preservation. Deregistration is never suspended.
  *
  * <p><b>Concurrency.</b> Only the sweeper calls {@link #update}, and the result is volatile.
  */
@@ -24,7 +24,7 @@ final class Preservation {
     private volatile long activations;
     private long activeSince;
 
-    /** @param config provides the maximum duration, where zero disables self-preservation */
+    /** @param config the lease settings, which contain the maximum duration of self-preservation */
     Preservation(LeaseConfig config) {
         this.bound = config.preservation().toNanos();
     }

@@ -9,11 +9,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bounded log of which instances of one service changed at each revision. All services share one memory limit. If the
- * log does not reach back far enough, subscribers receive a full snapshot.
+ * A bounded log that records the changed instances of one service, by revision. All services share one memory limit. If
+ * the log does not reach back far enough, subscribers receive a full snapshot.
  *
- * <p><b>Concurrency.</b> Callers hold the entry's lock, except when they call {@link #forget}. This object's monitor
- * therefore also guards the log. No other lock is acquired while the monitor is held.
+ * <p><b>Concurrency.</b> Callers hold the service entry's lock, but {@link #forget} is called without that lock. This
+ * object's monitor therefore also guards the log. No other lock is acquired while the monitor is held.
  */
 final class RecentChanges {
     /** The maximum number of logged changes per service. */

@@ -9,13 +9,14 @@ import java.util.concurrent.locks.StampedLock;
 /**
  * Assigns revision numbers from one counter that all services share, and evicts empty services.
  *
- * <p>An empty service keeps its entry so that its revision stays stable. Above {@value #MAX_EMPTY} empty services, the
- * service that has been empty longest is evicted. Unknown services report the highest evicted revision, so no service's
- * revision ever decreases.
+ * <p>An empty service keeps its entry so that its revision stays stable. If there are more than {@value #MAX_EMPTY}
+ * empty services, the service that has been empty longest is evicted. For an unknown service, the registry reports the
+ * highest revision of any evicted service. A service's revision therefore never decreases.
  *
  * <p><b>Concurrency.</b> A writer holds {@code publishing} in shared mode while it assigns and publishes a revision.
  * {@link #published()} briefly takes that lock exclusively, which guarantees that every assigned revision is visible.
- * This object's monitor guards the list of empty entries. Always acquire an entry's lock before either of these locks.
+ * This object's monitor guards the list of empty entries. Always acquire an entry's lock before {@code publishing} or
+ * this object's monitor.
  */
 final class Revisions {
     static final int MAX_EMPTY = 10_000;

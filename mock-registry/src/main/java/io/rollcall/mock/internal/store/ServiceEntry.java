@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * The mutable state of one service, including its leases.
  *
  * <p><b>Concurrency.</b> Call {@link #put}, {@link #remove}, {@link #removeExpired} and {@link #publishedAs} only
- * inside {@link #locked}. Leases and the revision are read without the lock. Writes take constant time because the
- * first reader after a change builds the snapshot.
+ * inside {@link #locked}. Leases and the revision are read without the lock. Writes take constant time because they do
+ * not build the snapshot. The first reader after a change builds the snapshot.
  */
 final class ServiceEntry {
     private static final Comparator<RegisteredInstance> BY_ID = Comparator.comparing(RegisteredInstance::id);
@@ -33,7 +33,10 @@ final class ServiceEntry {
     private final ConcurrentHashMap<String, Lease> leases = new ConcurrentHashMap<>(4);
     /** The total JSON size of all instances. Guarded by the lock. */
     private long jsonBytes;
-    /** No lease can expire before this time. Each scan recomputes the value, and new leases can lower it. */
+    /**
+     * The earliest time at which any lease can expire. Each scan for expired leases recomputes this time, and a new
+     * lease can lower it.
+     */
     private volatile long nextExpiry = Long.MAX_VALUE;
 
     private final Departures departures;
@@ -45,7 +48,7 @@ final class ServiceEntry {
 
     private volatile boolean preserved;
     private long preservedSince;
-    /** The IDs of the instances that are kept despite an overdue lease. */
+    /** The IDs of the instances that are still listed although their lease is overdue. */
     private volatile Set<String> suspects = Set.of();
 
     private volatile long revision;
@@ -138,7 +141,7 @@ final class ServiceEntry {
         departures.add(new Departure(instance.id(), instance.generation(), reason, now));
     }
 
-    /** Releases this entry's departures and change log when the service is evicted. */
+    /** Discards the departure records and the change log when the service is evicted. */
     void forget() {
         departures.forget(departure -> true);
         recent.forget();
@@ -214,7 +217,7 @@ final class ServiceEntry {
         return preservedSince;
     }
 
-    /** Recomputes the suspect instances and returns whether they changed. The caller must hold the lock. */
+    /** Recomputes which instances are suspect, and returns whether that set changed. The caller must hold the lock. */
     boolean updateSuspects(LeaseTime time, boolean preserves) {
         Set<String> found = new TreeSet<>();
         if (preserves || hasGrace) {

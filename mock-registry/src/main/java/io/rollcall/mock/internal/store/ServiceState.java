@@ -15,7 +15,7 @@ public sealed interface ServiceState permits Snapshot, ServiceChanges {
     /** Returns the instances, sorted by ID. Incremental changes contain only added and modified instances. */
     List<RegisteredInstance> instances();
 
-    /** Returns the IDs of all instances of the service that are kept despite an overdue lease. */
+    /** Returns the IDs of all instances of the service that are still listed although their lease is overdue. */
     Set<String> suspects();
 
     /** Returns a conservative estimate of the instances' JSON size, in bytes. */
@@ -24,13 +24,13 @@ public sealed interface ServiceState permits Snapshot, ServiceChanges {
     /** Returns the cached serialized forms of this state. */
     Rendered rendered();
 
-    /** Returns whether the instance is kept despite an overdue lease. */
+    /** Returns whether the instance is still listed although its lease is overdue. */
     default boolean isSuspect(RegisteredInstance instance) {
         return suspects().contains(instance.id());
     }
 
     /**
-     * The serialized forms of a state. Each form is rendered on first use.
+     * The serialized forms of a state. Each form is created on first use.
      *
      * @param event the state as a server-sent event
      * @param gzipEvent the compressed event

@@ -16,7 +16,7 @@ public final class SharedBytes {
     /**
      * Returns the bytes. Callers must not modify the array.
      *
-     * @param maker computes the bytes, and must always produce the same content
+     * @param maker a function that computes the bytes and must always produce the same content
      */
     public synchronized byte[] get(Supplier<byte[]> maker) {
         byte[] bytes = kept == null ? null : kept.get();

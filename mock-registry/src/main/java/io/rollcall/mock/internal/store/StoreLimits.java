@@ -8,7 +8,10 @@ package io.rollcall.mock.internal.store;
  * @param serviceBytes the maximum JSON size of one service's instance list
  */
 public record StoreLimits(int instances, long bytes, long serviceBytes) {
-    /** This limit stays below the 32 MiB that clients accept, and leaves room for temporary copies during rendering. */
+    /**
+     * The size limit for one service's instance list. Clients accept at most 32 MiB, and serialization needs additional
+     * memory for temporary copies.
+     */
     private static final long MAX_SERVICE_BYTES = 24L << 20;
 
     private static final int HEAP_SHARE_OF_SERVICE = 24;

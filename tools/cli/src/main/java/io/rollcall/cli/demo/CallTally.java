@@ -60,7 +60,11 @@ final class CallTally {
         return byInstance.getOrDefault(instance, 0);
     }
 
-    /** Builds a report from the results so far, the event timeline and the baseline caller's failure count. */
+    /**
+     * Builds a report from the call results so far.
+     *
+     * @param failedWithRoundRobin the number of failed calls of the round-robin caller that serves as a baseline
+     */
     synchronized DemoReport report(EventTimeline timeline, int failedWithRoundRobin) {
         return new DemoReport(
                 calls(),

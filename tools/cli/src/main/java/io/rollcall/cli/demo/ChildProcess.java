@@ -6,9 +6,9 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The separate process for the instance that the demo kills. */
+/** A child process that runs one demo instance, so that the demo can kill the instance. */
 record ChildProcess(Process process) implements AutoCloseable {
-    /** The entry point is referenced by name, because its package depends on this package. */
+    /** The main class is given as a string to avoid a cyclic dependency between packages. */
     private static final String MAIN_CLASS = "io.rollcall.cli.Main";
 
     /** Starts {@link DemoInstanceCommand} with the same Java executable and class path as this process. */

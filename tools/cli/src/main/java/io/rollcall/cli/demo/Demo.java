@@ -25,7 +25,7 @@ final class Demo implements AutoCloseable {
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
 
     private static final int LAST_OBSERVATION_SECONDS = 60;
-    /** The interval at which the baseline caller fetches its instance list. Eureka's client has the same default. */
+    /** How often the round-robin caller fetches its instance list. The value matches the default of Eureka's client. */
     private static final int FETCH_SECONDS = 30;
 
     private static final double KILL_AT = 0.2;

@@ -92,7 +92,10 @@ final class DemoCaller implements RollcallListener, AutoCloseable {
         timeline.observe(EventTimeline.KILLED, event.instance().id(), "failed calls");
     }
 
-    /** Records observed changes. A removal also counts as a drain, because polling can miss the DRAINING status. */
+    /**
+     * Records the changes that the caller has observed. A removed instance also counts as drained, because polling can
+     * miss the DRAINING status.
+     */
     private void changed(ServiceChangedEvent change) {
         String how = change.after().source().name().toLowerCase(Locale.ROOT);
         change.removed().forEach(instance -> {

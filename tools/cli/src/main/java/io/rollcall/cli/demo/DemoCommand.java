@@ -95,14 +95,17 @@ public final class DemoCommand implements Callable<Integer> {
         }
     }
 
-    /** Checks the registry first, so that an outage causes one error message instead of one per instance. */
+    /**
+     * Checks that the registry is reachable before the instances start. An outage then causes one error message instead
+     * of one per instance.
+     */
     private static void requireReachable(String url) {
         try (Rollcall rollcall = Rollcall.connect(url)) {
             rollcall.services();
         }
     }
 
-    /** With {@code --json} only the result is printed. */
+    /** Returns the writer for progress output. With {@code --json}, progress output is discarded. */
     private PrintWriter screen() {
         return output.json() ? new PrintWriter(Writer.nullWriter()) : output.out();
     }

@@ -7,7 +7,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * The demo's instances. The instance that gets killed runs in a child process, and all other instances run in this
  * process.
  *
- * <p><em>Concurrency:</em> thread-safe. The thread that removes an instance from the list also closes it.
+ * <p><em>Concurrency:</em> thread-safe. The thread that removes an instance from the list of running instances also
+ * closes that instance.
  */
 final class DemoFleet implements AutoCloseable {
     private final String registry;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param byInstance the number of responses per instance
  * @param latencyMicros the latency of successful calls, including retries
  * @param events the instance events, and when the caller observed each event
- * @param failedWithRoundRobin the failed calls of the {@link RoundRobinCaller}, which made the same number of calls
+ * @param failedWithRoundRobin the number of failed calls of the {@link RoundRobinCaller}, out of the same total
  */
 record DemoReport(
         int requests,

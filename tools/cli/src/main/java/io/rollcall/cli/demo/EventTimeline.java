@@ -31,7 +31,10 @@ final class EventTimeline {
         events.add(new Event(new Observation(what, instance, null, null), time.nanoTime()));
     }
 
-    /** Records that the caller has observed an event. Unknown and already observed events are ignored. */
+    /**
+     * Records that the caller has observed an event. This method has no effect if the event is unknown or was already
+     * observed.
+     */
     synchronized void observe(String what, String instance, String how) {
         events.replaceAll(event -> {
             if (event.observation.seen() || !event.observation.isOf(what, instance)) {

@@ -9,7 +9,8 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 
 /**
- * The demo's baseline caller, which uses round robin over a periodically fetched list and never retries. Thread-safe.
+ * A simple caller that the demo uses as a baseline. The caller fetches the instance list periodically, uses round
+ * robin, and never retries. Thread-safe.
  */
 final class RoundRobinCaller {
     private final OkHttpClient http = new OkHttpClient();

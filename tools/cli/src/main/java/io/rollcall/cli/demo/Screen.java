@@ -14,7 +14,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Displays the demo's progress. A terminal shows a live table, and other outputs get one line per second.
+ * Displays the demo's progress. In a terminal, the progress is a live table. If the output is redirected, one line is
+ * printed per second.
  *
  * <p><em>Concurrency:</em> a dedicated thread draws the frames. Closing the screen waits for the last frame.
  */

@@ -8,8 +8,8 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 
 /**
- * An HTTP server on a free port that registers through the SDK as an instance of the demo service. On close, the
- * instance drains, deregisters, and then stops its server.
+ * One instance of the demo service. The instance runs an HTTP server on a free port and registers through the SDK. On
+ * close, the instance drains, deregisters, and then stops its server.
  */
 final class UserService implements AutoCloseable {
     private static final Duration DRAIN = Duration.ofMillis(500);

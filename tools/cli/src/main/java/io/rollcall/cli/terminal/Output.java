@@ -23,7 +23,10 @@ public final class Output {
         return json;
     }
 
-    /** Prints {@code object} as one line of JSON if {@code --json} is set, and prints {@code text} otherwise. */
+    /**
+     * Prints the result of a command. With {@code --json}, prints {@code object} as one line of JSON. Without that
+     * option, prints {@code text}.
+     */
     public void print(Object object, Supplier<String> text) {
         if (json) {
             line(JSON.writeValueAsString(object));

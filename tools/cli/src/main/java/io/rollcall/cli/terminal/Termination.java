@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Declare the {@code Termination} as the first resource, so that it is closed last.
  *
- * <p><em>Concurrency:</em> the shutdown hook signals the command's thread through one latch and waits for it on a
- * second latch. Interrupting the command's thread has the same effect as a signal.
+ * <p><em>Concurrency:</em> the shutdown hook uses one latch to signal the command's thread. The hook then waits on a
+ * second latch until the command has finished. Interrupting the command's thread has the same effect as a signal.
  */
 public final class Termination implements AutoCloseable {
     private static final long TIMEOUT_SECONDS = 20;

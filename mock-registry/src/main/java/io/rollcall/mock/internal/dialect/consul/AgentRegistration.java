@@ -16,7 +16,7 @@ import tools.jackson.databind.JsonNode;
  * A service registration in the format of the Consul agent API. Immutable.
  *
  * @param id the Consul service ID, which is unique per agent
- * @param replacesChecks whether to remove existing checks that this registration omits
+ * @param replacesChecks whether existing checks are removed if this registration does not list them
  */
 record AgentRegistration(String name, String id, List<Check> checks, boolean replacesChecks, JsonNode json) {
     private static final Pattern META_KEY = Pattern.compile("[A-Za-z0-9_-]{1,128}");
@@ -47,7 +47,9 @@ record AgentRegistration(String name, String id, List<Check> checks, boolean rep
         return InstanceValidator.legalId(id);
     }
 
-    /** @param existing the registered instance with the same ID, whose check statuses are preserved */
+    /**
+     * @param existing the instance that is already registered with this ID, or null. Its check statuses are preserved.
+     */
     RegistrationRequest request(@Nullable RegisteredInstance existing) {
         String address = json.path("Address").asString("");
         JsonNode meta = json.path("Meta");

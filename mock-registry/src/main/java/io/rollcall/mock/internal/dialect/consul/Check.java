@@ -13,8 +13,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A Consul health check. The mock registry implements only TTL checks and maintenance mode. Checks that Consul would
- * execute, such as HTTP checks, pass by default. Immutable.
+ * A Consul health check. The mock registry implements only TTL checks and maintenance mode. Active checks, such as HTTP
+ * checks, are never executed and pass by default. Immutable.
  *
  * @param status {@code passing}, {@code warning} or {@code critical}
  * @param type the check type, such as {@code ttl}, {@code maintenance} or {@code http}
@@ -30,7 +30,7 @@ record Check(String id, String name, String status, String notes, String output,
     private static final Set<String> STATUSES = Set.of(PASSING, WARNING, CRITICAL);
     private static final Duration MIN_REMOVAL = Duration.ofMinutes(1);
     private static final int MAX_OUTPUT = 200;
-    /** Maps a field in a check definition to the check type that the field implies. */
+    /** Maps a field name in a check definition to the corresponding check type. */
     private static final Map<String, String> TYPES =
             Map.of("ScriptArgs", "script", "Args", "script", "AliasService", "alias");
 
@@ -43,7 +43,8 @@ record Check(String id, String name, String status, String notes, String output,
     }
 
     /**
-     * Parses a check definition. The arguments {@code id} and {@code service} provide the default check ID and name.
+     * Parses a check definition. The default check ID is {@code id}, and the default check name is derived from {@code
+     * service}.
      */
     static Check read(JsonNode definition, String id, String service) {
         String type = type(definition);
@@ -69,8 +70,8 @@ record Check(String id, String name, String status, String notes, String output,
     }
 
     /**
-     * Reads a duration field as milliseconds, rounded up, or 0 if the field is absent. Numeric values are in
-     * nanoseconds.
+     * Reads a duration field and rounds it up to milliseconds. Returns 0 if the field is absent. A plain JSON number is
+     * read as nanoseconds.
      */
     private static long milliseconds(JsonNode definition, String field) {
         JsonNode value = definition.path(field);
@@ -150,7 +151,7 @@ record Check(String id, String name, String status, String notes, String output,
         return json(instance.id(), instance.name(), instance.tags(), instance.index());
     }
 
-    /** Renders this check as JSON. For a node check, the service ID and name are empty. */
+    /** Converts this check to JSON. For a node check, the service ID and name are empty. */
     ObjectNode json(String serviceId, String serviceName, List<String> tags, long index) {
         ObjectNode json = DialectJson.object()
                 .put("Node", ConsulNode.NAME)

@@ -157,7 +157,7 @@ public final class ConsulDialect implements Dialect {
         definition.request(null);
         String id = definition.instanceId();
         return Action.of(definition.name(), id, access -> {
-            // If the ID now belongs to a different service, remove the instance from its previous service.
+            // If the instance ID was previously registered under a different service, remove that old registration.
             byId.remembered(definition.id())
                     .filter(known -> !known.serviceName().equals(definition.name()))
                     .ifPresent(known -> access.deregister(known.serviceName(), known.id()));
@@ -307,7 +307,10 @@ public final class ConsulDialect implements Dialect {
                 Reply.text(404, "unknown service ID: " + request.shown(REST)));
     }
 
-    /** Renders a JSON object that covers all instances, keyed by the field named {@code id}. */
+    /**
+     * Returns a JSON object with entries for all instances. The parameter {@code id} names the field that is used as
+     * the key.
+     */
     private static Action agent(String id, Function<ConsulInstance, List<? extends JsonNode>> parts) {
         return Action.ofAll(access -> DialectJson.list(json -> {
             json.writeStartObject();

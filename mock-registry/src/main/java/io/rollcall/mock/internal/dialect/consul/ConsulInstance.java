@@ -53,8 +53,8 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
     }
 
     /**
-     * Returns the registered checks. An instance from another protocol gets one synthetic check that reflects its
-     * status.
+     * Returns the registered checks. If the instance did not register through the Consul API, this method returns one
+     * synthetic check that reflects the instance's status.
      */
     List<Check> checks() {
         if (isForeign(registered)) {
@@ -101,13 +101,16 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
         return checks;
     }
 
-    /** Returns the check with the shortest TTL. Updates to that check act as the instance's heartbeat. */
+    /**
+     * Returns the check with the shortest TTL. Each update of the returned check counts as a heartbeat of the instance.
+     */
     private static Optional<Check> lease(List<Check> checks) {
         return checks.stream().filter(Check::isTtl).min(Comparator.comparingLong(Check::ttl));
     }
 
     /**
-     * Returns whether the instance has the given check. A substring test avoids parsing the checks of most instances.
+     * Returns whether the instance has the given check. A quick substring test rules out most instances before their
+     * checks are parsed.
      */
     boolean hasCheck(String checkId) {
         boolean mayHave = isForeign(registered)
@@ -151,7 +154,7 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
     static RegisteredInstance with(RegisteredInstance instance, UnaryOperator<List<Check>> change) {
         List<Check> checks = change.apply(kept(instance));
         if (isForeign(instance)) {
-            // Another protocol manages this lease, so change only the status.
+            // The instance did not register through the Consul API, so change its status but not its lease.
             return instance.withStatus(status(checks));
         }
         return DialectFields.changed(instance, status(checks), metadata -> put(metadata, checks));
@@ -182,7 +185,7 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
         };
     }
 
-    /** Renders the instance for {@code /v1/agent/health/service/id}. */
+    /** Returns the instance as JSON for {@code /v1/agent/health/service/id}. */
     ObjectNode agentHealth() {
         ObjectNode json = DialectJson.object().put("AggregatedStatus", aggregatedStatus());
         json.set("Service", service());
@@ -210,7 +213,7 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
         }
     }
 
-    /** Renders the instance for {@code /v1/agent/services}. */
+    /** Returns the instance as JSON for {@code /v1/agent/services}. */
     ObjectNode service() {
         ObjectNode json = DialectJson.object().put("ID", id()).put("Service", name());
         tags().forEach(json.putArray("Tags")::add);
@@ -219,7 +222,7 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
         return json.put("EnableTagOverride", false);
     }
 
-    /** Renders the instance for {@code /v1/health/service}. */
+    /** Returns the instance as JSON for {@code /v1/health/service}. */
     ObjectNode health() {
         ObjectNode json = DialectJson.object();
         json.set("Node", ConsulNode.json());
@@ -232,7 +235,7 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
         return checks().stream().map(check -> (JsonNode) check.json(this)).toList();
     }
 
-    /** Renders the instance for {@code /v1/catalog/service}. */
+    /** Returns the instance as JSON for {@code /v1/catalog/service}. */
     ObjectNode catalog() {
         ObjectNode json = ConsulNode.json();
         json.set("NodeMeta", json.remove("Meta"));

@@ -14,8 +14,8 @@ import tools.jackson.databind.node.StringNode;
  * Parses request bodies like Consul 1.8. Field names are case-insensitive, value types must match exactly, and unknown
  * fields are rejected.
  *
- * <p>Each schema is a sample JSON document with a value of the expected type in each field. In a schema, null matches
- * any type and {@code *} matches any field name.
+ * <p>Each schema is written as a sample JSON document. The sample value of a field defines the field's expected type.
+ * In a schema, null matches any type and {@code *} matches any field name.
  */
 final class Definitions {
     /** Legacy field names that Consul still accepts. */

@@ -15,7 +15,9 @@ final class Queries {
 
     private Queries() {}
 
-    /** Wraps a parser to reject filter expressions, which the mock registry does not support. */
+    /**
+     * Wraps a request parser so that it rejects Consul filter expressions. The mock registry does not support filters.
+     */
     static DialectRoute.Reader unfiltered(DialectRoute.Reader reader) {
         return request -> request.query("filter", "").isEmpty()
                 ? reader.read(request)
@@ -24,7 +26,10 @@ final class Queries {
                         "filter: this registry does not support filter expressions. Next: request the full list."));
     }
 
-    /** Returns an error response if the request names another datacenter, or null otherwise. */
+    /**
+     * Returns an error response if the request names another datacenter. Returns null if the request is for the local
+     * datacenter.
+     */
     static @Nullable Action refusal(DialectRequest request) {
         String datacenter = request.query("dc", ConsulNode.DATACENTER);
         return datacenter.equals(ConsulNode.DATACENTER)

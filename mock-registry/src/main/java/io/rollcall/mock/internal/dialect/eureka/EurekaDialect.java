@@ -189,7 +189,7 @@ public final class EurekaDialect implements Dialect {
                 service, id, access -> Reply.empty(change.apply(access, service, id) == UpdateResult.DONE ? 200 : 404));
     }
 
-    /** Finds the service that contains the instance, matching the application name case-insensitively. */
+    /** Finds the service that contains the instance. The Eureka application name is matched case-insensitively. */
     private String serviceOf(String app, String id) {
         String usual = app.toLowerCase(Locale.ROOT);
         return store.find(usual, id).isPresent()

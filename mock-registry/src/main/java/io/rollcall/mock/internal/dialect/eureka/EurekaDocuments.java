@@ -4,7 +4,7 @@ import io.rollcall.mock.internal.dialect.Reply;
 import java.util.List;
 import java.util.Map;
 
-/** Renders Eureka responses in either JSON or XML. Thread-safe. */
+/** Serializes Eureka responses as either JSON or XML. Thread-safe. */
 interface EurekaDocuments {
 
     Reply instance(ListedInstance instance);
@@ -12,7 +12,7 @@ interface EurekaDocuments {
     Reply application(String name, List<ListedInstance> instances);
 
     /**
-     * Renders a list of applications.
+     * Serializes a list of applications.
      *
      * @param version {@code 1}, or {@code -1} for a partial list that does not support deltas
      * @param hash the hash of all instances, which clients compare with the hash of their local copy

@@ -11,7 +11,8 @@ enum EurekaStatus {
     STARTING(RegisteredStatus.STARTING),
     OUT_OF_SERVICE(RegisteredStatus.DRAINING),
     /**
-     * Also used for unrecognized strings. Rollcall has no equivalent status, so this value is stored in the metadata.
+     * The status for an unrecognized status string, and for UNKNOWN itself. Rollcall has no equivalent status, so
+     * UNKNOWN is stored in the instance's metadata.
      */
     UNKNOWN(RegisteredStatus.DOWN);
 
@@ -37,14 +38,17 @@ enum EurekaStatus {
         return Arrays.stream(values()).filter(condition).findFirst().orElse(UNKNOWN);
     }
 
-    /** Returns whether this status is UP or OUT_OF_SERVICE. Only an operator can switch between those statuses. */
+    /**
+     * Returns whether this status is UP or OUT_OF_SERVICE. Only an operator can switch an instance between UP and
+     * OUT_OF_SERVICE.
+     */
     boolean isOperatorControlled() {
         return this == UP || this == OUT_OF_SERVICE;
     }
 
     /**
-     * Returns whether this status takes precedence over an operator's override, because the instance cannot serve
-     * requests.
+     * Returns whether this status takes precedence over an operator's override. DOWN and STARTING take precedence,
+     * because the instance cannot serve requests.
      */
     boolean ignoresOverride() {
         return this == DOWN || this == STARTING;

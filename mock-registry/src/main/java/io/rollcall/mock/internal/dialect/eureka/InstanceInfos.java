@@ -23,7 +23,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Converts between registered instances and Eureka's InstanceInfo JSON. {@link XmlText} converts that JSON to and from
- * XML. Eureka-specific fields are stored through {@link #KEPT}. Immutable.
+ * XML. Eureka-specific fields are stored in the instance's metadata (see {@link #KEPT}). Immutable.
  *
  * @param leases the default lease settings
  */
@@ -95,7 +95,10 @@ record InstanceInfos(LeaseConfig leases) {
 
     record Registration(String service, String id, String host, String address, Ports ports, JsonNode info) {
 
-        /** @param existing the registered instance with the same ID, whose status override is preserved */
+        /**
+         * @param existing the instance that is already registered with this ID, or null. Its status override is
+         *     preserved.
+         */
         RegistrationRequest request(@Nullable RegisteredInstance existing) {
             RegistrationRequest.Builder builder = RegistrationRequest.of(
                             service, host, InstanceValidator.port(ports.used()))
@@ -139,7 +142,7 @@ record InstanceInfos(LeaseConfig leases) {
             EurekaStatus status = reported.ignoresOverride()
                     ? reported
                     : override == EurekaStatus.UNKNOWN ? known(existing).orElse(reported) : override;
-            // Rollcall's Eureka backend reports draining as DOWN plus this metadata entry.
+            // Rollcall's Eureka backend reports a draining instance as DOWN, with the metadata entry rollcall.draining.
             boolean drains = status == EurekaStatus.DOWN
                     && info.path("metadata").path("rollcall.draining").asBoolean(false);
             RegisteredStatus here = drains ? RegisteredStatus.DRAINING : status.status();
@@ -149,22 +152,25 @@ record InstanceInfos(LeaseConfig leases) {
         }
 
         /**
-         * Like Eureka, keeps a stored UP or OUT_OF_SERVICE status, because only an operator can switch between those
-         * statuses.
+         * Returns the stored status if it is UP or OUT_OF_SERVICE. As in Eureka, only an operator can switch an
+         * instance between these two statuses.
          */
         private static Optional<EurekaStatus> known(@Nullable RegisteredInstance existing) {
             return Optional.ofNullable(existing).map(InstanceInfos::status).filter(EurekaStatus::isOperatorControlled);
         }
 
-        /** Returns the client's lastDirtyTimestamp, an empty string if it is absent, or 0 if it is not a number. */
+        /**
+         * Returns the client's lastDirtyTimestamp. Returns an empty string if the field is absent, and "0" if the field
+         * is not a number.
+         */
         private String dirtyTimestamp() {
             String sent = DialectJson.text(info, DIRTY, "");
             return sent.isEmpty() || sent.matches("[0-9]{1,18}") ? sent : "0";
         }
 
         /**
-         * Returns whether {@code existing} has a newer lastDirtyTimestamp. In that case, Eureka keeps the existing
-         * instance.
+         * Returns whether {@code existing} has a newer lastDirtyTimestamp. Eureka keeps the instance with the newer
+         * timestamp.
          */
         boolean isOlderThan(RegisteredInstance existing) {
             String own = dirtyTimestamp();
@@ -216,14 +222,14 @@ record InstanceInfos(LeaseConfig leases) {
     }
 
     /**
-     * Returns a field that the Eureka client sent, or {@code otherwise} if the instance registered through another
-     * protocol.
+     * Returns a field that the Eureka client sent. If the instance did not register through the Eureka API, returns
+     * {@code otherwise}.
      */
     private static String echoed(RegisteredInstance instance, String field, String otherwise) {
         return KEPT.get(instance, field, instance.metadata().containsKey(KEPT.key(ID)) ? "" : otherwise);
     }
 
-    /** Renders an instance as Eureka's InstanceInfo JSON. */
+    /** Converts an instance to Eureka's InstanceInfo JSON. */
     ObjectNode info(ListedInstance listed) {
         RegisteredInstance instance = listed.instance();
         String scheme = instance.secure() ? "https" : "http";
@@ -279,7 +285,10 @@ record InstanceInfos(LeaseConfig leases) {
                 .put("serviceUpTimestamp", instance.timestamp());
     }
 
-    /** Eureka's clients reject the whole list if this value overflows an int. */
+    /**
+     * Caps the lease duration, because Eureka's clients reject the whole instance list if the duration overflows an
+     * int.
+     */
     private static long seconds(Duration ttl) {
         return Math.min(Integer.MAX_VALUE, Math.max(1, ttl.toSeconds()));
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.core.JsonGenerator;
 
-/** Renders Eureka responses as JSON. Immutable. */
+/** Serializes Eureka responses as JSON. Immutable. */
 record JsonDocuments(InstanceInfos infos) implements EurekaDocuments {
     @Override
     public Reply instance(ListedInstance instance) {

@@ -17,11 +17,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Builds Eureka's full instance list and its delta list, which covers the last three minutes. The delta is computed on
- * demand by comparing the store with its state at the previous request. A client that misses a change detects a hash
- * mismatch and fetches the full list.
+ * Builds Eureka's full instance list and its delta list. The delta list contains the changes of the last three minutes.
+ * On each request, this class finds new changes by comparing the store with its state at the previous request. If a
+ * client misses a change, it detects a hash mismatch and fetches the full list.
  *
- * <p>Thread-safe: all state is guarded by this object's monitor. The rendered full list is cached until the next
+ * <p>Thread-safe: all state is guarded by this object's monitor. The serialized full list is cached until the next
  * change.
  */
 final class Listing {
@@ -33,7 +33,7 @@ final class Listing {
     private final Map<String, Snapshot> known = new HashMap<>();
     /** The latest change to each instance, oldest first. */
     private final Map<String, Change> changes = new LinkedHashMap<>();
-    /** The rendered full list in each format. Any change clears this cache. */
+    /** The serialized full instance list in each format. Any change clears this cache. */
     private final Map<EurekaDocuments, Reply> full = new HashMap<>();
 
     private record Change(ListedInstance listed, long at) {}

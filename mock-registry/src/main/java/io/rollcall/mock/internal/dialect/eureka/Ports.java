@@ -47,7 +47,10 @@ record Ports(Port plain, Port secure) {
         return new Ports(Port.read(info, "port", DEFAULT_PLAIN), Port.read(info, "securePort", DEFAULT_SECURE));
     }
 
-    /** @param text the result of {@link #text()}; for any other string, the ports are derived from {@code instance} */
+    /**
+     * @param text the result of {@link #text()}. If the string has another format, the ports are taken from {@code
+     *     instance}.
+     */
     static Ports of(String text, RegisteredInstance instance) {
         Matcher ports = TEXT.matcher(text);
         return ports.matches()

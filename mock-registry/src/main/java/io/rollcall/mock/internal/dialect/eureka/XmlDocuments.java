@@ -4,7 +4,7 @@ import io.rollcall.mock.internal.dialect.Reply;
 import java.util.List;
 import java.util.Map;
 
-/** Renders Eureka responses as XML. Immutable. */
+/** Serializes Eureka responses as XML. Immutable. */
 record XmlDocuments(InstanceInfos infos) implements EurekaDocuments {
     @Override
     public Reply instance(ListedInstance instance) {

@@ -40,7 +40,10 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
     private static final int BEAT_UNKNOWN = 20_404;
     private static final int NOT_FOUND = 20_004;
     private static final int HEARTBEAT_UNKNOWN = 21_003;
-    /** The polling interval for clients, in milliseconds. The interval is short because this emulation has no push. */
+    /**
+     * The polling interval for clients, in milliseconds. The interval is short because the mock registry does not push
+     * changes to Nacos clients.
+     */
     private static final int CACHE_MILLIS = 1_000;
 
     private static final int MAX_PAGE = 10_000;
@@ -159,7 +162,7 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
         Parameters parameters = sent.withFieldsOf("beat");
         return of(parameters, (access, service, id) -> {
             boolean done = access.renew(service, id) == UpdateResult.DONE;
-            if (!done && !parameters.get("beat", "").isEmpty()) { // A full beat can register the instance.
+            if (!done && !parameters.get("beat", "").isEmpty()) { // A beat with instance details also registers.
                 access.register(NacosInstances.read(NacosServiceKey.of(parameters), parameters));
                 done = true;
             }
@@ -185,7 +188,10 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
         return Action.of(place.service(), id, access -> step.perform(access, place.service(), id));
     }
 
-    /** Finds the instance ID for an address. An instance that registered through another protocol may have any ID. */
+    /**
+     * Finds the instance ID for an address. A search is necessary because instances that did not register through the
+     * Nacos API can have any ID.
+     */
     private String idOf(NacosServiceKey place, Parameters parameters) {
         String ip = parameters.required("ip");
         int port = NacosInstances.port(parameters);
@@ -255,7 +261,10 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
                 }));
     }
 
-    /** Lists instances for API version 3, which returns a plain array and defaults to the DEFAULT cluster. */
+    /**
+     * Lists instances for version 3 of the Nacos API. Version 3 returns a plain array, and uses the DEFAULT cluster if
+     * none is given.
+     */
     private Action hosts(Parameters parameters) {
         NacosServiceKey place = NacosServiceKey.of(parameters);
         String clusters = parameters.get("clusterName", NacosServiceKey.DEFAULT_CLUSTER);
@@ -275,7 +284,7 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
     }
 
     /**
-     * Renders the matching instances, skipping disabled instances.
+     * Returns the matching instances as JSON. Disabled instances are skipped.
      *
      * @param clusters comma-separated cluster names, or an empty string for all clusters
      */

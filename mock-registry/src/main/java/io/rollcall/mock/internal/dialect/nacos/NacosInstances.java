@@ -21,7 +21,7 @@ final class NacosInstances {
 
     private static final int MAX_WEIGHT = 10_000;
     private static final String GIVEN_WEIGHT = "givenWeight";
-    /** The metadata key for the time without a heartbeat after which Nacos marks an instance as unhealthy. */
+    /** The metadata key for the heartbeat timeout. After this timeout, Nacos marks an instance as unhealthy. */
     private static final String UNHEALTHY_AFTER = "preserved.heart.beat.timeout";
 
     private static final String REMOVED_AFTER = "preserved.ip.delete.timeout";
@@ -96,7 +96,10 @@ final class NacosInstances {
         return Math.min(InstanceValidator.MAX_WEIGHT, (long) Math.ceil(WEIGHT * Double.parseDouble(text)));
     }
 
-    /** Returns the weight that the Nacos client sent, unless another protocol has changed the weight since. */
+    /**
+     * Returns the weight that the Nacos client sent. If the weight was later changed through another API, returns the
+     * changed weight.
+     */
     private static double weight(RegisteredInstance instance) {
         String weight = instance.metadata().getOrDefault("weight", Integer.toString(WEIGHT));
         String given = NacosServiceKey.KEPT.get(instance, GIVEN_WEIGHT, "");

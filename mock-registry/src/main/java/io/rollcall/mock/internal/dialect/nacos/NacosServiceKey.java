@@ -66,7 +66,10 @@ record NacosServiceKey(String service, String group, String namespace) {
                 && KEPT.get(instance, NAMESPACE, DEFAULT_NAMESPACE).equals(namespace);
     }
 
-    /** Derives the instance ID. In the default group, namespace and cluster, the ID equals Rollcall's default ID. */
+    /**
+     * Derives the instance ID. If the group, namespace and cluster all have their default values, the ID equals
+     * Rollcall's default instance ID.
+     */
     String instanceId(String ip, int port, String cluster) {
         String id = service + "-" + ip + "-" + port;
         boolean isDefault =

@@ -29,7 +29,10 @@ record Parameters(DialectRequest request, Map<String, String> form) {
         return fields;
     }
 
-    /** Adds the fields of the JSON object in the parameter {@code name}. Existing parameters take precedence. */
+    /**
+     * Parses the parameter {@code name} as a JSON object, and adds the object's fields as parameters. Existing
+     * parameters take precedence.
+     */
     Parameters withFieldsOf(String name) {
         Map<String, String> all = new HashMap<>(form);
         DialectJson.object(get(name, "{}").getBytes(StandardCharsets.UTF_8))
