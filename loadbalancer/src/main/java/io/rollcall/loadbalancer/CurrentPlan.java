@@ -21,11 +21,12 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the active plan and recompiles it when its inputs change.
+ * Holds the active routing plan, and recompiles the plan when its inputs change.
  *
  * <p><em>Concurrency:</em> the plan is immutable and is published through a volatile field. Changes are computed under
- * this object's monitor, which other classes call the balancer's lock. Meanwhile, picks use the previous plan. A pick
- * takes the lock only if it selects several instances that are {@linkplain CandidateStats#isLeaving leaving}.
+ * this object's monitor, which is known as "the balancer's lock". While a new plan is being compiled, picks use the
+ * previous plan. A pick takes the lock only if it repeatedly selects {@linkplain CandidateStats#isLeaving leaving}
+ * instances, which the next plan will exclude.
  */
 final class CurrentPlan {
     private static final Logger LOG = System.getLogger(CurrentPlan.class.getName());
@@ -70,7 +71,8 @@ final class CurrentPlan {
     /**
      * Applies {@code change} to the inputs, and recompiles the plan if the result is a different object.
      *
-     * @param immediately false if a large fleet may defer compilation to the next tick, or until a pick needs the plan
+     * @param immediately if false, a service with many instances may defer compilation until the next tick or until a
+     *     pick needs the new plan
      */
     synchronized void change(boolean immediately, UnaryOperator<PlanInputs> change) {
         PlanInputs now = plan.inputs();
@@ -114,7 +116,7 @@ final class CurrentPlan {
         return compiled;
     }
 
-    /** Reports a strategy failure once, and reports again only if the strategy recovers or the reason changes. */
+    /** Reports a strategy failure once. The next report comes when the strategy recovers or fails differently. */
     private void noteFailure(Plan now) {
         String failure = now.strategyFailure();
         if (Objects.equals(failure, knownFailure)) {

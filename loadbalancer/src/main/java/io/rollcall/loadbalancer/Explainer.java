@@ -142,7 +142,7 @@ final class Explainer {
         }
     }
 
-    /** Replaces the route's {@code sameAs} conditions with the attribute values of this request. */
+    /** Fills the attribute values of this request into the route's {@code sameAs} conditions. */
     private Route bound(Route route) {
         Subset.Comparison comparison = route.comparison();
         String value = comparison == null ? null : request.attribute(comparison.attribute());
@@ -166,7 +166,7 @@ final class Explainer {
         }
     }
 
-    /** Returns the exclusion reasons of the stage that removed the last candidates. */
+    /** Finds the filter stage that left no candidates, and returns its reasons for excluding them. */
     private static String reasons(CandidateFilter narrowing) {
         return stagesOf(narrowing).stream()
                 .filter(stage -> stage.in() > 0 && stage.out() == 0)

@@ -29,7 +29,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Passes call outcomes and periodic ticks to the health checks, which eject instances and adjust their shares.
+ * Passes call outcomes and periodic ticks to the health checks. These checks eject instances and adjust each instance's
+ * share of the traffic.
  *
  * <p><em>Concurrency:</em> this class is thread-safe. Changes to the plan run under the balancer's lock.
  */
@@ -65,7 +66,7 @@ final class Feedback {
         this.tickedAt = clock.nanoTime();
     }
 
-    /** Adjusts shares and ejections to a new policy before that policy becomes active. */
+    /** Adjusts traffic shares and ejections to match a new policy, before the policy becomes active. */
     PlanInputs reconsider(PlanInputs inputs) {
         scores.apply(inputs, 0, clock.nanoTime());
         return inputs.policy().outlierDetection().isOn() ? inputs : unreachable.allReturned(inputs, clock.nanoTime());
@@ -93,7 +94,7 @@ final class Feedback {
         probed.forEach(this::probe);
     }
 
-    /** Runs a tick if the balancer's owner has not called {@link #tick} for one second. */
+    /** Runs a tick if no tick has run in the last second. */
     void tickIfOverdue(long now) {
         if (now - tickedAt >= TICK_OVERDUE_NANOS) {
             tick();
@@ -139,7 +140,7 @@ final class Feedback {
         listener.onFinished(selection.instance(), last);
     }
 
-    /** Updates the health score. A large fleet applies scores on the next tick, because that visits every instance. */
+    /** Updates the health score. Applying scores visits every instance, so a large service waits for the next tick. */
     private void score(Plan now, Selection selection, Outcome outcome) {
         if (now.detection().isOn()
                 && scores.note(now, selection.candidate(), selection.request(), outcome)
@@ -163,7 +164,7 @@ final class Feedback {
             failing.failed(selection.request(), outcome, clock.nanoTime());
         }
         if (outcome.isFailure()) {
-            tickIfOverdue(clock.nanoTime()); // Ticks compare the failure rates of the instances.
+            tickIfOverdue(clock.nanoTime()); // The failure rates of the instances are compared during a tick.
         }
         if (outcome == Outcome.OVERLOADED
                 && !isFailingEverywhere(selection.request())

@@ -31,12 +31,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client-side load balancer for one service. Each {@linkplain #update snapshot} is compiled once into an immutable
- * plan. A pick then reads the plan without locking or allocating.
+ * A client-side load balancer for one service. Each {@linkplain #update snapshot} of the instances is compiled once
+ * into an immutable routing plan. Picking an instance only reads that plan, without locking or allocating.
  *
- * <p>The owner should call {@link #tick()} a few times per second, to end ejections, advance slow starts and decay
- * latencies. If the owner does not, picks run a tick once per second while an instance is degraded, overloaded or new.
- * Failed calls and load reports also run an overdue tick.
+ * <p>Call {@link #tick()} a few times per second. Ticks end ejections, advance slow start and decay the recorded
+ * latencies. Without these calls, the balancer ticks by itself once per second during picks, but only while an instance
+ * is degraded, overloaded or new. A failed call or a load report also triggers a tick if one is overdue.
  *
  * <p>{@code Rollcall} creates a load balancer for each service and keeps it up to date. Create a load balancer yourself
  * if you discover instances in another way:
@@ -51,8 +51,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p><em>Concurrency:</em> this class is thread-safe. Updates, policy changes, ejections and ticks run one at a time,
- * while picks continue to use the previous plan. With more than 100 instances, a pick may compile the next plan itself
- * if it selects several instances that were just ejected.
+ * while picks continue to use the previous plan. With more than 100 instances, an ejection does not recompile the plan
+ * immediately. If a pick then keeps selecting ejected instances, the picking thread compiles the new plan.
  *
  * @since 0.1
  */
@@ -68,7 +68,7 @@ public final class LoadBalancer {
 
     private final CurrentPlan plan;
     private final Feedback feedback;
-    /** Whether {@code choose} was called recently. Every pick reads this flag, so it is written only once a second. */
+    /** Whether {@code choose} was called recently. To avoid contention, this flag is set at most once per second. */
     private final AtomicBoolean chosen = new AtomicBoolean();
 
     private LoadBalancer(Builder from) {
@@ -103,8 +103,8 @@ public final class LoadBalancer {
     }
 
     /**
-     * Replaces the instances with those in {@code snapshot}. Strategy state and the statistics of the remaining
-     * instances are preserved.
+     * Replaces the instances with those in {@code snapshot}. The strategy keeps its state, and instances that remain
+     * keep their statistics.
      */
     public void update(ServiceSnapshot snapshot) {
         if (!snapshot.instances().equals(snapshot().instances())) {
@@ -118,14 +118,17 @@ public final class LoadBalancer {
         update(ServiceSnapshot.of(service, instances));
     }
 
-    /** Sets the policy for new calls. Ejections and reduced shares that the new policy does not allow are lifted. */
+    /**
+     * Sets the policy for new calls. If the new policy does not allow an existing ejection or traffic reduction, the
+     * balancer undoes it.
+     */
     public void setPolicy(ServicePolicy policy) {
         plan.change(true, now -> feedback.reconsider(now.with(policy)));
     }
 
     /**
-     * Sets the instances of the calling service. Zone-aware routing then uses the actual fraction of callers in each
-     * zone, and {@code InstancesPerCaller} spreads the callers evenly over the instances.
+     * Sets the instances of the calling service. Zone-aware routing uses this list to compute the fraction of callers
+     * in each zone. {@code InstancesPerCaller} uses the list to spread the callers evenly over the target instances.
      */
     public void setCallers(List<ServiceInstance> fleet) {
         CallerFleet callers = CallerFleet.of(fleet);
@@ -137,12 +140,14 @@ public final class LoadBalancer {
         return plan.get().policy();
     }
 
-    /** Returns the budget for retries and hedged requests to this service. The client must record its calls in it. */
+    /** Returns the budget for retries and hedged requests to this service. The client must record each call there. */
     public RetryBudget retryBudget() {
         return retryBudget;
     }
 
-    /** Returns the histogram of recent call latencies, which hedging uses. The client must record its calls in it. */
+    /**
+     * Returns the histogram of recent call latencies, which hedging uses. The client must record each latency there.
+     */
     public RecentLatencies latencies() {
         if (latencies.get() == null) {
             latencies.compareAndSet(null, new RecentLatencies());
@@ -158,8 +163,9 @@ public final class LoadBalancer {
     /**
      * Chooses an instance for a request without attributes.
      *
-     * <p>The balancer does not learn the outcome of the call, so a dead instance keeps its share of the calls for as
-     * long as it is in the snapshot. Prefer {@link #select(RequestContext)}, and report the outcome.
+     * <p>With this method, the balancer never learns whether the call succeeded. A dead instance therefore keeps
+     * receiving calls until it is removed from the snapshot. Prefer {@link #select(RequestContext)}, and report the
+     * outcome.
      *
      * @throws NoInstanceException if no instance is eligible
      */
@@ -170,8 +176,9 @@ public final class LoadBalancer {
     /**
      * Chooses an instance for {@code request}.
      *
-     * <p>The balancer does not learn the outcome of the call, so a dead instance keeps its share of the calls for as
-     * long as it is in the snapshot. Prefer {@link #select(RequestContext)}, and report the outcome.
+     * <p>With this method, the balancer never learns whether the call succeeded. A dead instance therefore keeps
+     * receiving calls until it is removed from the snapshot. Prefer {@link #select(RequestContext)}, and report the
+     * outcome.
      *
      * @throws NoInstanceException if no instance is eligible
      */
@@ -251,18 +258,18 @@ public final class LoadBalancer {
     }
 
     /**
-     * Performs periodic maintenance. A tick decays health scores and strategy statistics, probes unreachable instances,
-     * and adjusts the shares of new and overloaded instances. Call this method every 100 ms to 1 s. It returns quickly
-     * if no work is due.
+     * Performs periodic maintenance. A tick decays health scores and strategy statistics, and probes unreachable
+     * instances. A tick also adjusts the traffic shares of new and overloaded instances. Call this method every 100 ms
+     * to 1 s. The method returns quickly if no work is due.
      */
     public void tick() {
         feedback.tick();
     }
 
     /**
-     * Returns whether no call is in flight and no instance is ejected, degraded or new. While the balancer is idle, its
-     * owner may stop calling {@link #tick()} until the next update. The owner must then call {@code tick()} once before
-     * the next pick.
+     * Returns whether no call is in flight and no instance is ejected, degraded or new. While the balancer is idle, you
+     * may stop calling {@link #tick()} until the next update. If you stop, call {@code tick()} once before the next
+     * pick.
      */
     public boolean isIdle() {
         return plan.isAtRest()
@@ -299,7 +306,7 @@ public final class LoadBalancer {
         return plan.isAtRest() ? picked : avoidLeaving(now, picked, request);
     }
 
-    /** Runs an overdue tick, so that ejections can end, and picks again if the picked instance is leaving. */
+    /** Picks again if the picked instance is leaving. First runs any overdue tick, so that ejections can end. */
     private TrackedCandidate avoidLeaving(Plan now, TrackedCandidate picked, RequestContext request) {
         feedback.tickIfOverdue(clock.nanoTime());
         TrackedCandidate other = picked.stats().isLeaving() ? now.pick(request) : picked;
@@ -376,10 +383,10 @@ public final class LoadBalancer {
         }
 
         /**
-         * Sets a callback for {@linkplain io.rollcall.model.UnconfirmedInstances unconfirmed} instances that
-         * {@linkplain Outcome#CONNECTION_REFUSED refuse} a connection. The callback runs on the executor, possibly
-         * several times for one instance. It should remove the instance from the next
-         * {@linkplain LoadBalancer#update(ServiceSnapshot) snapshot}. The default callback does nothing.
+         * Sets a callback that runs when an {@linkplain io.rollcall.model.UnconfirmedInstances unconfirmed} instance
+         * {@linkplain Outcome#CONNECTION_REFUSED refuses} a connection. The callback runs on the executor, possibly
+         * several times for one instance. The callback should remove the instance from the next {@linkplain
+         * LoadBalancer#update(ServiceSnapshot) snapshot}. The default callback does nothing.
          */
         public Builder refusals(Consumer<ServiceInstance> refusals) {
             this.refusals = refusals;

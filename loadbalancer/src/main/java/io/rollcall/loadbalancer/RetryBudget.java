@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /**
- * Limits retries and hedged requests to a fraction of the calls in the last 10 seconds, like Finagle's retry budget. If
- * all calls fail, the load grows only by that fraction, regardless of the number of attempts. The limit also applies to
- * each single second, except for bursts of failures from an overloaded or crashed instance.
+ * Limits retries and hedged requests to a fraction of the calls in the last 10 seconds, like Finagle's retry budget.
+ * Even if all calls fail, retries add only that fraction of extra load. The limit is also enforced per second. A burst
+ * of failures from an overloaded or crashed instance is exempt from the per-second limit.
  *
  * <p><em>Concurrency:</em> this class is thread-safe. Only the first call in each second takes a lock. Retries are
  * granted one at a time, so the budget is never exceeded.
@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 public final class RetryBudget {
     private static final int SECONDS = 10;
     private static final long SECOND = 1_000_000_000L;
-    /** One second may use this many seconds' worth of minimum retries, because even light traffic fails in bursts. */
+    /** Even light traffic fails in bursts, so a single second may use this multiple of {@code minPerSecond} retries. */
     private static final int BURST = 3;
 
     private final TimeSource time;

@@ -49,7 +49,7 @@ public sealed class Selection implements AutoCloseable {
     private final RequestContext request;
     private final @Nullable Selection before;
 
-    /** The state is null before the response, the outcome while the body is read, and ENDED after the call. */
+    /** Null until the response arrives, then the outcome while the body is being read, and finally ENDED. */
     @SuppressWarnings("unused") // written through the STATE handle
     private volatile @Nullable Object state;
 
@@ -84,9 +84,10 @@ public sealed class Selection implements AutoCloseable {
     }
 
     /**
-     * Reports the outcome and completes the call. After a successful {@linkplain #responded response}, only a failure
-     * can change the outcome, for example if the body was truncated. If the call is already complete, only
-     * {@link Outcome#UNREACHABLE} has an effect. It ejects the instance, so a later probe can still report its result.
+     * Reports the outcome and completes the call. If a successful {@linkplain #responded response} was already
+     * reported, only a failure such as a truncated body changes the outcome. If the call is already complete, only
+     * {@link Outcome#UNREACHABLE} has an effect. That outcome still ejects the instance, so you can report a connection
+     * probe that finishes after the call.
      */
     public void complete(Outcome outcome) {
         if (outcome == Outcome.UNREACHABLE) {
@@ -124,8 +125,8 @@ public sealed class Selection implements AutoCloseable {
     }
 
     /**
-     * Records the total number of in-flight requests that the instance reported for all its clients. Strategies that
-     * compare loads use this value for one second.
+     * Records the instance's own count of in-flight requests from all its clients. Strategies that compare loads use
+     * this count for one second.
      *
      * @throws IllegalArgumentException if {@code requestsInFlight} is negative
      */
@@ -142,9 +143,9 @@ public sealed class Selection implements AutoCloseable {
     }
 
     /**
-     * Records the {@code Retry-After} delay that the instance sent. Call this method before you report
-     * {@link Outcome#OVERLOADED}. If the instance rejects nearly all calls while other instances do not, it receives no
-     * calls during the delay. The delay is capped at five minutes.
+     * Records the {@code Retry-After} delay that the instance sent. Call this method before you report {@link
+     * Outcome#OVERLOADED}. If this instance rejects nearly all calls and other instances accept them, the balancer
+     * skips this instance during the delay. The delay is capped at five minutes.
      *
      * @throws IllegalArgumentException if {@code wait} is negative
      */
@@ -165,8 +166,9 @@ public sealed class Selection implements AutoCloseable {
     }
 
     /**
-     * Selects an untried instance for a retry of the same request. Instances of the same destination are tried first,
-     * then the route's fallbacks, and finally ejected instances. You must still report the outcome of this selection.
+     * Selects an untried instance for a retry of the same request. The balancer tries instances of the same route
+     * destination first, then the route's fallbacks, and finally ejected instances. You must still report the outcome
+     * of the current attempt.
      *
      * @return the new selection, or empty if all eligible instances were tried
      */

@@ -1,6 +1,6 @@
 /**
- * Provides the client-side load balancer. It compiles a service's instances into a plan, picks an instance for each
- * request, and learns from the outcome of each call. Start with {@link io.rollcall.loadbalancer.LoadBalancer}.
+ * Provides the client-side load balancer. The balancer picks an instance for each request, using a precompiled routing
+ * plan, and learns from the outcome of each call. Start with {@link io.rollcall.loadbalancer.LoadBalancer}.
  *
  * <p>The classes that build an {@code Explanation} and record a {@code Selection}'s outcome are package-private here.
  * Moving them to an internal package would create a dependency cycle with those public types.

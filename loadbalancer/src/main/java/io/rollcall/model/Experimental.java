@@ -8,7 +8,7 @@ import java.lang.annotation.Target;
 
 /**
  * Marks an API that any minor release may change or remove without prior deprecation. On a package, the annotation
- * applies to all types. On a type, it applies to all members.
+ * applies to all types. On a type, the annotation applies to all members.
  *
  * @since 0.1
  */

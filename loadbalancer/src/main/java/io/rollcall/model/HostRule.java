@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 /**
  * Validates the host of an instance, which must be a host name, an IPv4 address or an IPv6 address. Unspecified,
  * multicast and broadcast addresses are rejected, even if they are embedded in an IPv6 address. Link-local addresses
- * are allowed, because they may be valid in the caller's network. A name whose last label is a number is rejected,
- * because URL parsers and resolvers interpret such names inconsistently. This class does not resolve names.
+ * are allowed, because they may be valid in the caller's network. A host name is rejected if the part after its last
+ * dot is a number. URL parsers and resolvers interpret such names inconsistently. This class does not resolve names.
  */
 final class HostRule {
     private static final int MAX_LENGTH = 253;
@@ -19,7 +19,7 @@ final class HostRule {
     private static final String LABEL = "[A-Za-z0-9_](?:[A-Za-z0-9_-]{0,61}[A-Za-z0-9_])?";
 
     private static final Pattern NAME = Pattern.compile(LABEL + "(?:\\." + LABEL + ")*\\.?");
-    /** Matches a last label that URL parsers treat as a decimal or hexadecimal number. */
+    /** Matches a host name whose last part URL parsers treat as a decimal or hexadecimal number. */
     private static final Pattern NUMERIC_END = Pattern.compile("(?:.*\\.)?(?:[0-9]+|0[xX][0-9A-Fa-f]*)\\.?");
 
     private static final String OCTET = "(?:25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])";

@@ -18,7 +18,7 @@ final class InstanceLimits {
 
     private InstanceLimits() {}
 
-    /** Validates a service name. Dubbo names contain colons, and Nacos names contain {@code @@} after the group. */
+    /** Validates a service name. Colons are allowed for Dubbo names, and {@code @} for Nacos names (group@@service). */
     static String service(String value) {
         return name("service", value, "._-:@", "1 to 128 of A-Z a-z 0-9 . _ - : @, not . or ..");
     }

@@ -1,7 +1,7 @@
 package io.rollcall.model;
 
 /**
- * The status that an instance reports. Only {@link #UP} instances receive traffic.
+ * The status that an instance reports. Normally, only {@link #UP} instances receive traffic.
  *
  * @since 0.1
  */

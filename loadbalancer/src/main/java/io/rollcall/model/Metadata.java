@@ -15,7 +15,8 @@ public final class Metadata {
     /** The key for the instance's zone, data center or rack. */
     public static final String ZONE = "zone";
     /**
-     * The key for the lane, which is a preview environment. An instance in a lane receives only that lane's requests.
+     * The key for the name of the instance's lane (a preview environment). An instance in a lane receives only the
+     * requests for that lane.
      */
     public static final String LANE = "lane";
     /** The key for the instance's relative traffic weight, an integer from 0 to 10,000. */
@@ -23,13 +24,14 @@ public final class Metadata {
     /** The key prefix for additional ports. For example, {@code port("grpc")} reads the entry {@code port.grpc}. */
     public static final String PORT_PREFIX = "port.";
     /**
-     * The key that service discovery sets to {@code true} on a superseded instance. Such an instance reports UP, but is
-     * treated as DRAINING because a newer process at its address is not UP or has left.
+     * The key that marks an instance as replaced by a newer process at the same address. Service discovery sets this
+     * key to {@code true} if the newer process is not UP or has left. Rollcall treats the marked instance as DRAINING,
+     * although the instance itself reported UP.
      */
     public static final String LAST_RESORT = "rollcall.last-resort";
 
     /**
-     * For these keys, an empty value means that the entry is absent, because deployment templates may leave it blank.
+     * An empty value for one of these keys counts as no entry, because deployment templates may leave the value blank.
      */
     static final Set<String> NAMES = Set.of(VERSION, ENV, ZONE, LANE);
 

@@ -13,17 +13,18 @@ public enum Outcome {
     /** The instance, or a proxy in front of it, responded with 502, 503 or 504. */
     GATEWAY_ERROR(true),
     /**
-     * The instance rejected the call because of overload or a quota, with 429 or with 503 and {@code Retry-After}. An
-     * instance that rejects more calls than its peers receives less traffic, but is not ejected.
+     * The instance rejected the call because of overload or a quota. In HTTP, this is a 429, or a 503 with {@code
+     * Retry-After}. An instance that rejects more calls than its peers receives less traffic, but is not ejected.
      */
     OVERLOADED(false),
     /** No response arrived, because the connection broke or could not be established in time. */
     CONNECTION_ERROR(true),
     /**
-     * The connection was refused, so no process listens at the instance's address. If other instances are reachable,
-     * the instance receives no calls until a {@linkplain io.rollcall.loadbalancer.LoadBalancer.Builder#probe probe}
-     * connects. An {@linkplain UnconfirmedInstances unconfirmed} instance is dropped immediately. Report a connect
-     * timeout as {@link #CONNECTION_ERROR} instead, because the instance may only be slow.
+     * The connection was refused, which means that no process listens at the instance's address. If other instances are
+     * reachable, the instance receives no calls until a {@linkplain io.rollcall.loadbalancer.LoadBalancer.Builder#probe
+     * probe} connects. If the instance also has {@linkplain UnconfirmedInstances no recent heartbeat}, it is dropped
+     * immediately. Report a connect timeout as {@link #CONNECTION_ERROR} instead, because the instance may only be
+     * slow.
      */
     CONNECTION_REFUSED(true),
     /**
@@ -36,9 +37,10 @@ public enum Outcome {
     /** The caller cancelled the call. This outcome does not count against the instance. */
     CANCELLED(false),
     /**
-     * The instance rejected the request: 401, 403, 404, or the equivalent in another protocol. This is usually the
-     * caller's mistake, so it {@linkplain #isSuccess counts as a success}. An instance gets a smaller share only if it
-     * rejects every request while its peers do not, for example because its application did not deploy.
+     * The instance rejected the request: 401, 403, 404, or the equivalent in another protocol. Such a rejection is
+     * usually the caller's mistake, so it {@linkplain #isSuccess counts as a success}. An instance receives less
+     * traffic only if it rejects every request while its peers do not. That can happen if the instance's application
+     * failed to deploy.
      */
     REJECTED(false);
 

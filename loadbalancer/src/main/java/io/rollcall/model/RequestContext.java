@@ -7,14 +7,14 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attributes of a request that routes and hashing strategies read. Rollcall's HTTP clients create a context for
- * each request. If you select instances yourself, build a context like this:
+ * The request attributes that routes and hashing strategies use. Rollcall's HTTP clients create a context for each
+ * request. If you select instances yourself, build a context like this:
  *
  * <pre>{@code
  * RequestContext.of("x-canary", "true").and(RequestContext.PATH, "/users/42").key(userId)
  * }</pre>
  *
- * <p>An adapter for another protocol can implement this interface as a view of its own request type.
+ * <p>An adapter for another protocol can implement this interface by wrapping its own request type.
  *
  * <p>Attribute names are lowercase, because HTTP header names are case-insensitive. The {@linkplain #METHOD method},
  * {@linkplain #PATH path} and {@linkplain #NAME name} of the request have reserved attribute names. Query parameters
@@ -27,7 +27,9 @@ public interface RequestContext {
     String METHOD = ":method";
     /** The attribute that holds the path without the query, such as {@code /users/42}. */
     String PATH = ":path";
-    /** The attribute that identifies a request without a path, such as the command {@code GET cart:42}. */
+    /**
+     * The attribute that names a request if the protocol has no paths. An example is the command {@code GET cart:42}.
+     */
     String NAME = ":name";
     /** The prefix for query parameters. For example, the parameter {@code debug} is the attribute {@code ?debug}. */
     String QUERY_PREFIX = "?";
@@ -46,8 +48,8 @@ public interface RequestContext {
 
     /**
      * Passes the name and value of each request property, such as a header or query parameter, to {@code properties}.
-     * The method, path and key may be omitted. If all requests that share a property fail on every instance, Rollcall
-     * stops retrying them. The default implementation passes nothing.
+     * The method, path and key may be omitted. Rollcall uses the properties to recognize similar requests, and stops
+     * retrying such requests if they fail on every instance. The default implementation passes nothing.
      */
     default void forEach(BiConsumer<String, String> properties) {}
 

@@ -69,8 +69,8 @@ public final class ServiceInstance {
     }
 
     /**
-     * Returns the host name or IP address, without brackets for IPv6. The host is empty if the instance is not yet
-     * registered and Rollcall is to detect its address.
+     * Returns the host name or IP address, without brackets for IPv6. Before registration, the host may be empty, which
+     * tells Rollcall to detect the address.
      */
     public String host() {
         return host;
@@ -98,7 +98,10 @@ public final class ServiceInstance {
         return status;
     }
 
-    /** Returns a number that increases each time the process starts. An older generation never replaces a newer one. */
+    /**
+     * Returns the generation, a number that increases each time the process starts. A registration with an older
+     * generation never replaces one with a newer generation.
+     */
     public long generation() {
         return generation;
     }

@@ -24,7 +24,7 @@ public record UnconfirmedInstances(Set<String> retained, Set<String> suspects, S
         dropped = Set.copyOf(dropped);
     }
 
-    /** Returns whether the instance with this id receives calls although it is unconfirmed. */
+    /** Returns whether the instance with this id still receives calls although it has no recent heartbeat. */
     public boolean isOnTrust(String id) {
         return retained.contains(id) || suspects.contains(id);
     }

@@ -4,8 +4,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the application that loads a rule document. A shared document uses this identity to refer to each caller's
- * zone and id. This record is immutable and thread-safe.
+ * Identifies the application that loads a rule document. The identity supplies the caller's zone and id, so that many
+ * callers can share one document. This record is immutable and thread-safe.
  *
  * @param zone the caller's zone, or null if unknown
  * @param id a unique name for the caller, preferably its instance id, or null if unknown
@@ -15,7 +15,7 @@ public record CallerIdentity(
         @Nullable String zone, @Nullable String id) {
     private static final CallerIdentity UNKNOWN = new CallerIdentity(null, null);
 
-    /** Returns an identity without a zone or id. Documents must then specify these values explicitly. */
+    /** Returns an identity without a zone or id. A rule that needs the zone or id must then specify it explicitly. */
     public static CallerIdentity unknown() {
         return UNKNOWN;
     }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Reads all documents of one file into one policy per service. This class is not thread-safe. */
+/** Reads all documents in a file and creates one policy per service. This class is not thread-safe. */
 final class Documents {
     private static final int MAX_SERVICES = 1_000;
 

@@ -4,7 +4,7 @@ import io.rollcall.loadbalancer.internal.text.DurationParser;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The durations that a rule file may contain. */
+/** Parses the durations in a rule file. */
 final class Durations {
     static final String RULE = "a duration such as 500ms, 10s, 1m30s or PT10S, at most 24h";
 

@@ -24,7 +24,7 @@ record IstioVirtualService(IstioHosts hosts, BiFunction<String, Value, IstioServ
     private static final int MAX_DESTINATIONS = 100;
     private static final int MAX_RETRIES = 100;
     private static final String UNSUPPORTED_RETRIES = "use only attempts, perTryTimeout and backoff";
-    /** This route fails unmatched requests, for which Istio would respond with 404. */
+    /** A catch-all route that fails requests that match no other route. Istio would respond to them with 404. */
     private static final Route NO_INSTANCE =
             Route.to(Subset.metadata("route").in()).strict();
 

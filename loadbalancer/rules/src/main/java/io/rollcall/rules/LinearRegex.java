@@ -7,16 +7,16 @@ import io.rollcall.loadbalancer.route.RequestMatch.Attribute;
 import java.util.regex.MatchResult;
 
 /**
- * An immutable RE2 regular expression, as used by Istio. It is safe for untrusted input, because matching time is
- * proportional to the size of the expression times the length of the input.
+ * An immutable RE2 regular expression, as used by Istio. Matching time grows only linearly with the expression size and
+ * with the input length, so untrusted input is safe.
  */
 final class LinearRegex {
     private static final int MAX_LENGTH = 512;
     private static final int MAX_SIZE = 2_000;
-    /** The maximum expanded size of an expression, which limits the memory and time needed to compile it. */
+    /** The maximum size of an expression after its repetitions are expanded. This limits compile time and memory. */
     private static final int MAX_COPIES = 50_000;
 
-    /** Matches a counted repetition, and captures any preceding closing parenthesis and the maximum count. */
+    /** Matches a repetition such as {@code {2,5}}. Group 1 is a preceding ")", if any. Group 2 is the maximum count. */
     private static final java.util.regex.Pattern REPETITION =
             java.util.regex.Pattern.compile("(\\)?)\\{(?:\\d+,)?(\\d{1,4})");
     /** Inputs longer than this never match. */

@@ -33,7 +33,7 @@ final class RetryReader {
                         .read("maxRetryAfter", v -> v.duration(retry::maxRetryAfter))));
     }
 
-    /** Reads the backoff. As in Envoy, the maximum defaults to ten times the base. */
+    /** Reads the backoff. As in Envoy, the maximum delay defaults to ten times the base delay. */
     private static void backoff(Value value, RetryPolicy.Builder retry) {
         Duration[] base = {RetryPolicy.defaults().backoffBase()};
         @Nullable Duration[] max = {null};

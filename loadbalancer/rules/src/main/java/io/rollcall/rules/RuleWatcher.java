@@ -19,12 +19,13 @@ import org.jspecify.annotations.Nullable;
  * Polls a rule file and passes each changed document to a consumer. If a document is invalid, the watcher reports it
  * once and keeps the previous rules.
  *
- * <p>New content is accepted after two consecutive reads return the same bytes. If the content does not end with a
- * newline or a closing bracket, the watcher waits for ten reads, because the file may be incomplete. To avoid partial
+ * <p>New content is accepted after two consecutive reads return the same bytes. A file that does not end with a newline
+ * or a closing bracket may be incomplete. For such a file, the watcher waits for ten identical reads. To avoid partial
  * reads, write a temporary file and rename it.
  *
- * <p><em>Concurrency:</em> reads run one at a time on the scheduler, which also calls the consumers. The polling state
- * is confined to those reads. {@link #start()} publishes that state safely by scheduling the first read.
+ * <p><em>Concurrency:</em> the scheduler runs one poll at a time, and also calls the consumers. After startup, only the
+ * polling task accesses the polling state. {@link #start()} safely publishes the initial state by scheduling the first
+ * poll.
  *
  * @since 0.1
  */
@@ -145,7 +146,7 @@ public final class RuleWatcher implements AutoCloseable {
         }
     }
 
-    /** Returns whether the content looks complete, because it ends with a newline or a closing JSON bracket. */
+    /** Returns whether the content ends with a newline or a closing JSON bracket, and therefore looks complete. */
     private static boolean isWhole(byte[] content) {
         return content == UNREADABLE || content.length > 0 && "\n}]".indexOf(content[content.length - 1]) >= 0;
     }
@@ -190,8 +191,8 @@ public final class RuleWatcher implements AutoCloseable {
         }
 
         /**
-         * Sets the policies to which documents are applied, as in {@link RuleDocument#load(Path, CallerIdentity,
-         * Function)}. Default: {@link ServicePolicy#defaults()}.
+         * Sets the base policies on top of which each document's settings are applied, as in {@link
+         * RuleDocument#load(Path, CallerIdentity, Function)}. Default: {@link ServicePolicy#defaults()}.
          */
         public Builder base(Function<String, ServicePolicy> base) {
             this.base = base;

@@ -11,7 +11,7 @@ sealed interface Tree {
     /** Returns the position at which this node starts. */
     Place place();
 
-    /** A source position. Lines and columns start at 1, and 0 refers to the whole file. */
+    /** A position in the source file. Lines and columns start at 1. Line 0 refers to the whole file. */
     record Place(int line, int column) {
         static final Place NONE = new Place(0, 0);
     }
@@ -49,7 +49,9 @@ sealed interface Tree {
         return value == null ? new Scalar("", true, Place.NONE) : scalar(String.valueOf(value));
     }
 
-    /** Converts a configuration string, which may later be read as a number or a boolean but never as null. */
+    /**
+     * Converts a configuration string to a scalar. The scalar can be read as a number or boolean, but never as null.
+     */
     private static Scalar scalar(String text) {
         boolean looksLikeNothing = new Scalar(text, true, Place.NONE).isNothing();
         return new Scalar(text, !looksLikeNothing, Place.NONE);

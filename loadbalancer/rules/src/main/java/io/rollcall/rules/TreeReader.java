@@ -26,9 +26,9 @@ import org.snakeyaml.engine.v2.parser.ParserImpl;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
 
 /**
- * Parses YAML or JSON into one tree per document. The reader uses the parser's event API, so tags never create objects.
- * To resist hostile input, it limits the depth and the number of values. An alias counts as all the values that it
- * expands to.
+ * Parses YAML or JSON into one tree per document. The reader uses the parser's event API, so YAML tags never create
+ * Java objects. To resist hostile input, the reader limits the nesting depth and the number of values. Each YAML alias
+ * adds its expanded size to the number of values.
  */
 final class TreeReader {
     private static final int MAX_DEPTH = 32;

@@ -213,7 +213,7 @@ record Value(Tree tree, String path, Problems problems) {
         }
     }
 
-    /** Returns the percentage string, or null. The value may be quoted, because JSON requires quotes here. */
+    /** Returns the value if it is a percentage such as {@code 10%}, or null. Quotes are allowed, as JSON needs them. */
     private @Nullable String percent() {
         return tree instanceof Scalar scalar && PERCENT.matcher(scalar.text()).matches() ? scalar.text() : null;
     }

@@ -1,9 +1,9 @@
 /**
- * Reads service policies from Rollcall's {@code rules.yaml}, or from Istio {@code VirtualService} and
- * {@code DestinationRule} resources. Start with {@link io.rollcall.rules.RuleDocument}.
+ * Reads service policies from Rollcall's {@code rules.yaml}, or from Istio {@code VirtualService} and {@code
+ * DestinationRule} resources. Start with {@link io.rollcall.rules.RuleDocument}.
  *
- * <p>The readers are package-private classes here. {@code RuleDocument} calls them, and they use the public
- * {@code CallerIdentity} and {@code RuleProblem}, so a separate package would create a dependency cycle.
+ * <p>The reader classes are package-private, because moving them to a separate package would create a dependency cycle.
+ * {@code RuleDocument} calls the readers, and the readers use {@code CallerIdentity} and {@code RuleProblem}.
  */
 @NullMarked
 package io.rollcall.rules;

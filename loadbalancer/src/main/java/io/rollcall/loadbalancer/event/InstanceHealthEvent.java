@@ -3,8 +3,9 @@ package io.rollcall.loadbalancer.event;
 import io.rollcall.model.ServiceInstance;
 
 /**
- * Signals that an instance became degraded or has recovered. An instance becomes degraded when its health score reduces
- * its share to 1/16 or less. It has recovered when it has its full share again.
+ * Signals that an instance became degraded or has recovered. An instance is degraded when its health score cuts its
+ * traffic to 1/16 of the normal share or less. An instance has recovered when it receives its full share of the traffic
+ * again.
  *
  * @param instance the affected instance
  * @param degraded true if the instance became degraded, and false if it has recovered

@@ -7,8 +7,8 @@ import io.rollcall.model.ServiceInstance;
  * Receives the events of one load balancer. Every method does nothing by default.
  *
  * <p>Each method runs on the thread that caused the event, sometimes under the balancer's lock. Implementations must be
- * fast and thread-safe, and must not call the balancer. They must not throw, because the exception would propagate to
- * the application.
+ * fast and thread-safe, and must not call the balancer. Listener methods must not throw, because the exception would
+ * propagate to the application.
  *
  * <p>{@link #onSelected}, {@link #onFinished}, {@link #onNoInstance}, {@link #onLaneMissed} and {@link #onTransferred}
  * can run for every call. To avoid allocation, these methods take plain arguments instead of an event object.
@@ -26,9 +26,8 @@ public interface LoadBalancerListener {
     default void onNoInstance(String service) {}
 
     /**
-     * Called after {@link #onSelected} when a call asks for a
-     * {@linkplain io.rollcall.loadbalancer.policy.ServicePolicy.Builder#laneHeader lane} but goes to an instance
-     * outside that lane.
+     * Called when a call asks for a {@linkplain io.rollcall.loadbalancer.policy.ServicePolicy.Builder#laneHeader lane}
+     * (a named group of instances) but goes to an instance outside that lane. This event follows {@link #onSelected}.
      *
      * @param hasInstances true if the lane has instances, but all of them are ejected, draining or down
      */
@@ -49,10 +48,13 @@ public interface LoadBalancerListener {
     /** Called when an ejected instance receives calls again. */
     default void onReturned(InstanceReturnedEvent event) {}
 
-    /** Called each time a plan is compiled in which a destination sends calls to ejected instances (panic mode). */
+    /**
+     * Called when a route destination is in panic mode, which means that it sends calls to ejected instances. The event
+     * repeats each time the balancer recompiles its routing plan.
+     */
     default void onPanic(PanicEvent event) {}
 
-    /** Called when a plan has been compiled, after any {@link #onPanic} events for that plan. */
+    /** Called when the balancer has compiled a new routing plan, after any {@link #onPanic} events for that plan. */
     default void onPlanCompiled(PlanCompiledEvent event) {}
 
     /** Called when the strategy fails and a fallback takes over, and again when the strategy recovers. */

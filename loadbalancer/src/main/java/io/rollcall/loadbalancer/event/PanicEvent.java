@@ -1,8 +1,8 @@
 package io.rollcall.loadbalancer.event;
 
 /**
- * Signals that a destination sends calls to ejected instances, because its healthy instances are overloaded or it has
- * none.
+ * Signals that a route destination sends calls to ejected instances (panic mode). This happens if the destination has
+ * no healthy instances, or if its healthy instances are overloaded.
  *
  * @param service the name of the service
  * @param destination the name of the destination in the output of {@code explain()}

@@ -3,9 +3,9 @@ package io.rollcall.loadbalancer.policy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the concurrent calls to one service, so that a slow service cannot use up the threads that calls to other
- * services need. Calls above the limit wait in a queue, in order, until their timeout. If the queue is full, a call is
- * rejected immediately. The pattern is from Michael Nygard's <em>Release It!</em>
+ * Limits the concurrent calls to one service, so that a slow service cannot use up all threads. Calls above the limit
+ * wait in a FIFO queue until they can start or until they time out. If the queue is full, a call is rejected
+ * immediately. The pattern is from Michael Nygard's <em>Release It!</em>
  *
  * <pre>{@code
  * ServicePolicy.builder().bulkhead(Bulkhead.defaults().withMaxConcurrentCalls(50).withMaxQueuedCalls(100))
@@ -24,14 +24,15 @@ public record Bulkhead(
     /**
      * Returns the default bulkhead, which limits only asynchronous calls that occupy one of Rollcall's threads. Each
      * service may have 1,024 such calls, or 16,384 with virtual threads (JDK 24 and later). A call is rejected only if
-     * 10,000 calls are waiting and none has started for a minute.
+     * 10,000 calls are waiting and the queue has not advanced for a minute.
      */
     public static Bulkhead defaults() {
         return DEFAULTS;
     }
 
     /**
-     * Returns a copy that limits the running calls of all HTTP clients together, including blocking calls.
+     * Returns a copy that limits the number of running calls. The limit is shared by all HTTP clients and includes
+     * blocking calls.
      *
      * @throws IllegalArgumentException if {@code calls} is less than 1
      */

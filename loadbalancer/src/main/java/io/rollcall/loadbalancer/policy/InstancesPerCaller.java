@@ -4,11 +4,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits each caller to {@code size} instances of a service. This technique is also known as subsetting or aperture.
- * The instances are chosen by hashing the caller's name, so the choice survives a restart and differs between callers.
+ * The instances are chosen by hashing the caller's name. A caller therefore keeps its instances after a restart, and
+ * different callers get different instances.
  *
- * <p>Use this setting for large fleets, where connections from every caller to every instance are too expensive. To
- * select instances by metadata, use {@link io.rollcall.loadbalancer.route.Subset} instead. This record is immutable and
- * thread-safe. Use the factory methods, because the constructor may change between versions.
+ * <p>Use this setting if connecting every caller to every instance is too expensive. To select instances by metadata,
+ * use {@link io.rollcall.loadbalancer.route.Subset} instead. This record is immutable and thread-safe. Use the factory
+ * methods, because the constructor may change between versions.
  *
  * @param size the maximum number of instances that a caller uses
  * @param caller the unique name of this caller, or null if subsetting is disabled
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record InstancesPerCaller(int size, @Nullable String caller) {
     private static final InstancesPerCaller OFF = new InstancesPerCaller(Integer.MAX_VALUE, null);
 
-    /** Returns settings with which a caller uses all instances. This is the default. */
+    /** Returns settings that let a caller use all instances. This is the default. */
     public static InstancesPerCaller off() {
         return OFF;
     }

@@ -5,17 +5,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Weights instances by the load that they {@linkplain io.rollcall.loadbalancer.Selection#reportedLoad report}. An
- * instance that serves the same traffic at a lower utilization receives more calls. Use this setting if instances
+ * Weights instances by the load that they {@linkplain io.rollcall.loadbalancer.Selection#reportedLoad report}. If two
+ * instances handle the same traffic, the one with the lower utilization gets more calls. Use this setting if instances
  * differ in size or speed by an unknown amount.
  *
  * <p>As in gRPC, the weight is {@code rps / (utilization + eps / rps)}, where rps is requests per second and eps is
- * errors per second. Reports are used once an instance has been reporting for 10 seconds, and they expire after 3
- * minutes. An instance without a report gets the median weight. If a report has no request rate, this client's own call
- * rate is used.
+ * errors per second. An instance's reports are ignored for the first 10 seconds. Each report expires after 3 minutes.
+ * An instance without a report gets the median weight. If a report has no request rate, this client's own call rate is
+ * used.
  *
- * <p>The result is multiplied by the registered weight, and applies to every strategy that supports slow start. This
- * record is immutable and thread-safe.
+ * <p>The load-based weight is multiplied by the instance's registered weight. Load-based weights work with every
+ * strategy that supports slow start. This record is immutable and thread-safe.
  *
  * @param metric the name of the metric that holds the utilization, or null if load-based weights are disabled
  * @see <a href="https://github.com/grpc/proposal/blob/master/A58-client-side-weighted-round-robin-lb-policy.md">gRPC

@@ -5,11 +5,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Configures zone-aware routing. Calls stay in the caller's zone as long as that zone has enough capacity. Excess calls
- * go to zones with spare capacity. The algorithm is Envoy's, with instance weights as capacity.
+ * go to zones with spare capacity. Rollcall uses Envoy's algorithm, and treats instance weights as capacity.
  *
- * <p>Use this setting if several zones share the load of a service. To use one zone for as long as it has any instance,
- * use {@link ServicePolicy.Builder#prefer} instead. This record is immutable and thread-safe. Use the factory methods,
- * because the constructor may change between versions.
+ * <p>Use this setting if several zones share the load of a service. To send all calls to one zone until it has no
+ * instances left, use {@link ServicePolicy.Builder#prefer} instead. This record is immutable and thread-safe. Use the
+ * factory methods, because the constructor may change between versions.
  *
  * @param zone the caller's zone, or null if zone-aware routing is disabled
  * @param minInstances the minimum number of eligible instances for zone-aware routing to apply
@@ -31,7 +31,7 @@ public record Locality(@Nullable String zone, int minInstances, List<String> fal
     }
 
     /**
-     * Returns settings for a caller in {@code zone}. They apply if the service has at least 6 eligible instances.
+     * Enables zone-aware routing for a caller in {@code zone}, if the service has at least 6 eligible instances.
      *
      * @throws IllegalArgumentException if {@code zone} is empty
      */
@@ -40,8 +40,8 @@ public record Locality(@Nullable String zone, int minInstances, List<String> fal
     }
 
     /**
-     * Returns settings for a caller in {@code zone} that apply to any number of instances. If {@code zone} is null or
-     * blank, as on older Kubernetes versions, zone-aware routing is disabled.
+     * Enables zone-aware routing for a caller in {@code zone}, regardless of the number of instances. If {@code zone}
+     * is null or blank, as on older Kubernetes versions, zone-aware routing is disabled.
      */
     public static Locality auto(@Nullable String zone) {
         return zone == null || zone.isBlank()

@@ -75,9 +75,9 @@ public record OutlierDetection(boolean isOn, boolean slowness, Duration maxEject
         }
 
         /**
-         * Sets the maximum duration of an ejection. A shorter duration makes all scores decay faster, so more calls go
-         * to instances that are still failing. Default: 75 seconds. At 5 or more calls per second and instance,
-         * ejections end within 24 seconds.
+         * Sets the maximum duration of an ejection. A shorter duration makes all health scores decay faster, so more
+         * calls go to instances that are still failing. Default: 75 seconds. If each instance receives 5 or more calls
+         * per second, ejections end within 24 seconds.
          *
          * @throws IllegalArgumentException if {@code time} is not positive
          */
@@ -87,9 +87,9 @@ public record OutlierDetection(boolean isOn, boolean slowness, Duration maxEject
         }
 
         /**
-         * Sets the maximum fraction of instances that may be ejected at the same time. One instance may always be
-         * ejected, and the best instance is never ejected. Failing instances beyond the limit keep about 1% of their
-         * share. Default: 1.
+         * Sets the maximum fraction of instances that may be ejected at the same time. The limit always allows at least
+         * one ejection. The best instance is never ejected. If the limit prevents an ejection, the failing instance
+         * keeps about 1% of its normal traffic. Default: 1 (100%).
          *
          * @throws IllegalArgumentException if {@code share} is not between 0 and 1
          */

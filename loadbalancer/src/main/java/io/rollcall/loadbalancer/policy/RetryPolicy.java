@@ -122,8 +122,8 @@ public record RetryPolicy(
         }
 
         /**
-         * Sets the HTTP status codes after which a retryable request is retried. With an empty list, no response is
-         * retried. Default: 429, 502, 503 and 504.
+         * Sets the HTTP status codes that trigger a retry of a retryable request. With an empty list, no status code
+         * triggers a retry. Default: 429, 502, 503 and 504.
          *
          * @throws IllegalArgumentException if a status code is not between 400 and 599
          */
@@ -161,8 +161,8 @@ public record RetryPolicy(
         }
 
         /**
-         * Sets the longest {@code Retry-After} delay that the client waits for if no other instance is available. With
-         * zero, the client never waits. Default: 1 second.
+         * Sets the longest {@code Retry-After} delay that the client waits for. The client waits only if no other
+         * instance is available. With zero, the client never waits. Default: 1 second.
          *
          * @throws IllegalArgumentException if {@code longest} is negative
          */

@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
  * ServicePolicy patient = policy.toBuilder().retry(r -> r.attempts(5)).build();
  * }</pre>
  *
- * <p>For nested settings such as the {@link RetryPolicy}, the builder has one method that replaces the value and one
- * that modifies it. Two policies are equal if all their values are equal, so a custom strategy must implement
- * {@code equals}. This record is immutable and thread-safe. Use the builder, because the constructor may change between
- * versions.
+ * <p>For nested settings such as the {@link RetryPolicy}, the builder has two methods. One method replaces the whole
+ * setting, and the other takes a lambda that modifies the current setting. Policies are compared by value, so a custom
+ * strategy must implement {@code equals}. This record is immutable and thread-safe. Use the builder, because the
+ * constructor may change between versions.
  *
  * @param strategy the load balancing strategy
  * @param hashKey the request attribute that hashing strategies use, or null to use the request's key
@@ -82,7 +82,8 @@ public record ServicePolicy(
     }
 
     /**
-     * Returns the default policy, which balances over all instances that are up with {@link Strategies#leastRequest()}.
+     * Returns the default policy. It uses {@link Strategies#leastRequest()} to balance calls over all instances that
+     * are up.
      */
     public static ServicePolicy defaults() {
         return DEFAULTS;
@@ -191,7 +192,8 @@ public record ServicePolicy(
 
         /**
          * Sets the request attribute that hashing strategies use, such as a header name or {@code ?user}. If a request
-         * lacks the attribute, the request's key is used. Default: null, which always uses the request's key.
+         * lacks the attribute, the request's key is used. Default: null, which means that the request's key is always
+         * used.
          */
         public Builder hashKey(@Nullable String attribute) {
             this.hashKey = attribute == null ? null : RequestContext.canonical(attribute);
@@ -216,11 +218,11 @@ public record ServicePolicy(
         }
 
         /**
-         * Sets the header or request attribute that selects a lane. A lane is a preview environment that shares
-         * instances with the main environment. An instance with the metadata entry {@code lane} receives only the
-         * requests for that lane. If the lane has no usable instance, its requests go to the instances without a lane.
-         * {@linkplain #route Routes} apply only to requests that are served outside a lane. Default: null, which
-         * disables lanes.
+         * Sets the header or request attribute that selects a lane. A lane is a preview environment that has a few
+         * instances of its own and uses the main environment for the rest. An instance with the metadata entry {@code
+         * lane} receives only the requests for that lane. If a lane has no usable instance, its requests go to the
+         * instances that belong to no lane. {@linkplain #route Routes} apply only to requests that do not go to a
+         * lane's instances. Default: null, which disables lanes.
          */
         public Builder laneHeader(@Nullable String attribute) {
             this.laneHeader = attribute == null ? null : RequestContext.canonical(attribute);
@@ -228,8 +230,8 @@ public record ServicePolicy(
         }
 
         /**
-         * Restricts calls to the instances in {@code subset}. If none is available, calls fail. If you require several
-         * subsets, an instance must belong to all of them.
+         * Restricts calls to the instances in {@code subset}. If no instance in the subset is available, calls fail. If
+         * you require several subsets, an instance must belong to all of them.
          */
         public Builder require(Subset subset) {
             required.add(subset.forAllRequests());
@@ -245,7 +247,7 @@ public record ServicePolicy(
 
         /**
          * Prefers the instances in {@code subset} whenever any of them is available. Several preferences are applied in
-         * order. For zones that share the load, use {@link #locality(Locality)} instead.
+         * order. To spread the load across zones, use {@link #locality(Locality)} instead.
          */
         public Builder prefer(Subset subset) {
             preferred.add(subset.forAllRequests());
@@ -272,7 +274,7 @@ public record ServicePolicy(
         }
 
         /**
-         * Sets whether draining instances are used if the route has no instance that is up. Draining instances may
+         * Sets whether calls go to draining instances if none of the route's instances is up. Draining instances may
          * still respond. Default: true, as in kube-proxy.
          */
         public Builder drainingAsLastResort(boolean use) {
@@ -315,9 +317,9 @@ public record ServicePolicy(
         }
 
         /**
-         * Sets how long a call may take until the response headers arrive. The time runs from the start of the call,
-         * and includes queueing, the first lookup, all attempts and the backoff between them. It does not include
-         * reading the response body. Default: null, so that only the HTTP client's own timeouts apply.
+         * Sets how long a call may take until the response headers arrive. The timeout includes queueing, the first
+         * service lookup, all attempts and the backoff between attempts. The timeout does not include reading the
+         * response body. Default: null, so that only the HTTP client's own timeouts apply.
          *
          * @throws IllegalArgumentException if the timeout is not positive, or longer than 365 days
          */
@@ -327,9 +329,9 @@ public record ServicePolicy(
         }
 
         /**
-         * Sets how long one attempt may take until the response headers arrive, including the time to connect. After
-         * that, an idempotent request is retried on another instance. Default: null, so that one attempt may use the
-         * whole {@linkplain #timeout timeout}.
+         * Sets how long one attempt may take until the response headers arrive, including the time to connect. If an
+         * attempt times out, an idempotent request is retried on another instance. Default: null, so that one attempt
+         * may use the whole {@linkplain #timeout timeout}.
          *
          * @throws IllegalArgumentException if the timeout is not positive, or longer than 365 days
          */

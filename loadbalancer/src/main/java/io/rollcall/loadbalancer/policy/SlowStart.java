@@ -7,15 +7,15 @@ import java.time.Duration;
  * code and opens connections. There are two modes:
  *
  * <ul>
- *   <li>{@link #earned()} is the default. The instance starts with few calls, and receives more as soon as it responds
- *       as fast as the other instances.
+ *   <li>{@link #earned()} is the default. The instance starts with few calls. Its traffic grows once it responds as
+ *       fast as the other instances.
  *   <li>{@link #over(Duration)} ramps up by time alone, as in Envoy. After time t, the instance's weight is multiplied
  *       by max({@code minShare}, (t / window)^(1 / aggression)).
  * </ul>
  *
- * <p>The instances of the first snapshot get their full weight immediately. Slow start has no effect if all instances
- * are equally new. This record is immutable and thread-safe. Use the factory methods, because the constructor may
- * change between versions.
+ * <p>The first instances that the client discovers get their full weight immediately. Slow start has no effect if all
+ * instances are equally new. This record is immutable and thread-safe. Use the factory methods, because the constructor
+ * may change between versions.
  *
  * @param isEarned whether the ramp-up depends on latency instead of time
  * @param window the duration of the ramp-up, or zero if slow start is disabled or {@linkplain #earned() adaptive}
@@ -35,14 +35,16 @@ public record SlowStart(boolean isEarned, Duration window, double aggression, do
     }
 
     /**
-     * Returns adaptive slow start, which is the default. A new instance starts with 1 in 400 calls, but at least one
-     * call every two seconds. Its share quadruples in each second in which most of its responses take less than twice
-     * the typical latency of the other instances. If most of its responses so far were slow, the share doubles or
-     * halves instead, down to one call every ten seconds. After five minutes, the share grows regardless of latency.
+     * Returns adaptive slow start, which is the default. A new instance initially receives 1 in 400 calls, but at least
+     * one call every two seconds. A response counts as fast if it takes less than twice the typical latency of the
+     * other instances. Each second, the instance's traffic quadruples if most of its responses were fast, and halves if
+     * most were slow. If most responses since the instance started were slow, a fast second only doubles its traffic.
+     * Such a slow instance still gets at least one call every ten seconds. After five minutes, the instance's traffic
+     * grows regardless of latency.
      *
-     * <p>A client assigns the full share immediately if it has just started, or if it sends each instance fewer than
-     * one call every two seconds. If the client {@linkplain io.rollcall.loadbalancer.LoadBalancer#choose() chooses}
-     * instances without reporting outcomes, the share quadruples every second.
+     * <p>A client that has just started skips slow start. A client also skips slow start if it calls each instance less
+     * than once every two seconds. If the client {@linkplain io.rollcall.loadbalancer.LoadBalancer#choose() chooses}
+     * instances without reporting outcomes, a new instance's traffic quadruples every second.
      */
     public static SlowStart earned() {
         return EARNED;

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A rule that sends matching requests to weighted {@linkplain #destinations() destinations}. Routes are tried in order,
  * and the first route whose {@linkplain #condition() condition} matches is used. Use routes for canaries, versions and
- * tenants. For a restriction that applies to all requests, use
- * {@link io.rollcall.loadbalancer.policy.ServicePolicy.Builder#require require} or
- * {@link io.rollcall.loadbalancer.policy.ServicePolicy.Builder#prefer prefer} instead.
+ * tenants. For a restriction that applies to all requests, use {@link
+ * io.rollcall.loadbalancer.policy.ServicePolicy.Builder#require require} or {@link
+ * io.rollcall.loadbalancer.policy.ServicePolicy.Builder#prefer prefer} instead.
  *
  * <pre>{@code
  * Route.when(attribute("x-canary").is("true")).to(version("2.x"))
@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>If a destination has no eligible instance, its requests go to the route's other destinations. If no destination
- * has an eligible instance, Rollcall tries the {@linkplain #orElse(Subset) fallbacks}, then the next matching route,
- * and finally any instance that the policy allows. A {@linkplain #strict() strict} route tries only its fallbacks and
- * then fails the request.
+ * has an eligible instance, Rollcall tries the route's {@linkplain #orElse(Subset) fallbacks}. After the fallbacks,
+ * Rollcall tries the next matching route, and finally any instance that the policy allows. A {@linkplain #strict()
+ * strict} route tries only its fallbacks and then fails the request.
  *
  * <p>This record is immutable and thread-safe, and each method returns a new route. Use the factory methods, because
  * the constructor may change between versions.
@@ -74,10 +74,10 @@ public record Route(
     }
 
     /**
-     * Returns a copy that sends requests with the same value of {@code attribute} to the same destination, as long as
-     * the weights do not change. A request without the attribute is assigned by its key, or round-robin if it has no
-     * key. If you raise the weight of the first or the last destination, that destination keeps all its existing
-     * requests.
+     * Returns a copy of this route that sends requests with the same value of {@code attribute} to the same
+     * destination. The assignment is stable as long as the weights do not change. If a request lacks the attribute, the
+     * request's key is used instead. Requests without the attribute and without a key are split round-robin. If you
+     * raise the weight of the first or the last destination, values already assigned to that destination stay there.
      */
     public Route stickyBy(String attribute) {
         String name = RequestContext.canonical(attribute);
@@ -92,7 +92,10 @@ public record Route(
         return new Route(condition, destinations, with(fallbacks, subset), stickyBy, isStrict);
     }
 
-    /** Returns a copy that fails a request if neither its destination nor a fallback has an eligible instance. */
+    /**
+     * Returns a copy of this route that never sends requests to instances outside the route. If neither a request's
+     * destination nor a fallback has an eligible instance, the request fails.
+     */
     public Route strict() {
         return new Route(condition, destinations, fallbacks, stickyBy, true);
     }

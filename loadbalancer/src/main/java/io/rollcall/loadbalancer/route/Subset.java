@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Subset.version("2.x").and(Subset.metadata("tier").in("gold", "silver"))
  * }</pre>
  *
- * <p>To limit each caller to a few instances of a large fleet, use {@code InstancesPerCaller} instead. Subsets with the
- * same conditions are equal. This class is immutable and thread-safe.
+ * <p>To limit each caller to a few instances of a large service, use {@code InstancesPerCaller} instead. Subsets with
+ * the same conditions are equal. This class is immutable and thread-safe.
  *
  * @since 0.1
  */
@@ -77,8 +77,8 @@ public final class Subset {
     }
 
     /**
-     * Returns the metadata that excludes {@code instance} from this subset, such as {@code version 1.4.0}. Returns an
-     * empty string if the instance is a member.
+     * Returns the metadata entry that keeps {@code instance} out of this subset, such as {@code version 1.4.0}. Returns
+     * an empty string if the instance is a member.
      */
     public String mismatch(ServiceInstance instance) {
         Condition failed = failed(instance);
@@ -173,29 +173,29 @@ public final class Subset {
             this.key = key;
         }
 
-        /** Selects the instances whose entry equals {@code value}. */
+        /** Selects the instances whose metadata value equals {@code value}. */
         public Subset is(String value) {
             return where(new ValueMatch.Is(value));
         }
 
-        /** Selects the instances whose entry equals one of {@code values}. */
+        /** Selects the instances whose metadata value equals one of {@code values}. */
         public Subset in(String... values) {
             return where(new ValueMatch.In(Set.of(values), true));
         }
 
-        /** Selects the instances that have the entry. */
+        /** Selects the instances that have this metadata entry. */
         public Subset present() {
             return where(new ValueMatch.Present(true));
         }
 
-        /** Selects the instances that do not have the entry. */
+        /** Selects the instances that do not have this metadata entry. */
         public Subset absent() {
             return where(new ValueMatch.Present(false));
         }
 
         /**
-         * Selects the instances whose entry equals the request attribute or header {@code attribute}. This condition is
-         * allowed only in the destinations and fallbacks of a route. Matching is a hash lookup, so its cost does not
+         * Selects the instances whose metadata value equals the value of a request attribute or header. This condition
+         * is allowed only in the destinations and fallbacks of a route. Matching is a hash lookup, so its cost does not
          * depend on the number of distinct values.
          */
         public Subset sameAs(String attribute) {

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A condition on a request attribute or a metadata value. Equal conditions accept the same values. Implementations are
- * immutable and thread-safe. They neither lock nor allocate, except for {@link InRange}, which runs only when instances
- * change.
+ * immutable and thread-safe, and neither lock nor allocate. The exception is {@link InRange}, which runs only when
+ * instances change.
  */
 sealed interface ValueMatch {
 
@@ -78,7 +78,9 @@ sealed interface ValueMatch {
         }
     }
 
-    /** A placeholder for the value of a request attribute. It matches nothing until it is bound to a value. */
+    /**
+     * A placeholder for the value of a request attribute. The placeholder matches nothing until a value replaces it.
+     */
     record SameAs(String attribute) implements ValueMatch {
         @Override
         public boolean passes(@Nullable String value) {

@@ -36,12 +36,15 @@ final class VersionRange {
     private static final Pattern ALTERNATIVE =
             Pattern.compile("\\s*(?:" + HYPHEN + "|" + COMPARATOR + "(?:\\s+" + COMPARATOR + ")*)\\s*");
 
-    /** Each comparator is parsed alone, because semver4j drops a bound of {@code ~} and {@code ^} in a list. */
+    /**
+     * Matches one comparator. Each is parsed separately, because in a list semver4j loses a bound of {@code ~} and
+     * {@code ^} ranges.
+     */
     private static final Pattern LIMIT = Pattern.compile(HYPHEN + "|" + COMPARATOR);
 
     /**
-     * Matches {@code ^0} and {@code ^0.0}, which semver4j evaluates incorrectly. They are rewritten to the equivalent
-     * {@code ~0} and {@code ~0.0}.
+     * Matches {@code ^0} and {@code ^0.0}, which semver4j evaluates incorrectly. These ranges are rewritten to the
+     * equivalent {@code ~0} and {@code ~0.0}.
      */
     private static final Pattern CARET_OF_ZERO = Pattern.compile("\\^(\\s*v?0(?:\\.0)?(?:\\.[xX*]){0,2})");
 

@@ -6,14 +6,14 @@ import java.util.Arrays;
 
 /**
  * Implements consistent hashing with bounded loads (Mirrokni, Thorup and Zadimoghaddam, 2018). An instance is full when
- * its in-flight calls exceed its fair share by a given factor. Its keys then overflow to other instances by rehashing
- * (Chen, Coleman and Shrivastava, 2019). Rehashing prevents the next instance on the ring from receiving all the
- * overflow. The probe sequence of a key is deterministic, so its second choice is also stable. Calls from other clients
- * count if the instances report their load.
+ * its in-flight calls exceed its fair share by a given factor. The keys of a full instance are rehashed to other
+ * instances (Chen, Coleman and Shrivastava, 2019). Rehashing prevents the next instance on the ring from receiving all
+ * the overflow. Rehashing is deterministic, so a key always tries the other instances in the same order. If instances
+ * report their load, calls from other clients count too.
  *
- * <p><em>Concurrency:</em> this class is lock-free. Picks refresh the cached total load at random, which costs a few
- * reads per pick on average. The total may lag by about as many picks as there are instances. With up to four
- * instances, the total is exact.
+ * <p><em>Concurrency:</em> this class is lock-free. The total load is cached, and a random fraction of the picks
+ * refreshes it. On average, refreshing costs a few reads per pick. With n instances, the cached total may be about n
+ * picks out of date. With up to four instances, the total is exact.
  */
 final class BoundedLoad {
     /** The factor that disables the load bound. */
@@ -51,7 +51,7 @@ final class BoundedLoad {
     }
 
     /**
-     * Returns the instance that owns {@code hash}. If it is full, returns the next probed instance that has capacity.
+     * Returns the instance that owns {@code hash}. If that instance is full, rehashes to find one that has capacity.
      */
     int place(Placement placement, long hash) {
         int home = placement.at(hash);
@@ -92,7 +92,9 @@ final class BoundedLoad {
         return best;
     }
 
-    /** Returns the total load. An instance that reports no load contributes this client's in-flight calls. */
+    /**
+     * Returns the total load. For an instance that reports no load, this client's in-flight calls are counted instead.
+     */
     static long sum(Candidate[] all) {
         long sum = 0;
         for (Candidate candidate : all) {

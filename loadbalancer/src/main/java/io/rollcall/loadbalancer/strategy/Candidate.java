@@ -4,8 +4,8 @@ import io.rollcall.model.ServiceInstance;
 import java.util.function.Supplier;
 
 /**
- * An instance together with its call statistics. The statistics survive updates of the service. They are reset when the
- * instance leaves, or when its address or generation changes. Implementations are thread-safe.
+ * An instance together with its call statistics. The statistics survive updates of the service. The statistics are
+ * reset when the instance leaves, or when its address or generation changes. Implementations are thread-safe.
  *
  * @since 0.1
  */
@@ -14,20 +14,20 @@ public interface Candidate {
     /** Returns the instance. */
     ServiceInstance instance();
 
-    /** Returns the effective weight, which is the registered weight multiplied by {@link #share()}. It is positive. */
+    /** Returns the effective weight, which is the registered weight multiplied by {@link #share()}. Always positive. */
     double weight();
 
     /**
-     * Returns the factor that scales the registered weight. The factor is normally 1. It is lower while the instance is
-     * in slow start, overloaded or degraded. {@link #weight()} already includes this factor.
+     * Returns the factor that scales the registered weight. The factor is normally 1. The factor is lower while the
+     * instance is in slow start, overloaded or degraded. {@link #weight()} already includes this factor.
      */
     default double share() {
         return 1;
     }
 
     /**
-     * Returns whether the instance's {@link #share()} is reduced because it rejects calls as overloaded. Its load and
-     * latency are then misleading, because rejecting a call takes almost no time.
+     * Returns whether the instance's {@link #share()} is reduced because the instance rejects calls due to overload.
+     * The load and latency of such an instance are misleading, because rejecting a call takes almost no time.
      */
     default boolean isOverloaded() {
         return false;
@@ -35,8 +35,8 @@ public interface Candidate {
 
     /**
      * Returns the part of {@link #share()} that results from errors. The value is below 1 if the instance fails or
-     * rejects more calls than its peers. A strategy that compares loads should not prefer a less reliable candidate,
-     * because an instance that fails fast looks idle.
+     * rejects more calls than its peers. An instance that fails fast looks idle. A strategy that compares loads should
+     * therefore not prefer a less reliable candidate.
      */
     default double reliability() {
         return 1;
@@ -46,8 +46,8 @@ public interface Candidate {
     int inFlight();
 
     /**
-     * Returns the instance's last reported load, adjusted by this client's calls since that report. If the instance
-     * reports no load, returns {@link #inFlight()}.
+     * Returns the load that the instance last reported, plus the change in this client's in-flight calls since then. If
+     * the instance reports no load, returns {@link #inFlight()}.
      */
     default int load() {
         return inFlight();

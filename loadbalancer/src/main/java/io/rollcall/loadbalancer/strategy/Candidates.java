@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The candidates from which a strategy picks, with access to the clock, randomness and persistent state.
- * Implementations are immutable and thread-safe. Each change creates a new object.
+ * Implementations are immutable and thread-safe. When the candidates change, the balancer creates a new object.
  *
  * @since 0.1
  */
@@ -40,13 +40,16 @@ public interface Candidates {
         return weights;
     }
 
-    /** Returns the {@linkplain Candidate#share shares} in list order, or an empty array if all shares are 1. */
+    /** Returns the {@linkplain Candidate#share weight factors} in list order, or an empty array if they are all 1. */
     default double[] shares() {
         double[] shares = list().stream().mapToDouble(Candidate::share).toArray();
         return Arrays.stream(shares).allMatch(share -> share == 1) ? new double[0] : shares;
     }
 
-    /** Returns the key to hash for {@code request}, which is the policy's hash attribute or else the request's key. */
+    /**
+     * Returns the key to hash for {@code request}. The key is the value of the policy's hash attribute, falling back to
+     * the request's own key.
+     */
     default @Nullable String key(RequestContext request) {
         return request.key();
     }

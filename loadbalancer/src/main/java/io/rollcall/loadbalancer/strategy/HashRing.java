@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
  * A consistent hash ring (Karger et al., 1997). Each instance owns several points on the ring, and a hash maps to the
  * owner of the next point.
  *
- * <p>An instance with the default weight has {@value #POINTS} points, as long as the ring size stays within the
- * configured range. When an instance joins or leaves, only its own keys move. Outside that range, all point counts are
- * scaled. Each instance rounds its count with a different offset, so that a change of the fleet size never moves many
- * keys together.
+ * <p>An instance with the default weight normally has {@value #POINTS} points. When an instance joins or leaves, only
+ * that instance's keys are reassigned. If the ring would be smaller or larger than the configured range, all point
+ * counts are scaled to fit. Each instance rounds its scaled count at a different threshold. Adding or removing an
+ * instance therefore never reassigns many keys at the same time.
  */
 final class HashRing implements Placement {
     /** The number of points for an instance with weight 100. */
@@ -30,7 +30,10 @@ final class HashRing implements Placement {
     private final int[] counts;
     /** The sorted 63-bit positions on the ring. The low bits of each position identify its owner. */
     private final long[] points;
-    /** An index into {@code points} for each of 2^b equal arcs of the ring, which keeps lookups short. */
+    /**
+     * The ring is divided into 2^b equal arcs. This array holds each arc's first index in {@code points}, to speed up
+     * lookups.
+     */
     private final int[] arcs;
 
     private final int arcShift;
@@ -53,13 +56,13 @@ final class HashRing implements Placement {
     }
 
     /**
-     * Builds the ring for the given instances. The result does not depend on {@code before}, but reusing its already
-     * sorted points makes the sort much faster.
+     * Builds the ring for the given instances. The result does not depend on the previous ring {@code before}. That
+     * ring only supplies already sorted points, which makes the sort much faster.
      */
     static HashRing of(String[] ids, double[] weights, int least, int most, @Nullable Object before) {
         HashRing old = before instanceof HashRing ring ? ring : EMPTY;
         int[] counts = counts(ids, weights, least, most);
-        int[] stays = new int[old.ids.length]; // each old owner's new index plus 1, or 0 if it changed
+        int[] stays = new int[old.ids.length]; // per old instance: new index + 1, or 0 if it changed
         long[] points = new long[Arrays.stream(counts).sum()];
         int end = points.length;
         for (int owner = 0, next = 0; owner < ids.length; owner++) {

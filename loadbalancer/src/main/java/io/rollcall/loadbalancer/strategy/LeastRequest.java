@@ -1,8 +1,8 @@
 package io.rollcall.loadbalancer.strategy;
 
 /**
- * Draws a few instances at random and picks the one with the fewest in-flight calls per weight. Envoy and gRPC call
- * this strategy least-request.
+ * Samples a few instances at random and picks the one with the fewest in-flight calls relative to its weight. Envoy and
+ * gRPC call this strategy least-request.
  */
 record LeastRequest(int choices) implements Strategy {
     LeastRequest {
@@ -48,7 +48,7 @@ record LeastRequest(int choices) implements Strategy {
 
         @Override
         int better(int challenger, int holder) {
-            // Add half a call, because an idle challenger would otherwise win regardless of its weight.
+            // Add half a call. With a load of 0, an idle challenger would win regardless of its weight.
             double more = (load(challenger) + 0.5) * perWeight[challenger] - load(holder) * perWeight[holder];
             int less = (int) (Double.doubleToRawLongBits(more) >> 63);
             return holder ^ ((holder ^ challenger) & less);

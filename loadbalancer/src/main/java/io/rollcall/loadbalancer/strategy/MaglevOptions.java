@@ -21,8 +21,8 @@ public final class MaglevOptions {
     MaglevOptions() {}
 
     /**
-     * Sets the number of slots in the lookup table. For shares that are accurate to 1%, use 100 times the number of
-     * instances. Default: 65,537.
+     * Sets the number of slots in the lookup table. To distribute traffic with an error of at most 1%, use 100 slots
+     * per instance. Default: 65,537.
      *
      * @throws IllegalArgumentException if {@code slots} is not a prime from 101 to 5,000,011
      */
@@ -38,8 +38,9 @@ public final class MaglevOptions {
     }
 
     /**
-     * Limits each instance to {@code factor} times its fair share of the in-flight calls. Excess calls go to the key's
-     * next choice. A typical factor is 1.25. By default, the load is unbounded.
+     * Limits each instance to {@code factor} times its fair share of the in-flight calls. If an instance is at this
+     * limit, its calls go to another instance, which also depends on the key. A typical factor is 1.25. By default, the
+     * load is unbounded.
      *
      * @throws IllegalArgumentException if {@code factor} is 1 or less, or greater than 100
      */

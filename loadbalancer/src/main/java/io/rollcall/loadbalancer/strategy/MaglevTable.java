@@ -6,8 +6,8 @@ import java.util.function.IntPredicate;
 
 /**
  * A Maglev lookup table (Eisenbud et al., 2016). The table has a prime number of slots. The instances take turns
- * claiming slots, each following its own permutation. The turns come from a weighted {@linkplain Schedule schedule}, so
- * each instance owns slots in proportion to its weight. A lookup is a single array read.
+ * claiming slots, and each instance tries the slots in a different order. The turns come from a weighted {@linkplain
+ * Schedule schedule}, so each instance owns slots in proportion to its weight. A lookup is a single array read.
  */
 final class MaglevTable implements Placement {
     private static final long OTHER = 0x9e3779b97f4a7c15L;
@@ -49,7 +49,9 @@ final class MaglevTable implements Placement {
         return slots[Hash.below(hash, slots.length)];
     }
 
-    /** Scans the following slots. Adjacent slots are effectively random, so retries spread over all instances. */
+    /**
+     * Scans the slots after the key's slot. Adjacent slots have unrelated owners, so retries spread over all instances.
+     */
     @Override
     public int next(long hash, IntPredicate excluded) {
         int first = Hash.below(hash, slots.length);

@@ -7,13 +7,13 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * Draws a few instances at random and picks the one with the lowest cost, as in Finagle and tower. The cost is the
- * {@linkplain LatencyAverage peak EWMA} of the latency, multiplied by the in-flight calls plus one.
+ * Samples a few instances at random and picks the one with the lowest cost, as in Finagle and tower. The cost is the
+ * {@linkplain LatencyAverage peak EWMA} of the latency × (in-flight calls + 1).
  *
- * <p>An idle instance without a latency sample ties with any instance that is not slow. While its first call is in
- * flight, it loses every comparison. A failed or cancelled call gives only a lower bound for the latency, so it can
- * raise the average but not lower it. The average decays on each tick, so a slow instance is eventually tried again.
- * Failure rates are handled by outlier detection.
+ * <p>An idle instance without a latency sample is treated as equal to any instance that is not slow. While the first
+ * call to such an instance is in flight, the instance loses every comparison. A failed or cancelled call gives only a
+ * lower bound for the latency. Such a call can raise the average, but cannot lower it. The average decays on each tick,
+ * so a slow instance is eventually tried again. Failure rates are handled by outlier detection.
  */
 record PeakEwma(double decayNanos, double initialNanos, int choices) implements Strategy {
     /** The cost of an instance that is busy and has no latency sample yet. This cost exceeds any real latency. */
@@ -96,8 +96,8 @@ record PeakEwma(double decayNanos, double initialNanos, int choices) implements 
         }
 
         /**
-         * Returns the penalty for a challenger whose weight differs from the holder's. Without this penalty, idle
-         * instances would receive equal traffic regardless of their weights.
+         * Returns the cost penalty for the challenger if the two compared candidates have different weights. Without
+         * this penalty, idle instances would receive equal traffic regardless of their weights.
          */
         private double handicap(int challenger, int holder) {
             if (equalWeights) {
@@ -108,8 +108,9 @@ record PeakEwma(double decayNanos, double initialNanos, int choices) implements 
         }
 
         /**
-         * Returns the current cost of a call. For an idle candidate without a sample, the result is the negated initial
-         * latency. Such a candidate ties with cheaper candidates and beats more expensive candidates.
+         * Returns the current cost of a call. For an idle candidate without a latency sample, returns the initial
+         * latency with a negative sign. Such a candidate wins against candidates that cost more than the initial
+         * latency, and ties with cheaper candidates.
          */
         private double cost(int index, double thisCall) {
             double load = load(index) * perWeight[index];

@@ -17,7 +17,8 @@ public final class PeakEwmaOptions {
     PeakEwmaOptions() {}
 
     /**
-     * Sets the time in which a latency sample loses 63% of its weight. Default: 10 seconds.
+     * Sets how quickly old latencies are forgotten. After this time, a sample has lost 63% of its weight. Default: 10
+     * seconds.
      *
      * @throws IllegalArgumentException if {@code decay} is not positive, or is longer than one hour
      */
@@ -27,7 +28,7 @@ public final class PeakEwmaOptions {
     }
 
     /**
-     * Sets the highest latency that is assumed for an idle instance without a sample. Default: 30 ms.
+     * Sets the assumed maximum latency of an idle instance that has not been measured yet. Default: 30 ms.
      *
      * @throws IllegalArgumentException if {@code initial} is not positive, or is longer than one hour
      */
@@ -37,7 +38,7 @@ public final class PeakEwmaOptions {
     }
 
     /**
-     * Sets the number of instances that are drawn and compared for each pick. Default: 2.
+     * Sets the number of random instances that each pick compares. Default: 2.
      *
      * @throws IllegalArgumentException if {@code choices} is less than 2
      */

@@ -20,7 +20,7 @@ public interface Picker {
 
     /**
      * Returns the candidate that {@link #pick} would return next, for use in explanations. The default implementation
-     * calls {@code pick}. Override this method if {@code pick} advances a position.
+     * calls {@code pick}. Override this method if {@code pick} changes state, such as a round-robin position.
      */
     default Candidate peek(RequestContext request) {
         return pick(request);
@@ -29,8 +29,8 @@ public interface Picker {
     /**
      * Picks a candidate for a retry, or returns null to let the balancer choose any untried candidate. The default
      * implementation returns null. A retry must not advance a round-robin position, because the next call could then
-     * start at the same failing instance. A hashing strategy should return the key's next choice, so that all retries
-     * for one key go to the same instance.
+     * start at the same failing instance. A hashing strategy should derive the candidate from the key, so that all
+     * retries for one key go to the same instance.
      *
      * @param tried matches the candidates that must not be returned
      */

@@ -6,7 +6,10 @@ import java.util.function.IntPredicate;
 
 /** Maps hashes to instances. Implementations are immutable and thread-safe. */
 interface Placement {
-    /** This salt differs from that of sticky splits. Otherwise, each side of a split would use only a few instances. */
+    /**
+     * Must differ from the salt of sticky traffic splits. With equal salts, each destination of a split would use only
+     * a few of its instances.
+     */
     long SALT = 0x9e3779b97f4a7c15L;
 
     /** Returns the index of the instance that owns {@code hash}. */

@@ -7,18 +7,20 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Picks the best of a few distinct random candidates ("power of two choices", Mitzenmacher, 2001). The first candidate
- * drawn wins ties. Subclasses define which of two candidates is better.
+ * Picks the best of a few distinct random candidates ("power of two choices", Mitzenmacher, 2001). In a tie, the
+ * candidate that was sampled first wins. Subclasses define which of two candidates is better.
  *
- * <p>Weights affect both the draw and the comparison, where the load is divided by the weight. Idle instances therefore
- * share traffic exactly by weight, and busy instances share it by capacity.
+ * <p>An instance with a higher weight is sampled more often. For the comparison, its load is also divided by its
+ * weight. As a result, idle instances receive traffic exactly in proportion to their weights. Busy instances receive
+ * traffic according to their capacity.
  *
- * <p>An {@linkplain Candidate#isOverloaded overloaded} candidate is picked only if it is drawn first. It rejects calls
- * quickly and looks idle, so it would otherwise win most comparisons. For the same reason, a candidate never beats a
- * {@linkplain Candidate#reliability more reliable} candidate that was drawn first.
+ * <p>An {@linkplain Candidate#isOverloaded overloaded} candidate is picked only if it is sampled first. Such a
+ * candidate rejects calls quickly and looks idle, so without this rule it would win most comparisons. A failing
+ * candidate also looks idle, so it never replaces a {@linkplain Candidate#reliability more reliable} candidate that was
+ * sampled first.
  *
- * <p>While all candidates are healthy, the draw and the comparison are branch-free. A mispredicted branch would cost as
- * much as the rest of the pick.
+ * <p>While all candidates are healthy, the sampling and comparison code has no branches. A mispredicted branch would
+ * cost as much as the rest of the pick.
  */
 abstract class PowerOfChoices implements RandomPicker {
     static final int DEFAULT_CHOICES = 2;
@@ -91,7 +93,7 @@ abstract class PowerOfChoices implements RandomPicker {
         return drawn + 1 + (drawn - taken >> 31);
     }
 
-    /** Draws another index by weight. If the draws keep hitting {@code taken}, falls back to a uniform draw. */
+    /** Samples another index by weight. If the result is repeatedly {@code taken}, samples without weights instead. */
     private int otherByWeight(AliasTable byWeight, long bits32, int taken) {
         int drawn = byWeight.at(bits32);
         for (int redraw = 0; drawn == taken && redraw < REDRAWS; redraw++) {
@@ -100,7 +102,10 @@ abstract class PowerOfChoices implements RandomPicker {
         return drawn == taken ? other(random.bits() & LOW, taken) : drawn;
     }
 
-    /** Draws an index from one arc of a randomly rotated circle. The arcs are disjoint, so no index is drawn twice. */
+    /**
+     * Samples an index from one segment of the randomly rotated candidate list. Segments do not overlap, so no index is
+     * sampled twice.
+     */
     private int inArc(int draw, long turned) {
         int n = all.length;
         int from = (int) ((long) draw * n / choices);
@@ -113,7 +118,7 @@ abstract class PowerOfChoices implements RandomPicker {
         return (int) ((bits32 * bound) >>> 32);
     }
 
-    /** Returns the relative cost of one call for each candidate, which is the mean weight divided by its weight. */
+    /** Returns the relative cost of one call for each candidate: the mean weight divided by the candidate's weight. */
     static double[] perWeight(double[] weights) {
         double mean = Arrays.stream(weights).average().orElse(1);
         return Arrays.stream(weights).map(weight -> mean / weight).toArray();

@@ -4,10 +4,12 @@ import io.rollcall.model.RequestContext;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A picker that draws at random. Its picks have no side effects, so retries can simply draw again. */
+/** A picker that chooses at random. Picks have no side effects, so a retry can simply pick again. */
 @FunctionalInterface
 interface RandomPicker extends Picker {
-    /** The maximum number of draws for a retry. After that, the balancer chooses any untried candidate. */
+    /**
+     * The maximum number of random picks for a retry. If all were already tried, the balancer chooses the candidate.
+     */
     int MAX = 4;
 
     @Override

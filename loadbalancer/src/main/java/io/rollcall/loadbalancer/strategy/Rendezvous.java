@@ -7,9 +7,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends each key to the instance with the highest hash score for that key (Thaler and Ravishankar, 1998). Weighted
- * scores are −w / ln h (Schindelhauer and Schomaker, 2005). When an instance leaves, only its own keys move. Each pick
- * visits every instance, so this strategy suits up to about 100 instances.
+ * Sends each key to the instance with the highest hash score for that key (Thaler and Ravishankar, 1998). With weight w
+ * and hash h, the score is −w / ln h (Schindelhauer and Schomaker, 2005). When an instance leaves, only that instance's
+ * keys are reassigned. Each pick visits every instance, so this strategy suits up to about 100 instances.
  */
 record Rendezvous(double boundedLoad) implements Strategy {
     @Override
@@ -93,7 +93,10 @@ record Rendezvous(double boundedLoad) implements Strategy {
             return best;
         }
 
-        /** Returns the highest-scoring candidate below its load bound. If a race leaves none, the bound is ignored. */
+        /**
+         * Returns the highest-scoring candidate below its load limit. If a race fills all candidates, ignores the
+         * limit.
+         */
         private Candidate withRoom(long hash) {
             long total = BoundedLoad.sum(all);
             int best = -1;

@@ -20,9 +20,9 @@ public final class RingHashOptions {
     RingHashOptions() {}
 
     /**
-     * Sets the minimum and maximum number of points on the ring. Within this range, an instance with the default weight
-     * gets 128 points. Every instance gets at least one point. With p points, an instance's share deviates by about
-     * 1/√p. Default: 1,024 to 2,097,152.
+     * Sets the minimum and maximum number of points on the ring. If the total fits in this range, an instance with the
+     * default weight gets 128 points. Every instance gets at least one point. If an instance has p points, its traffic
+     * deviates from its fair share by about 1/√p. Default: 1,024 to 2,097,152.
      *
      * @throws IllegalArgumentException unless {@code 1 <= least <= most <= 8388608}
      */
@@ -37,8 +37,9 @@ public final class RingHashOptions {
     }
 
     /**
-     * Limits each instance to {@code factor} times its fair share of the in-flight calls. Excess calls go to the key's
-     * next choice. A typical factor is 1.25. By default, the load is unbounded.
+     * Limits each instance to {@code factor} times its fair share of the in-flight calls. If an instance is at this
+     * limit, its calls go to another instance, which also depends on the key. A typical factor is 1.25. By default, the
+     * load is unbounded.
      *
      * @throws IllegalArgumentException if {@code factor} is 1 or less, or greater than 100
      */

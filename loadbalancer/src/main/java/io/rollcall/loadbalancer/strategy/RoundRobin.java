@@ -3,8 +3,8 @@ package io.rollcall.loadbalancer.strategy;
 import io.rollcall.loadbalancer.internal.algorithm.Schedule;
 
 /**
- * Picks instances in turn. Registered weights are ignored, but {@link Candidate#share} applies. The position starts at
- * random and survives updates.
+ * Picks instances in turn. Registered weights are ignored, but {@link Candidate#share} applies. The rotation starts at
+ * a random instance, and keeps its position when the instances change.
  */
 record RoundRobin() implements Strategy {
     @Override

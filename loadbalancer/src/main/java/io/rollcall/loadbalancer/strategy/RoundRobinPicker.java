@@ -7,9 +7,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Picks candidates in turn, optionally following a weighted schedule. A retry draws at random and does not advance the
- * position. Otherwise, with two instances, every call would start at the same failing instance. This class is
- * thread-safe.
+ * Picks candidates in turn, optionally following a weighted schedule. A retry picks at random and does not advance the
+ * round-robin position. If retries advanced the position and one of two instances failed, every call would try the
+ * failing instance first. This class is thread-safe.
  */
 final class RoundRobinPicker implements Picker {
     private final Candidate[] all;

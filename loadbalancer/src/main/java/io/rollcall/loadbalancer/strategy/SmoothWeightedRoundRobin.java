@@ -4,7 +4,7 @@ import io.rollcall.loadbalancer.internal.algorithm.Schedule;
 
 /**
  * Picks instances in turn and in proportion to their weights, using a {@linkplain Schedule precomputed schedule}. The
- * position starts at random and survives updates.
+ * rotation starts at a random position, and keeps its position when the instances change.
  */
 record SmoothWeightedRoundRobin() implements Strategy {
     @Override

@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 
 /**
  * Factory methods for the built-in load balancing strategies. Start with {@link #leastRequest()}, which is the default.
- * Use {@link #peakEwma()} if instances differ in speed, and {@link #smoothWeightedRoundRobin()} if shares must be
- * exact. Use {@link #ringHash()} or {@link #maglev()} if equal keys must go to the same instance.
+ * Use {@link #peakEwma()} if instances differ in speed. Use {@link #smoothWeightedRoundRobin()} if traffic must match
+ * the weights exactly. Use {@link #ringHash()} or {@link #maglev()} if equal keys must go to the same instance.
  *
  * <pre>{@code
  * ServicePolicy.builder().strategy(Strategies.maglev(o -> o.boundedLoad(1.25))).hashKey("user-id").build()
@@ -26,9 +26,9 @@ public final class Strategies {
     private Strategies() {}
 
     /**
-     * Returns the {@code round-robin} strategy, which picks instances in turn and ignores their weights. Use it for
-     * identical instances and short calls of similar duration. It is the cheapest strategy, but a slow instance still
-     * receives its full share of the calls.
+     * Returns the {@code round-robin} strategy, which picks instances in turn and ignores their weights. Use this
+     * strategy for identical instances and short calls of similar duration. Round-robin has the lowest overhead, but a
+     * slow instance still receives its full share of the calls.
      */
     public static Strategy roundRobin() {
         return new RoundRobin();
@@ -43,9 +43,9 @@ public final class Strategies {
     }
 
     /**
-     * Returns the {@code random} strategy, which picks each instance with equal probability and ignores weights. Use it
-     * for identical instances with many clients that start at the same time. Random picks prevent those clients from
-     * moving in lockstep.
+     * Returns the {@code random} strategy, which picks each instance with equal probability and ignores weights. Use
+     * this strategy if the instances are identical and many clients start at the same time. Random picks keep those
+     * clients from all calling the same instance at the same time.
      */
     public static Strategy random() {
         return new RandomChoice(false);
@@ -60,17 +60,17 @@ public final class Strategies {
     }
 
     /**
-     * Returns the default strategy, {@code least-request}. It draws two instances at random by weight and picks the one
-     * with fewer in-flight calls. This avoids instances whose calls pile up. Instances that fail fast are handled by
-     * outlier detection.
+     * Returns the default strategy, {@code least-request}. The strategy samples two instances at random, by weight, and
+     * picks the one with fewer in-flight calls. An instance whose calls pile up therefore gets fewer new calls.
+     * Instances that fail fast are handled by outlier detection.
      */
     public static Strategy leastRequest() {
         return leastRequest(PowerOfChoices.DEFAULT_CHOICES);
     }
 
     /**
-     * Returns a {@code least-request} strategy that compares {@code choices} instances. Use more than two choices for a
-     * small fleet with long calls, where picking a busy instance is expensive.
+     * Returns a {@code least-request} strategy that compares {@code choices} instances. Use more than two choices if a
+     * service has few instances and long calls. In that case, picking a busy instance is expensive.
      *
      * @throws IllegalArgumentException if {@code choices} is less than 2
      */
@@ -79,9 +79,9 @@ public final class Strategies {
     }
 
     /**
-     * Returns the {@code peak-ewma} strategy. It draws two instances at random by weight and picks the one that is
-     * likely to respond sooner, based on recent latency and in-flight calls. Use it if instances differ in speed or
-     * occasionally slow down.
+     * Returns the {@code peak-ewma} strategy. The strategy samples two instances at random, by weight, and picks the
+     * one that is likely to respond sooner. The estimate is based on recent latency and in-flight calls. Use this
+     * strategy if instances differ in speed or occasionally slow down.
      */
     public static Strategy peakEwma() {
         return peakEwma(options -> {});
@@ -94,9 +94,9 @@ public final class Strategies {
 
     /**
      * Returns the {@code ring-hash} strategy, which sends equal {@linkplain io.rollcall.model.RequestContext#key()
-     * keys} to the same instance from every client. Few keys move when instances join or leave. Requests without a key
-     * go to a random instance. Use it for caches or sessions in a fleet that changes often. If some keys are hot, set a
-     * bounded load.
+     * keys} to the same instance from every client. Few keys are reassigned when instances join or leave. Requests
+     * without a key go to a random instance. Use this strategy for caches or sessions if instances change often. If
+     * some keys are very popular, set the {@code boundedLoad} option.
      */
     public static Strategy ringHash() {
         return ringHash(options -> {});
@@ -108,9 +108,9 @@ public final class Strategies {
     }
 
     /**
-     * Returns the {@code maglev} strategy, which sends equal keys to the same instance. Compared with
-     * {@link #ringHash()}, shares are more even and picks are faster. However, about twice as many keys move when an
-     * instance leaves. Use it for caches or sessions in a fleet that rarely changes.
+     * Returns the {@code maglev} strategy, which sends equal keys to the same instance. Compared with {@link
+     * #ringHash()}, Maglev spreads keys more evenly and picks faster. However, Maglev reassigns about twice as many
+     * keys when an instance leaves. Use this strategy for caches or sessions if instances rarely change.
      */
     public static Strategy maglev() {
         return maglev(options -> {});
@@ -122,9 +122,9 @@ public final class Strategies {
     }
 
     /**
-     * Returns the {@code rendezvous} strategy, which sends equal keys to the same instance. Shares are even, and as few
-     * keys as possible move when instances change. Each pick visits every instance. Use it for up to about 100
-     * instances if moving a key is expensive.
+     * Returns the {@code rendezvous} strategy, which sends equal keys to the same instance. Keys are spread evenly, and
+     * as few keys as possible are reassigned when instances change. Each pick visits every instance. Use this strategy
+     * for up to about 100 instances if reassigning a key is expensive.
      */
     public static Strategy rendezvous() {
         return new Rendezvous(BoundedLoad.OFF);
@@ -132,7 +132,8 @@ public final class Strategies {
 
     /**
      * Returns a {@link #rendezvous() rendezvous} strategy that limits each instance to {@code boundedLoad} times its
-     * fair share of the in-flight calls. Excess calls go to the key's next choice. A typical factor is 1.25.
+     * fair share of the in-flight calls. If an instance is at this limit, its calls go to the next-best instance for
+     * the key. A typical factor is 1.25.
      *
      * @throws IllegalArgumentException if {@code boundedLoad} is 1 or less, or greater than 100
      */

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>A strategy must be stateless and thread-safe, because one object may serve many services and several pools of each
- * service. Store per-instance state, such as a latency, in {@link Candidate#memory}, and fetch it in {@code compile}
- * instead of on each pick. Store per-pool state, such as a position, in {@link Candidates#keep}. The balancer discards
- * the state together with its instance or pool.
+ * <p>A strategy must be stateless and thread-safe, because one object may be used for many services and routes. Store
+ * per-instance state, such as a latency, in {@link Candidate#memory}. Fetch that state in {@code compile} instead of on
+ * each pick. Store state for the whole candidate list, such as a round-robin position, in {@link Candidates#keep}. The
+ * balancer discards the state when its instance or candidate list is no longer used.
  *
  * <p>You can pass a strategy to a policy as an object, or refer to it by {@link #name()}. For lookup by name, register
  * the class with {@link java.util.ServiceLoader}. List it in
@@ -57,8 +57,8 @@ public interface Strategy {
     }
 
     /**
-     * Returns whether this strategy keeps equal keys on one instance. If so, health scores do not change weights until
-     * an instance is ejected. The default is false.
+     * Returns whether this strategy sends equal keys to the same instance. If true, health scores do not change an
+     * instance's weight until the instance is ejected. The default is false.
      */
     default boolean hashesKeys() {
         return false;
@@ -85,9 +85,9 @@ public interface Strategy {
     default void tick(Candidate candidate, long nowNanos) {}
 
     /**
-     * Returns why this strategy currently cannot pick and which fallback it uses, or null if it works. Override this
-     * method if the strategy depends on an external resource, such as a file. The result appears in explanations,
-     * events and metrics. This method must return quickly. The default is null.
+     * Returns null if this strategy works. If the strategy currently cannot pick instances, returns the reason and the
+     * fallback in use. Override this method if the strategy depends on an external resource, such as a file. The result
+     * appears in explanations, events and metrics. This method must return quickly. The default is null.
      */
     default @Nullable String failure() {
         return null;

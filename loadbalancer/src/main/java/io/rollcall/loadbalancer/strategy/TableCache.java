@@ -7,9 +7,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the lookup tables for the last two sets of instances. A table is therefore not rebuilt when an instance
- * returns from an ejection, or when only metadata changes. A table depends only on its arguments and holds no reference
- * to instances.
+ * Caches the lookup tables for the last two sets of instances. A table is therefore not rebuilt when an ejection ends,
+ * or when only metadata changes. A table depends only on instance ids, weights and options, and holds no reference to
+ * instances.
  *
  * <p><em>Concurrency:</em> all methods are synchronized. The cache is used during compilation, and never by a pick.
  */

@@ -16,9 +16,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table of candidates that a module reads. Each column has one 8-byte cell per candidate, plus one cell for the
- * caller. The load and latency columns are filled on demand during a pick. The other columns are computed once, when
- * the candidates change.
+ * The table of candidates that a WebAssembly module reads. Each column has one 8-byte cell per candidate, plus one cell
+ * for the caller. The load and latency columns are filled on demand during a pick. The other columns are computed once,
+ * when the candidates change.
  */
 final class CandidateTable {
     /** The number of columns that are filled on demand. */
@@ -79,7 +79,8 @@ final class CandidateTable {
     }
 
     /**
-     * Looks up a metadata value. Underscores also match hyphens and dots, which most languages forbid in export names.
+     * Looks up a metadata value. An underscore in {@code field} also matches a hyphen or dot, because most languages
+     * forbid those characters in export names.
      */
     private static @Nullable String metadata(ServiceInstance instance, String field) {
         String exact = instance.metadata(field);

@@ -3,11 +3,11 @@ package io.rollcall.wasm;
 import java.util.concurrent.CancellationException;
 
 /**
- * An executable instance of a module, with its functions, memory and globals. One global holds the instruction budget
- * that {@link InstructionMetering} added. This class is not thread-safe.
+ * An executable instance of a WebAssembly module, with its functions, memory and globals. {@link InstructionMetering}
+ * adds one global, which holds the instruction budget. This class is not thread-safe.
  */
 abstract class Code {
-    /** The base instruction budget for starting a module, and for preparing and filtering a table. */
+    /** The base instruction budget for starting a module, and for preparing and filtering a candidate table. */
     static final int TABLE_BUDGET = 2_000_000;
 
     final GuestMemory memory;
@@ -17,7 +17,7 @@ abstract class Code {
         this.memory = memory;
     }
 
-    /** Calls {@code rc_pick}. Any exception other than {@link CancellationException} is a trap. */
+    /** Calls {@code rc_pick}. Any exception except {@link CancellationException} means that the module has trapped. */
     abstract int pick(long random, long key);
 
     abstract long[] run(int function, long... arguments);
@@ -46,8 +46,8 @@ abstract class Code {
     }
 
     /**
-     * Returns {@code e}, unless it wraps a {@link StackOverflowError}, which is rethrown. The budget limits a module's
-     * recursion, so an overflow means that the calling thread had almost no stack left.
+     * Returns {@code e}, but rethrows any {@link StackOverflowError} among its causes. The instruction budget limits a
+     * module's recursion depth. A stack overflow therefore means that the calling thread had almost no stack left.
      */
     static <E extends Exception> E unlessOverflow(E e) {
         for (Throwable cause = e; cause != null; cause = cause.getCause()) {

@@ -4,9 +4,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The superclass of the classes that {@link ModuleCompiler} generates. It holds the globals and tables of one module
- * instance. Generated code uses this class in place of Chicory's {@code Instance}, so the method names must match
- * Chicory's.
+ * The superclass of the classes that {@link ModuleCompiler} generates. This class holds the globals and tables of one
+ * module instance. Generated code uses this class in place of Chicory's {@code Instance}, so the method names must
+ * match Chicory's.
  */
 abstract class CompiledCode extends Code {
     final long[] globals;

@@ -3,8 +3,8 @@ package io.rollcall.wasm;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance of a module together with its current candidate table. This class is not thread-safe. {@link GuestPool}
- * lends each guest to one thread at a time.
+ * A running instance of a WebAssembly module (a guest), together with its current candidate table. This class is not
+ * thread-safe. {@link GuestPool} lends each guest to one thread at a time.
  */
 final class Guest {
     /** The instruction budget for one pick, which corresponds to 0.1 to 1 ms. */

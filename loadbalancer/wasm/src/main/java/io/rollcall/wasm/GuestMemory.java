@@ -14,9 +14,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The linear memory of one guest. The load and latency cells, called live cells, are filled lazily when the guest reads
- * them. Each live cell is filled once per pick, so its value is stable during that pick. The cost of a pick thus
- * depends on the cells that it reads, and not on the number of candidates.
+ * The linear memory of one module instance (the guest). The load and latency cells of the candidate table are called
+ * live cells. A live cell is filled only when the guest reads it. Each live cell is filled once per pick, so its value
+ * is stable during that pick. The cost of a pick thus depends on the cells that it reads, and not on the number of
+ * candidates.
  *
  * <p>An out-of-bounds access throws {@link IndexOutOfBoundsException}, which counts as a trap. This class is not
  * thread-safe.
@@ -27,10 +28,10 @@ final class GuestMemory implements Memory {
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final byte[] DROPPED = {};
-    /** The NaN bit pattern that marks a live cell as not yet filled. */
+    /** A NaN bit pattern that marks a load or latency cell as not yet filled. */
     private static final long UNREAD = 0x7ff8_726f_6c6c_6361L;
 
-    /** If a pick reads more live cells than this, it probably loops over the table. */
+    /** A pick that reads more load or latency cells than this probably loops over the whole table. */
     private static final int MANY = 8;
 
     private final int initialPages;
@@ -98,7 +99,7 @@ final class GuestMemory implements Memory {
         return segments;
     }
 
-    /** Grows the backing array to cover the given range. An out-of-bounds range is left to fail on access. */
+    /** Grows the backing array to cover the given range. If the range is out of bounds, the later access throws. */
     private void reach(int address, int length) {
         if (address > bytes.length - length && address <= size - length) {
             bytes = Arrays.copyOf(bytes, Math.min(size, Math.max(address + length, 2 * bytes.length)));
@@ -106,8 +107,8 @@ final class GuestMemory implements Memory {
     }
 
     /**
-     * Invalidates the live cells before a pick. If the previous pick read many cells, they are refilled eagerly,
-     * because the next pick will probably read them too.
+     * Invalidates the load and latency cells before a pick. If the previous pick read many cells, those cells are
+     * refilled now, because the next pick will probably read them too.
      */
     void nextPick() {
         if (reads > MANY) {
@@ -173,7 +174,7 @@ final class GuestMemory implements Memory {
         return (int) INTS.get(bytes, address);
     }
 
-    /** Reads a long. Strategies mostly use this method, so the rare array growth is moved off the fast path. */
+    /** Reads a long. Strategies call this method most often, so it grows the array only after a read has failed. */
     @Override
     public long readLong(int address) {
         long bits;

@@ -10,14 +10,14 @@ import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pool of module instances (guests) for one pool of candidates. The maximum number of guests is the number of
+ * A pool of module instances (guests) that pick from the same candidates. The maximum number of guests is the number of
  * processors, rounded up to a power of two. Guests are reused when the candidates change.
  *
  * <p><em>Concurrency:</em> a thread borrows a guest with a compare-and-set. If all guests are in use, the pick returns
  * {@link #ABSTAINS} without waiting, and the fallback strategy picks instead.
  */
 final class GuestPool {
-    /** The result that means that the module picked no candidate. */
+    /** This result means that the module picked no candidate. */
     static final int ABSTAINS = -1;
 
     private final GuestSlot[] places;
@@ -37,7 +37,8 @@ final class GuestPool {
     }
 
     /**
-     * Returns the candidates that pass the module's filter. If there is no filter, or no candidate passes, returns all.
+     * Returns the candidates that pass the module's filter. Returns all candidates if the module has no filter or if
+     * the filter rejects every candidate.
      *
      * @throws ModuleException if a call to the module fails
      */
@@ -66,7 +67,7 @@ final class GuestPool {
             try {
                 place.release();
             } catch (StackOverflowError e) {
-                place.lent = 0; // A field write needs no stack, and prevents leaking the guest.
+                place.lent = 0; // Avoid leaking the guest. Unlike a call, a field write needs no stack.
             }
         }
     }

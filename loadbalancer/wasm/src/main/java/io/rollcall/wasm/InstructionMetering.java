@@ -27,12 +27,12 @@ import java.util.TreeMap;
 final class InstructionMetering {
     /** The extra cost of a function call, which stops recursion before the thread runs out of stack. */
     private static final int CALL = 200;
-    /** Loops count up to this many instructions in a local before they update the global budget, which is slower. */
+    /** A loop counts up to this many instructions in a local variable, because updating the global budget is slower. */
     private static final int CHUNK = 10_000;
     /** The cost of {@code memory.grow}, in instructions. */
     private static final int BULK = 10_000;
 
-    /** The cap on any single cost. It exceeds every budget, but is small enough to prevent overflow. */
+    /** The maximum cost of one function body or loop. The value exceeds every budget, but cannot cause an overflow. */
     private static final int MAX_COST = 1_000_000_000;
 
     private static final int I32 = 0x7f;
@@ -140,7 +140,7 @@ final class InstructionMetering {
             int first = instructions.get(0).address();
             TreeMap<Integer, Integer> prices = prices(instructions);
             int straight = Objects.requireNonNull(prices.remove(first));
-            int once = prices.isEmpty() ? straight : straight + CHUNK / 10; // prepays for short loops
+            int once = prices.isEmpty() ? straight : straight + CHUNK / 10; // extra cost for short loops
             int counter = parsed.functionSection()
                             .getFunctionType(function, parsed.typeSection())
                             .params()

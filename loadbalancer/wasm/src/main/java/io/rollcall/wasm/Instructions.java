@@ -5,8 +5,8 @@ import com.dylibso.chicory.runtime.TrapException;
 
 /**
  * Runtime helpers that compiled modules call. This class replaces Chicory's {@code Shaded} class, so the method
- * signatures must match Chicory's. These versions are faster, because they skip the interrupt check in loops and access
- * memory without an interface call.
+ * signatures must match Chicory's. These helpers are faster than Chicory's, because they skip the interrupt check in
+ * loops and access memory without an interface call.
  */
 @SuppressWarnings("unused") // called by compiled code
 final class Instructions {

@@ -7,8 +7,8 @@ import java.util.concurrent.CancellationException;
 
 /**
  * A module instance that runs in Chicory's interpreter. If the thread is interrupted during a call, the call throws
- * {@link CancellationException}. An earlier interrupt does not affect the call. In both cases, the thread's interrupt
- * status is preserved.
+ * {@link CancellationException}. An interrupt from before the call has no effect on the call. The thread's interrupt
+ * status is always preserved.
  */
 final class InterpretedCode extends Code {
     private final Instance instance;

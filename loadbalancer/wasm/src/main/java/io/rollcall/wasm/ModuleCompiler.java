@@ -22,11 +22,11 @@ import org.objectweb.asm.commons.ClassRemapper;
 import org.objectweb.asm.commons.Remapper;
 
 /**
- * Compiles a module to Java bytecode with Chicory. To make picks faster, the generated code is relinked to
- * {@link CompiledCode} and {@link Instructions} in place of Chicory's runtime classes.
+ * Compiles a module to Java bytecode with Chicory. To make picks faster, the generated code is rewritten to call {@link
+ * CompiledCode} and {@link Instructions} instead of Chicory's runtime classes.
  *
- * <p>Relinking depends on Chicory's internal compiler API and on its generated names. This class therefore supports
- * only one Chicory version, and {@link #checkChicoryVersion} rejects other versions.
+ * <p>This rewriting depends on Chicory's internal compiler API and on its generated names. This class therefore
+ * supports only one Chicory version, and {@link #checkChicoryVersion} rejects other versions.
  */
 final class ModuleCompiler {
     static final String CHICORY_VERSION = "1.7.5";

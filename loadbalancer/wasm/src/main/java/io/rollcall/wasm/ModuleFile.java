@@ -103,7 +103,7 @@ final class ModuleFile {
         }
     }
 
-    /** Reloads the file if it has changed and then stayed the same for two checks. This avoids half-written files. */
+    /** Reloads a changed file once two consecutive checks find the same state, to avoid loading a half-written file. */
     synchronized void read() {
         Stamp now = stamp();
         boolean rests = now.equals(seen);

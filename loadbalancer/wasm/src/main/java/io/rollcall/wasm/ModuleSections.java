@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Splits a module into sections and validates their sizes before Chicory parses them. Declared counts are checked
- * against the actual bytes and against a total limit, which bounds the memory that a module can use. Imports are
- * rejected, and custom sections such as debug information are dropped.
+ * Splits a module into sections and validates their sizes before Chicory parses them. Each count that the module
+ * declares is checked against the actual bytes and against a total limit. These checks limit the memory that a module
+ * can use. Imports are rejected, and custom sections such as debug information are dropped.
  */
 final class ModuleSections {
     private static final byte[] BEGIN = {0, 'a', 's', 'm', 1, 0, 0, 0};
@@ -24,7 +24,7 @@ final class ModuleSections {
 
     private static final int MAX_PARAMETERS = 100;
     private static final int MAX_PROBLEMS = 10;
-    /** Sections are ordered by id, except that the data count section follows the section with this id. */
+    /** The data count section comes after the section with this id. All other sections are ordered by id. */
     private static final int DATA_COUNT_PLACE = 9;
 
     /** The sections, keyed by their position in the file. */

@@ -54,7 +54,9 @@ record ParsedModule(ModuleExports exports, int budget, WasmModule module) {
         return code;
     }
 
-    /** Starts the first instance during loading. At this point, a stack overflow is attributed to the module. */
+    /**
+     * Starts the first instance while the module loads. During loading, a stack overflow counts as the module's fault.
+     */
     InterpretedCode tried() throws ModuleException {
         try {
             return start();

@@ -15,11 +15,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Picks candidates with a WebAssembly module. If the module abstains or is unavailable, least-request picks instead.
- * The module's filter also applies to least-request.
+ * Picks candidates with a WebAssembly module. If the module picks no candidate or is unavailable, the least-request
+ * strategy picks instead. Least-request also picks only from the candidates that pass the module's filter.
  *
  * <p><em>Concurrency:</em> a pick reads one volatile reference. {@link #refresh} replaces that reference under this
- * object's lock, so the latest module always wins.
+ * object's lock, so an older module never overwrites a newer module.
  */
 final class WasmPicker implements Picker, ModuleFile.ChangeListener {
     private static final Strategy OTHERWISE = Strategies.leastRequest();
@@ -32,7 +32,7 @@ final class WasmPicker implements Picker, ModuleFile.ChangeListener {
     private volatile Choice choice;
 
     /**
-     * The module and the fallback that picks currently use.
+     * The module and the fallback picker that are currently in use.
      *
      * @param task the module and its candidate table, or null if only the fallback picks
      * @param otherwise the fallback picker
@@ -62,7 +62,9 @@ final class WasmPicker implements Picker, ModuleFile.ChangeListener {
         return now.otherwise().pick(request);
     }
 
-    /** Picks a retry with least-request, because a retry must not advance a module's round-robin position. */
+    /**
+     * Picks the retry's instance with least-request, because a retry must not advance a module's round-robin position.
+     */
     @Override
     public @Nullable Candidate pickOther(RequestContext request, Predicate<Candidate> tried) {
         return choice.otherwise().pickOther(request, tried);

@@ -28,8 +28,8 @@ public final class WasmStrategies implements StrategyProvider {
     }
 
     /**
-     * Creates the strategy for a module file. If the file is missing or invalid, this method does not throw, and
-     * least-request is used until a valid module appears.
+     * Creates the strategy for a module file. This method does not throw if the file is missing or invalid. In that
+     * case, the strategy uses least-request until a valid module appears.
      *
      * @throws IllegalArgumentException if the name is not {@code wasm:FILE}, or an option is invalid
      */

@@ -25,7 +25,10 @@ record WasmStrategy(ModuleName module, ModuleFile file) implements Strategy {
         return module.toString();
     }
 
-    /** Returns true because a module may hash keys. Health scores then affect a candidate only by ejecting it. */
+    /**
+     * Returns true because a module may hash keys. As a result, health scores can eject a candidate but do not
+     * otherwise reduce its weight.
+     */
     @Override
     public boolean hashesKeys() {
         return true;

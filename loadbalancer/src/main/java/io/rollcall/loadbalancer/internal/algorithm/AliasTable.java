@@ -2,8 +2,8 @@ package io.rollcall.loadbalancer.internal.algorithm;
 
 /**
  * Draws a weighted random index in constant time, using Walker's alias method with Vose's construction (1991). Each
- * column yields its own index below a threshold, and an alias index above the threshold. This class is immutable and
- * thread-safe.
+ * table column has a threshold and an alias index. A random value below the threshold selects the column's own index,
+ * and any other value selects the alias. This class is immutable and thread-safe.
  */
 public final class AliasTable {
     /** Each entry packs the column's threshold (upper 32 bits) and its alias (lower 32 bits). */
@@ -52,7 +52,7 @@ public final class AliasTable {
             columns[full] = column(1, full);
         }
         while (small > 0) {
-            // These entries remain only because of rounding. An entry with weight 0 must never be drawn.
+            // These entries are left over because of rounding errors. An entry with weight 0 must never be drawn.
             int full = work[--small];
             columns[full] = weights[full] > 0 ? column(1, full) : column(0, heaviest(weights));
         }
@@ -60,7 +60,7 @@ public final class AliasTable {
     }
 
     /**
-     * Returns the index that 32 random bits select. The code is branch-free, because the comparison is unpredictable.
+     * Maps 32 random bits to an index. The code avoids branches, because the CPU could not predict them.
      *
      * @param bits32 a uniform random number from 0 to 2^32 - 1
      */

@@ -17,8 +17,8 @@ public final class Hash {
     }
 
     /**
-     * Returns a 64-bit hash of a request key. The hash is based on {@link String#hashCode()}, which is specified and
-     * cached. Keys with equal hash codes therefore collide. Different salts give independent hashes.
+     * Returns a 64-bit hash of a request key. The hash is based on {@link String#hashCode()}, which is cached and is
+     * the same on every JVM. Keys with equal hash codes therefore collide. Different salts give independent hashes.
      */
     public static long ofKey(String key, long salt) {
         return mix(key.hashCode() + salt);

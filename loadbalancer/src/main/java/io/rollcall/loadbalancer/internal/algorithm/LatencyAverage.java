@@ -8,13 +8,13 @@ import java.lang.invoke.VarHandle;
  * replaces the average immediately. A lower sample is weighted by the time since the previous sample.
  *
  * <p><em>Concurrency:</em> this class is lock-free. Each sample atomically advances the timestamp, so no interval is
- * counted twice. The average is then updated by compare-and-set. The fields are padded against false sharing.
+ * counted twice. The average is then updated by compare-and-set. The fields are padded to prevent false sharing.
  */
 public final class LatencyAverage extends LatencyCell {
     /** The value of {@link #nanos()} before the first sample. */
     public static final double UNKNOWN = 0;
 
-    /** The average never decays below this value, so that in-flight calls always affect the cost. */
+    /** The minimum average. With an average of 0, in-flight calls would no longer affect the instance's cost. */
     private static final double MIN_NANOS = 1;
 
     private static final VarHandle NANOS;
@@ -51,7 +51,7 @@ public final class LatencyAverage extends LatencyCell {
 
     /**
      * Records a lower bound for the latency, for example from a cancelled call. The sample is used only if it exceeds
-     * the average, or exceeds {@code initial} while there is no average.
+     * the current average. Until there is an average, the sample is compared with {@code initial} instead.
      */
     public void recordAtLeast(double sample, long now, double decayNanos, double initial) {
         double known = nanos();

@@ -8,10 +8,11 @@ import java.util.Queue;
  * Precomputes one round of smooth weighted round-robin. Each index appears in proportion to its weight, and its turns
  * are spread as evenly as possible.
  *
- * <p>For an index with share r, turn k (starting at 0) becomes available at position k / r and is due at position (k +
- * 1) / r. The available turn with the earliest deadline goes first, as in Envoy's earliest-deadline-first scheduler.
- * This solves the chairman assignment problem (Tijdeman, 1980). A full round is exact, and within a round no index is a
- * whole turn ahead of its share.
+ * <p>Let r be an index's fraction of the total weight. Turn k of that index (starting at 0) becomes available at
+ * position k / r, and its deadline is position (k + 1) / r. The available turn with the earliest deadline goes first,
+ * as in Envoy's earliest-deadline-first scheduler. This algorithm solves the chairman assignment problem (Tijdeman,
+ * 1980). After a full round, each index has had exactly its share of the turns. During a round, no index gets a whole
+ * turn ahead of its share.
  *
  * <p>Integer weights are divided by their greatest common divisor. If the round is still too long, or the weights are
  * fractional, the weights are scaled and rounded. The rounding error is at most one turn per index.

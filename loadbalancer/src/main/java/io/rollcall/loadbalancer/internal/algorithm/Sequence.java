@@ -7,7 +7,9 @@ package io.rollcall.loadbalancer.internal.algorithm;
  * it is reduced by a whole number of rounds, so that no turn is skipped.
  */
 public final class Sequence {
-    /** The counter is reduced at this value, which leaves room for concurrent increments before an overflow. */
+    /**
+     * When the counter reaches this value, it is reduced. The gap to overflow leaves room for concurrent increments.
+     */
     private static final int HIGH = 1 << 30;
 
     private final PaddedCounter next;
@@ -15,7 +17,8 @@ public final class Sequence {
     /**
      * Creates a counter.
      *
-     * @param start the initial position, usually random so that clients that start together pick different instances
+     * @param start the initial position. A random value keeps clients that start together from picking the same
+     *     instance.
      */
     public Sequence(int start) {
         this.next = new PaddedCounter(start & (HIGH - 1));

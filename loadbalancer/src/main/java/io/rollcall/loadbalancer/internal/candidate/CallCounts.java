@@ -6,8 +6,8 @@ import java.lang.invoke.VarHandle;
 
 /**
  * Counts the calls to one instance. This class is the superclass of {@link CandidateStats}, so the counters come first
- * in memory. A pick that compares loads therefore reads only one cache line per instance. The remaining statistics are
- * rarely written and serve as padding against false sharing.
+ * in memory. A pick that compares loads therefore reads only one cache line per instance. The fields of the subclass
+ * are rarely written, so they also act as padding that prevents false sharing.
  *
  * <p><em>Concurrency:</em> any thread may start and complete calls. One field holds the in-flight calls (lower 32 bits)
  * and the completed calls (upper 32 bits). Each update is therefore a single atomic add.
@@ -29,7 +29,9 @@ public abstract class CallCounts extends LeadingPadding {
 
     @SuppressWarnings("unused") // accessed through the CALLS handle
     private volatile long calls;
-    /** Packs the load that the instance reported (upper 32 bits) and this client's in-flight calls at that time. */
+    /**
+     * Upper 32 bits: the load that the instance reported. Lower 32 bits: this client's in-flight calls at that time.
+     */
     private volatile long report = NOT_REPORTED;
 
     public int inFlight() {
@@ -51,7 +53,7 @@ public abstract class CallCounts extends LeadingPadding {
         add(ONE_ENDED);
     }
 
-    /** Counts a call as completed, but keeps it in flight because its response body is still open. */
+    /** Counts a call as completed, but leaves the in-flight count unchanged because the response body is still open. */
     final void countResponded() {
         add(ONE_RESPONDED);
     }

@@ -97,7 +97,7 @@ public final class CandidateStats extends CallCounts {
         leaving = false;
     }
 
-    /** Returns whether the instance joined a running service, or restarted, less than {@code nanos} ago. */
+    /** Returns whether the instance joined a running service or restarted within the last {@code nanos} nanoseconds. */
     public boolean startedWithin(long nanos, long now) {
         return ramping && now - rampStart < nanos;
     }
@@ -179,7 +179,10 @@ public final class CandidateStats extends CallCounts {
             return (double) failures / calls;
         }
 
-        /** Returns the log-likelihood ratio that this window has a higher failure rate than {@code others}. */
+        /**
+         * Returns the evidence that this window has a higher failure rate than {@code others}, as a log-likelihood
+         * ratio.
+         */
         public double evidenceAgainst(Window others) {
             boolean worse = failures > 0 && others.calls > 0 && failureShare() > others.failureShare();
             return worse ? likelihood() + others.likelihood() - with(others).likelihood() : 0;

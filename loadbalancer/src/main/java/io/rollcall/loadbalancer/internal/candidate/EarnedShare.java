@@ -3,9 +3,9 @@ package io.rollcall.loadbalancer.internal.candidate;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The fraction of its weight that a new instance receives during adaptive slow start.
+ * The fraction of its full traffic share that a new instance receives during adaptive slow start.
  *
- * <p><em>Concurrency:</em> any thread may record responses. The share changes under the balancer's lock.
+ * <p><em>Concurrency:</em> any thread may record responses. The share is changed under the balancer's lock.
  */
 public final class EarnedShare {
     private final AtomicInteger credit = new AtomicInteger();
@@ -27,8 +27,8 @@ public final class EarnedShare {
     }
 
     /**
-     * Quadruples the share if most responses since the last step were fast, and halves the share if most were slow. The
-     * share of a {@linkplain #isSlow slow} instance only doubles.
+     * Adjusts the traffic share based on the responses since the last step. If most were fast, the share is multiplied
+     * by 4, or by 2 if the instance still counts as {@linkplain #isSlow slow}. If most were slow, the share is halved.
      */
     public void step(boolean inAnyCase) {
         int latest = inAnyCase ? 1 : credit.getAndSet(0);

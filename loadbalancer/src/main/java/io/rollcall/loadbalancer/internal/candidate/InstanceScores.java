@@ -21,22 +21,22 @@ public final class InstanceScores {
     public final Score slow = new Score();
     public final Score rejecting = new Score();
 
-    /** The factor by which the scores scale the instance's weight. The factor is above 0 and at most 1. */
+    /** The instance's weight is multiplied by this factor, which comes from the scores. Range: above 0, at most 1. */
     public volatile double share = 1;
     /** The weight factor that results from errors alone, ignoring slow responses. */
     public volatile double reliability = 1;
-    /** The number of times that the scores halved the share when they were last applied. */
+    /** How many times the health scores currently halve the instance's share of the traffic. */
     public volatile int halvings;
     /** Whether the instance receives calls even while ejected, because the other instances are overloaded. */
     public volatile boolean needed;
     /** The expected latency of the instance in nanoseconds, or 0 while its latency is not evaluated. */
     public volatile double expectedNanos;
-    /** Explains why the share is below 1. */
+    /** Explains why the instance receives less than its full share of the traffic. */
     public volatile Supplier<String> reason = () -> "";
-    /** Whether listeners were last notified that the instance is degraded. */
+    /** Whether the last health event sent to listeners reported the instance as degraded. */
     public boolean degraded;
 
-    /** The in-flight count when the instance last returned from an ejection. Additional calls are trial calls. */
+    /** The number of in-flight calls when the last ejection ended. Any call above this number is a trial call. */
     public int inFlightAtReturn = Integer.MAX_VALUE;
     /** Whether a trial call was in flight at the last tick. */
     public boolean hadTrial;
@@ -74,7 +74,7 @@ public final class InstanceScores {
         return Math.exp(logNanos);
     }
 
-    /** Records a call with a hash key. Returns true if this key failed again while other keys succeed. */
+    /** Records a call with a hash key. Returns true if the same key fails repeatedly while other keys succeed. */
     public boolean isRepeatedFailure(String key, boolean failed, long now) {
         int hash = Math.floorMod(key.hashCode(), 0xffff) + 1;
         if (!failed) {
@@ -85,7 +85,8 @@ public final class InstanceScores {
         for (long keys = failedKeys; keys != 0; keys >>>= Short.SIZE) {
             if ((keys & 0xffff) == hash) {
                 boolean othersSucceed = succeededKey != 0 && succeededKey != hash;
-                // Low traffic makes successes rare, so allow an older success unless most recent calls failed.
+                // With low traffic, the last success may be old. Accept an older success, unless most recent calls
+                // failed.
                 long valid = failing.badOfLast(3) < 2 ? 10 * SUCCESS_VALID_NANOS : SUCCESS_VALID_NANOS;
                 return othersSucceed && now - succeededAt < valid;
             }

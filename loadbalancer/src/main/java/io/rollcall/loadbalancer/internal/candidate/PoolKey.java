@@ -4,7 +4,7 @@ import io.rollcall.loadbalancer.route.Subset;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies a pool by its position in the policy. A pool's state is carried to the next plan under this key.
+ * Identifies a pool of candidates by its position in the policy. The next plan uses this key to find the pool's state.
  *
  * @param route the position of the route, starting at 1, or 0 for requests that match no route
  * @param fallback whether the pool is one of the route's fallbacks
@@ -22,7 +22,7 @@ public record PoolKey(int route, boolean fallback, Subset subset) {
         return new PoolKey(route, true, subset);
     }
 
-    // This method is written by hand, because bootstrapping the generated method would slow down the first plan.
+    // Written by hand, because a record's generated {@code equals} is slow on first use and would delay startup.
 
     @Override
     public boolean equals(@Nullable Object other) {

@@ -5,8 +5,8 @@ import io.rollcall.loadbalancer.strategy.Strategy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the pool to which a candidate belongs. The balancer uses the tag to verify that a picker returns only
- * candidates for which it was compiled. The check is a single reference comparison.
+ * Identifies the pool to which a candidate belongs. The balancer uses the tag to verify that a picker returns only its
+ * own candidates. The check is a single reference comparison.
  */
 public final class PoolTag {
     private final PoolKey destination;

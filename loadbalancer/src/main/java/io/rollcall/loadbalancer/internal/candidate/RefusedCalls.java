@@ -4,12 +4,12 @@ import io.rollcall.loadbalancer.internal.candidate.CandidateStats.Window;
 import java.util.Locale;
 
 /**
- * Tracks the calls that one instance rejected because of overload or a quota, and the resulting share.
+ * Tracks how many calls one instance rejected because of overload or a quota. Also stores the resulting weight factor.
  *
  * <p><em>Concurrency:</em> the counters are guarded by this object's monitor. Accepted calls do not take the lock.
  */
 public final class RefusedCalls {
-    /** The window holds at most this many calls. It is small, so that changes are detected quickly. */
+    /** The maximum number of calls in the window. A small window detects changes quickly. */
     private static final int REMEMBERED = 64;
 
     private int counted;
@@ -23,7 +23,7 @@ public final class RefusedCalls {
         counted++;
     }
 
-    /** Records that the instance asked for no calls during the next {@code nanos} nanoseconds. */
+    /** Records that the instance asked not to be called for {@code nanos} nanoseconds. */
     public synchronized void wait(long nanos, long now) {
         askedAt = now;
         waitNanos = nanos;
@@ -53,7 +53,8 @@ public final class RefusedCalls {
     }
 
     /**
-     * Halves the window, unless the instance receives no calls. Returns whether any rejections still have an effect.
+     * Halves the call and rejection counts, unless the instance's traffic is stopped. Returns true if any rejections
+     * remain or the weight is still reduced.
      */
     public synchronized boolean fade() {
         latest = share == 0 ? latest : latest.halved();

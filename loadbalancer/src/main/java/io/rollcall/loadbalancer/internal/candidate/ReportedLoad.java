@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * may see fields from two different reports, which has no lasting effect.
  */
 public final class ReportedLoad {
-    /** Reports are ignored for this long after the first report, because early values are unreliable. */
+    /** After an instance's first report, its reports are ignored for this long, because early values are unreliable. */
     private static final long BLACKOUT_NANOS = Duration.ofSeconds(10).toNanos();
 
     private static final double RATE_SECONDS = 4;
@@ -34,8 +34,8 @@ public final class ReportedLoad {
     }
 
     /**
-     * Updates this client's call rate to the instance. The rate is smoothed like the reported utilization, because the
-     * shares would otherwise oscillate.
+     * Updates the rate at which this client calls the instance. The rate is smoothed in the same way as the reported
+     * utilization. Without smoothing, the traffic shares would oscillate.
      *
      * @param ended the total number of completed calls, modulo 2^32
      * @return the number of completed calls per second

@@ -4,30 +4,30 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * The evidence, in bits, that one instance shows a symptom more often than its peers.
+ * Measures the statistical evidence, in bits, that one instance has more bad calls than its peers.
  *
- * <p><em>Concurrency:</em> updates take this object's lock. A good call to an instance without recent bad calls takes
- * no lock.
+ * <p><em>Concurrency:</em> updates take this object's lock. If an instance has no recent bad calls, recording a good
+ * call takes no lock.
  */
 public final class Score {
-    /** The score at which the share is first halved. A single bad call cannot reach this score. */
+    /** At this score, an instance's share of the traffic is halved. A single bad call cannot reach this score. */
     static final double SUSPECT = 6.5;
     /** The score at which a failing instance is ejected. */
     public static final double EJECTED = 18.5;
-    /** The score below which an ejected instance returns. */
+    /** An ejection ends when the instance's score drops below this value. */
     public static final double RETURNS = 15.5;
 
     public static final double MAX = 21.5;
-    /** The number of halvings at a score of {@link #EJECTED} or more. */
+    /** How many times the traffic share is halved at a score of {@link #EJECTED} or more. */
     public static final int MAX_HALVINGS = 7;
 
     private static final double BITS_PER_HALVING = 2;
     private static final long HISTORY_VALID_NANOS = Duration.ofMinutes(2).toNanos();
 
     private volatile double bits;
-    /** One bit for each of the last 32 calls, set if it was bad. The lowest bit is the latest call. */
+    /** One bit for each of the last 32 calls. A set bit marks a bad call, and the lowest bit is the latest call. */
     private volatile int history;
-    /** The number of calls since the score was last clean, capped at 32. */
+    /** The number of calls since the instance last had a score of 0 and no recent bad calls. Capped at 32. */
     private int calls;
 
     private long addedAt;
@@ -51,12 +51,12 @@ public final class Score {
         bits = Math.max(0, Math.min(MAX, bits + weight * evidence));
     }
 
-    /** Undoes the decay since the last good call. */
+    /** Raises the score back to the undecayed evidence of the current streak of bad calls. */
     public synchronized void restoreRun() {
         bits = Math.max(bits, Math.min(MAX, run));
     }
 
-    /** Clears the old bad calls of an idle instance, which would otherwise mask failures of other instances. */
+    /** Forgets the old bad calls of an idle instance, so that they do not hide the failures of other instances. */
     public void forgetIfIdle(long now) {
         if (history != 0 && bits == 0) {
             synchronized (this) {
@@ -82,7 +82,7 @@ public final class Score {
         return history == 0 && bits == 0;
     }
 
-    /** Returns how many times this score halves the instance's share. */
+    /** Returns how many times this score halves the instance's share of the traffic. */
     public int halvings() {
         return bits < SUSPECT ? 0 : Math.min(MAX_HALVINGS, 1 + (int) ((bits - SUSPECT) / BITS_PER_HALVING));
     }

@@ -4,7 +4,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds one lazily created object of a type that the caller chooses.
+ * Holds one lazily created object. The caller chooses the object's type.
  *
  * <p><em>Concurrency:</em> any thread may read the object. The object is created under this holder's monitor.
  */

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance with its call statistics and its share at the time the plan was compiled.
+ * An instance, its call statistics, and the traffic share that it had when the plan was compiled.
  *
  * @param tag the tag of the candidate's pool, or null if the candidate is not in a pool
  */
@@ -29,7 +29,7 @@ public record TrackedCandidate(
         return instance == other || instance.id().equals(other.id());
     }
 
-    /** Groups the candidates by the value of the metadata entry {@code key}, and omits those without the entry. */
+    /** Groups the candidates by their metadata value for {@code key}. Candidates without that key are omitted. */
     public static Map<String, List<TrackedCandidate>> byMetadata(String key, List<TrackedCandidate> all) {
         Map<String, List<TrackedCandidate>> byValue = new HashMap<>();
         for (TrackedCandidate candidate : all) {
@@ -51,7 +51,10 @@ public record TrackedCandidate(
         return all;
     }
 
-    /** Returns whether the only change is that instances stopped taking calls, and marks those instances as leaving. */
+    /**
+     * Returns true if the lists differ only in instances that were removed or stopped taking calls. Also marks those
+     * instances as leaving.
+     */
     public static boolean onlyLeave(List<TrackedCandidate> before, List<TrackedCandidate> after) {
         int next = 0;
         for (TrackedCandidate old : before) {
@@ -139,7 +142,7 @@ public record TrackedCandidate(
         return new TrackedCandidate(instance, stats, greatest == 0 ? 1 : share / greatest, tag);
     }
 
-    /** Returns whether the instance is degraded, meaning that its health score reduces its share. */
+    /** Returns whether the instance is degraded, meaning that it receives less traffic because of its health score. */
     public boolean isSuspect() {
         return stats.health().halvings > 0;
     }

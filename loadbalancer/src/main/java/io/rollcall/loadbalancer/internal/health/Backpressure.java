@@ -5,24 +5,27 @@ import java.util.Arrays;
 /**
  * Computes the minimum traffic share of degraded instances, so that the healthy instances are not overloaded.
  *
- * <p>As in CoDel, a queue is detected when even the fastest recent response is slow. A proportional-integral controller
- * then raises the minimum share until the latency is back at its target. If the latency stays high although all
- * instances have their full share, load is not the cause. That latency then becomes the new baseline.
+ * <p>If even the fastest recent response is slow, requests must be queueing at the healthy instances (as in CoDel). A
+ * proportional-integral controller then raises the minimum share until the latency is back at its target. If the
+ * latency stays high after all instances have their full share again, overload is not the cause. The controller then
+ * accepts the higher latency as its new baseline.
  *
  * <p><em>Concurrency:</em> any thread may record a response without a lock. A race loses only one sample. {@link #tick}
  * runs under the balancer's lock.
  */
 public final class Backpressure {
-    /** The healthy instances also count as overloaded if they reject more than this fraction of calls. */
+    /**
+     * The healthy instances count as overloaded if they reject more than this fraction of calls, even if they are fast.
+     */
     private static final double MAX_REFUSED = 0.05;
 
     private static final double PROPORTIONAL_GAIN = 0.4;
     private static final double INTEGRAL_GAIN = 0.03;
     /** The minimum share changes in steps of this size, to avoid needless recompilation of the plan. */
     private static final double STEP = 1.0 / 16;
-    /** The latency target doubles over this period of backpressure, because the target may be too strict. */
+    /** The latency target may be too strict, so it gradually doubles during this many seconds of backpressure. */
     private static final double DOUBLING_SECONDS = 60;
-    /** The latency is steady if its averages over two periods of this length differ by less than 10%. */
+    /** The latency is averaged over periods of this length. It is steady if two averages differ by less than 10%. */
     private static final double PERIOD_SECONDS = 4;
 
     private final double[] latestSeconds = new double[4];
@@ -95,7 +98,10 @@ public final class Backpressure {
         }
     }
 
-    /** Returns the average latency if it was steady for two periods at nearly the full share, and 0 otherwise. */
+    /**
+     * Returns the average latency if it was steady for two periods while the degraded instances had nearly their full
+     * share. Returns 0 in all other cases.
+     */
     private double steadyLatency(double latency, double seconds) {
         boolean full = minShare >= 1 - 2 * STEP;
         periodSeconds += seconds;

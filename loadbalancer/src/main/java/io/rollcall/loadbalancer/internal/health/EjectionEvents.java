@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Queues ejection and health events until the resulting plan is active. This ensures that no call goes to an instance
- * after listeners were notified of its ejection.
+ * Queues ejection and health events until the resulting plan is active. As a result, an instance has already stopped
+ * receiving new calls when listeners learn of its ejection.
  *
  * <p><em>Concurrency:</em> every method runs under the balancer's lock.
  */

@@ -12,25 +12,28 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects requests that fail on every instance, so that futile retries can be suppressed. Such requests share a
- * {@linkplain RequestTraits trait}, for example a broken path, a tenant, or a user who has exceeded a quota. This class
- * counts a streak of consecutive failed retries for each trait. A successful attempt resets the streaks of all traits
- * of its request.
+ * {@linkplain RequestTraits trait}, for example a broken path, a tenant, or a user who has exceeded a quota. For each
+ * trait, this class counts the consecutive failed retries (a streak). When a request succeeds, the streaks of all its
+ * traits are reset.
  *
- * <p>Failures usually arrive sooner than successes. When a streak reaches the threshold, this class therefore waits for
- * the pending retries with that trait before it suppresses retries. Retries that start later do not delay the decision.
+ * <p>Failures usually arrive sooner than successes, so a pending retry may still succeed and end a streak. When a
+ * streak reaches the threshold, this class first waits for the pending retries with that trait. Only then does it
+ * suppress further retries. Retries that start during the wait do not extend it.
  *
  * <p><em>Concurrency:</em> this class is thread-safe. A successful call takes a lock only if it resets a streak.
  */
 public final class FailingRequests {
     /** The maximum number of tracked traits. New traits are ignored until old streaks are evicted. */
     private static final int MAX_STREAKS = 1024;
-    /** This many consecutive retries rarely fail by chance, even if only 10% of the instances work. */
+    /** This many consecutive retries are unlikely to fail by chance, even if only 10% of the instances work. */
     private static final int MIN_FAILURES = 16;
-    /** A streak must last this long, because many calls fail simultaneously when one instance crashes. */
+    /** The minimum duration of a failure streak. One crashed instance can cause a shorter streak by itself. */
     private static final long MIN_DURATION_NANOS = Duration.ofMillis(500).toNanos();
-    /** Retries are suppressed for this long after a failed retry. A few are then allowed, to detect recovery. */
+    /**
+     * Retries are suppressed for this long after a failed retry. A few retries are then allowed, to detect recovery.
+     */
     private static final long SUPPRESSION_NANOS = Duration.ofSeconds(5).toNanos();
-    /** A retry that is pending for this long is assumed to hang, and no longer delays the decision. */
+    /** After this time, a pending retry is assumed to hang, and retries are suppressed without waiting for it. */
     private static final long PENDING_TIMEOUT_NANOS = Duration.ofMinutes(5).toNanos();
 
     public final Map<Long, Streak> streaks = new ConcurrentHashMap<>();
@@ -57,7 +60,7 @@ public final class FailingRequests {
         }
     }
 
-    /** Counts a failed retry. Overload rejections are deliberate, so the minimum streak duration does not apply. */
+    /** Counts a failed retry. An overload rejection is not a crash, so the minimum streak duration does not apply. */
     public void failed(RequestContext request, Outcome outcome, long now) {
         Streak first = new Streak(1, outcome == Outcome.OVERLOADED ? now - MIN_DURATION_NANOS : now, now, null);
         RequestTraits.forEach(request, trait -> {
@@ -90,7 +93,7 @@ public final class FailingRequests {
         return contained[0];
     }
 
-    /** Evicts old streaks. Short streaks expire sooner, because most belong to a trait of a single request. */
+    /** Evicts old failure streaks. Short streaks expire sooner, because they usually come from a single request. */
     public void tick(long now) {
         streaks.values().removeIf(streak -> now - streak.last > SUPPRESSION_NANOS * streak.failures);
         pending.values().removeIf(retry -> !retry.isPending(now));

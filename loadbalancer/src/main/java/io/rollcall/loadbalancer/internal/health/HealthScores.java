@@ -22,37 +22,42 @@ import java.util.StringJoiner;
  * Reduces the traffic share of instances that perform worse than their peers.
  *
  * <p><b>Scores.</b> An instance has a {@link Score} for each {@link Symptom}: failures, slow responses, and rejecting
- * every request with 401, 403 or 404. A score is a cumulative sum of log-likelihood ratios (Page's CUSUM test, 1954). A
- * bad call adds about 5 bits if the peers have no bad calls, and nothing if all their calls are bad. A call without a
- * response counts double. A good call lowers the score. The peers are the instances that perform at least as well as
- * the average, so even a majority of instances can be degraded.
+ * every request with 401, 403 or 404. A score is a cumulative sum of log-likelihood ratios (Page's CUSUM test, 1954).
+ * If the peers have no bad calls, a bad call adds about 5 bits to the score. If all of the peers' calls are bad, a bad
+ * call adds nothing. A call without a response counts double. A good call lowers the score. The peers are the instances
+ * that perform at least as well as the average. With this definition, even a majority of the instances can count as
+ * degraded.
  *
- * <p><b>Shares.</b> Starting at a score of 6.5 bits, every 2 bits halve the instance's share, down to 1/128. At a
- * failure score of 18.5 bits, the instance is ejected, so that routes and preferences also avoid it. The lowest score
- * is subtracted from all scores, so the best instance always has its full share. Scores decay over time, so a degraded
- * instance receives enough calls to show that it has recovered.
+ * <p><b>Shares.</b> At a score of 6.5 bits, an instance's share of the traffic is halved. Each additional 2 bits halve
+ * the share again, down to 1/128. At a failure score of 18.5 bits, the instance is ejected, so that routes and
+ * preferences also avoid it. The lowest score is subtracted from all scores, so the best instance always has its full
+ * share. Scores decay over time, so a degraded instance receives enough calls to show that it has recovered.
  *
  * <p><b>Safeguards.</b>
  *
  * <ol>
- *   <li>Concurrent calls count as one sample. Repeated failures of one hash key also count once if other keys succeed.
- *   <li>A call is slow if it takes three times the expected latency. The expected latency rises when the faster
- *       instances slow down, but falls only when the instance itself speeds up. A slow call is ignored if the instance
- *       responded quickly to a later call.
+ *   <li>Concurrent calls count as one sample. If one hash key fails repeatedly while other keys succeed, only its first
+ *       failure counts.
+ *   <li>A call is slow if it takes three times the expected latency. An instance's expected latency rises when the
+ *       faster instances slow down. The expected latency falls only when the instance itself speeds up. A slow call is
+ *       ignored if the instance responded quickly to a later call.
  *   <li>If many instances are degraded and the healthy instances are overloaded, {@link Backpressure} returns traffic
  *       to the degraded instances.
  *   <li>A new instance is not penalized for slow responses until it has warmed up.
- *   <li>A strategy never prefers an instance with errors over a more reliable instance, because an instance that fails
- *       fast looks idle.
- *   <li>Slow responses count only if the strategy balances load. With a hashing strategy, keys move only when their
- *       instance is ejected.
+ *   <li>An instance that fails fast looks idle. Strategies therefore never prefer an instance with errors over a more
+ *       reliable instance.
+ *   <li>Slow responses count only if the strategy balances load. With a hashing strategy, a key is reassigned only when
+ *       its instance is ejected.
  * </ol>
  *
  * <p><em>Concurrency:</em> any thread may call {@link #note} and {@link #noteLatency}. The other methods run under the
  * balancer's lock.
  */
 public final class HealthScores {
-    /** The score decay in bits per call and instance. A client with little traffic thus sends few trial calls. */
+    /**
+     * Scores decay by this many bits for each call that an average instance receives. With little traffic, scores decay
+     * slowly, so few calls go to degraded instances.
+     */
     private static final double DECAY_PER_CALL = 0.06;
     /** The maximum decay in bits per second. The minimum decay is derived from the maximum ejection time. */
     private static final double MAX_DECAY = 0.25;
@@ -64,9 +69,9 @@ public final class HealthScores {
     private static final double SLOW_MARGIN_NANOS = 10e6;
     /** Backpressure starts when the degraded instances have lost this fraction of the total traffic. */
     private static final double MANY = 0.15;
-    /** Listeners are notified after the share has been halved this many times. Fewer halvings may be random noise. */
+    /** Listeners are notified once an instance's traffic has been halved this many times. Less may be random noise. */
     private static final int DEGRADED_HALVINGS = 4;
-    /** In a large fleet, the typical latency is estimated from a sample of about this many instances. */
+    /** In a large service, the typical latency is estimated from a sample of about this many instances. */
     private static final int MAX_SAMPLE = 64;
 
     private static final long LATENCY_VALID_NANOS = Duration.ofMinutes(1).toNanos();
@@ -93,7 +98,7 @@ public final class HealthScores {
         this.tickedAt = clock.nanoTime();
     }
 
-    /** Records the outcome of a call that is still in flight. Returns true if the shares should be adjusted now. */
+    /** Records the outcome of a call that is still in flight. Returns true if traffic shares should be adjusted now. */
     public boolean note(Plan plan, TrackedCandidate candidate, RequestContext request, Outcome outcome) {
         InstanceScores health = candidate.stats().health();
         boolean hashes = plan.strategy().hashesKeys();
@@ -127,7 +132,7 @@ public final class HealthScores {
         return halvings(health, hashes) > health.halvings || (wasRejecting && outcome == Outcome.SUCCESS);
     }
 
-    /** Records the time to the response headers of a first attempt. Call this method before {@link #note}. */
+    /** Records how long a first attempt waited for its response headers. Call this method before {@link #note}. */
     public void noteLatency(Plan plan, CandidateStats stats, Outcome outcome, long nanos, long now) {
         InstanceScores health = stats.health();
         boolean succeeded = outcome == Outcome.SUCCESS;
@@ -186,9 +191,9 @@ public final class HealthScores {
     }
 
     /**
-     * Ejects a returned instance again if its first trial call has been pending for a whole tick. Routes, preferences
-     * and hash keys ignore a reduced share, so they would otherwise keep sending calls until the first timeout. A
-     * successful response ends the ejection.
+     * Ejects an instance again if the first call after its ejection has been pending for a whole tick. Reducing the
+     * traffic share is not enough, because routes, preferences and hash keys ignore the share. Without the ejection,
+     * calls would keep going to the instance until the first timeout. A successful response ends the ejection.
      */
     private static void awaitTrial(CandidateStats stats) {
         InstanceScores health = stats.health();
@@ -261,7 +266,8 @@ public final class HealthScores {
         }
         List<TrackedCandidate> serving =
                 TrackedCandidate.filter(scored, c -> c.takesTraffic() && (!c.isEjected() || isEjectedForFailing(c)));
-        // An instance that fails its calls is never slow, so exclude it from the latency comparison.
+        // A failed call is never counted as slow, so a failing instance would look best. Skip such instances when
+        // comparing latencies.
         List<TrackedCandidate> responding =
                 TrackedCandidate.filter(serving, c -> errorHalvings(c.stats().health()) == 0);
         failures.decay(scored, serving, clean, detection.isOn() ? decay : Score.MAX);
@@ -324,7 +330,7 @@ public final class HealthScores {
                     : 0;
         }
         int slow = health.slow.halvings();
-        if (slow > 0) { // A slightly slow instance keeps enough calls to fill its caches.
+        if (slow > 0) { // Limit the penalty for a slightly slow instance, so that it can fill its caches.
             double times = health.typicalNanos() / health.expectedNanos;
             slow = Math.min(slow, (int) Math.ceil(3 * Math.log(times) / Math.log(2)));
         }

@@ -10,22 +10,24 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Implements adaptive slow start. A new process is slow at first, because it loads classes, compiles code and fills
- * caches. A new instance therefore starts with so few calls that its latency hardly matters. Its share quadruples in
- * each second in which it responds as fast as the established instances. If most of its responses so far were slow, the
- * share doubles or halves instead.
+ * caches. A new instance therefore starts with so few calls that its latency hardly matters. Each second, its traffic
+ * share quadruples if it responded as fast as the established instances, and halves if it was slow. If most of the
+ * instance's responses so far were slow, a fast second only doubles the share.
  *
- * <p>A client with little traffic assigns the full share immediately, because it would collect too few samples. If the
- * client reports no outcomes, the share grows with time alone.
+ * <p>A client with little traffic skips slow start, because it would collect too few latency samples. If the client
+ * reports no outcomes, the traffic share grows with time alone.
  *
- * <p>Slow start never raises the load of the established instances by much. This protects the last old instance during
- * a rolling update.
+ * <p>Slow start adds only a limited amount of load to the established instances. This limit protects the last old
+ * instance during a rolling update.
  *
  * <p><em>Concurrency:</em> any thread may record responses. The other methods run under the balancer's lock.
  */
 public final class NewInstances {
-    /** The initial fraction of calls for all new instances together, which is too small to affect the p99 latency. */
+    /**
+     * New instances initially share this fraction of all calls. The fraction is too small to affect the p99 latency.
+     */
     private static final double INITIAL_TRAFFIC_SHARE = 1.0 / 400;
-    /** The minimum call rate of a new instance, which provides latency samples. A slow instance gets a lower rate. */
+    /** A new instance gets at least this call rate, to collect latency samples. A slow instance gets a lower rate. */
     private static final double CALLS_PER_SECOND = 0.5;
 
     private static final double SLOW_CALLS_PER_SECOND = 0.1;
@@ -35,13 +37,13 @@ public final class NewInstances {
     private static final double MAX_LOAD_INCREASE = 1.25;
 
     private static final long STEP_NANOS = Duration.ofSeconds(1).toNanos();
-    /** After this time, the share grows regardless of latency, because the instance can no longer be cold. */
+    /** After this time, an instance can no longer be cold, so its traffic share grows regardless of its latency. */
     private static final long LIMIT_NANOS = Duration.ofMinutes(5).toNanos();
 
-    /** The factor by which one response moves the running median of the latency. */
+    /** Each response multiplies or divides the estimated median latency by this factor. */
     private static final double ADJUSTMENT = 1.05;
 
-    /** If instances are chosen but fewer calls than this complete, the client is assumed to report no outcomes. */
+    /** If a client chooses instances but completes calls at less than this rate, assume that it reports no outcomes. */
     private static final double REPORTED_PER_SECOND = 0.1;
 
     private static final double UNREPORTED = Double.POSITIVE_INFINITY;
@@ -58,7 +60,7 @@ public final class NewInstances {
     /**
      * Creates the slow start logic for one balancer.
      *
-     * @param chosen a flag that is set when {@code choose} picks an instance, in which case no outcome is reported
+     * @param chosen the flag that the balancer sets in {@code choose}, whose callers report no outcome
      */
     public NewInstances(AtomicBoolean chosen, long now) {
         this.chosen = chosen;
@@ -136,12 +138,12 @@ public final class NewInstances {
         }
         boolean isReported = ended >= REPORTED_PER_SECOND;
         boolean isBusy = chosen.getAndSet(false) || isReported;
-        boolean isLong = nanos >= STEADY_SECONDS * STEP_NANOS; // The owner does not call tick() regularly.
+        boolean isLong = nanos >= STEADY_SECONDS * STEP_NANOS; // True if tick() is not called regularly.
         busySeconds = isLong ? (isReported ? STEADY_SECONDS : 0) : isBusy ? busySeconds + 1 : 0;
         callsPerSecond = busySeconds < STEADY_SECONDS ? 0 : isReported ? ended : UNREPORTED;
     }
 
-    /** Rounds {@code share} down to a power of two of at most 1, to avoid needless recompilation of the plan. */
+    /** Rounds {@code share} down to a power of two, capped at 1. Rounding avoids needless recompilation of the plan. */
     private static double powerOfTwo(double share) {
         return share >= 1 ? 1 : Math.scalb(1, Math.getExponent(share));
     }

@@ -8,20 +8,22 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Reduces the share of instances that reject calls because they are overloaded. The share is the instance's recent
- * acceptance rate divided by the acceptance rate of the other instances. If all instances reject equally, for example
- * because the client has exceeded a quota, all keep their full share. An instance that rejects nearly every call still
- * receives a few calls, to detect its recovery. If that instance sent {@code Retry-After}, it receives no calls during
- * that time.
+ * Sends less traffic to instances that reject calls because they are overloaded. An instance's weight is scaled by its
+ * recent acceptance rate, relative to the acceptance rate of the other instances. If all instances reject calls at the
+ * same rate, for example because of a client quota, no weight is reduced. An instance that rejects nearly every call
+ * still receives a few calls, so that its recovery is detected. If such an instance sent {@code Retry-After}, it
+ * receives no calls until that delay has passed.
  *
- * <p><em>Concurrency:</em> any thread may record rejections. Shares are adjusted under the balancer's lock.
+ * <p><em>Concurrency:</em> any thread may record rejections. Traffic shares are adjusted under the balancer's lock.
  */
 public final class OverloadedInstances {
     /** A difference in rejection rates is significant if its likelihood ratio is at least 1,000. */
     private static final double CERTAIN = Math.log(1e3);
     /** Shares change in steps of this size, to avoid needless recompilation of the plan. */
     private static final double STEP = 0.05;
-    /** Below this relative acceptance rate, an instance receives only the minimum share. */
+    /**
+     * If an instance's acceptance rate is below this fraction of the other instances' rate, it gets minimal traffic.
+     */
     private static final double NEARLY_NOTHING = 0.1;
     /** The minimum number of recent calls before {@code Retry-After} can stop all traffic to an instance. */
     private static final int MIN_CALLS = 10;
@@ -38,8 +40,8 @@ public final class OverloadedInstances {
     }
 
     /**
-     * Records a rejected call. Returns true if the shares should be {@linkplain #adjust adjusted} before the next tick,
-     * which happens whenever the number of rejections since the last tick reaches a power of two.
+     * Records a rejected call. Returns true if the traffic shares should be {@linkplain #adjust adjusted} immediately.
+     * The result is true for the 1st, 2nd, 4th, 8th (and so on) rejection since the last tick.
      */
     public boolean note(RefusedCalls calls) {
         refusing = true;

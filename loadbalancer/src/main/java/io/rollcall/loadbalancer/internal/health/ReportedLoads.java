@@ -17,7 +17,7 @@ public final class ReportedLoads {
     private static final double MAX_RATIO = 2.5;
 
     private static final double MIN_RATIO = 0.1;
-    /** Smaller relative changes of a share are ignored, to avoid needless recompilation of the plan. */
+    /** A traffic share is updated only if it changes by more than this fraction, to avoid needless recompilation. */
     private static final double STEP = 0.05;
 
     private long adjustedAt;

@@ -5,8 +5,9 @@ import io.rollcall.model.RequestContext;
 import java.util.function.LongConsumer;
 
 /**
- * Computes hashes of the traits that a request may share with other requests. While any requests are failing, this code
- * also runs for every successful call. It therefore scans the path without creating substrings.
+ * Computes hashes of a request's traits, such as its path, which other requests may share. While any requests are
+ * failing, this code also runs for every successful call. To keep that cheap, the code scans the path without creating
+ * substrings.
  */
 final class RequestTraits {
     private RequestTraits() {}
@@ -22,7 +23,8 @@ final class RequestTraits {
      *   <li>each property, both alone and combined with the path
      * </ul>
      *
-     * <p>If the request has no path, its name is used instead, and spaces and colons also separate segments.
+     * <p>If the request has no path, the request name is used as the path. In a name, spaces and colons also separate
+     * segments.
      */
     public static void forEach(RequestContext request, LongConsumer traits) {
         long method = Hash.ofKey(String.valueOf(request.attribute(RequestContext.METHOD)), 0);

@@ -10,24 +10,25 @@ import java.util.Locale;
 import java.util.function.Function;
 
 /**
- * Tracks one kind of bad call, such as a failure, and its rate among the peers. The peers are the better-performing
- * instances of the service. This class converts each call into evidence for a {@link Score}, as described in
- * {@link HealthScores}.
+ * Tracks one kind of bad call, such as a failure, and how often the peers have such calls. The peers are the
+ * better-performing instances of the service. This class converts each call into evidence for a {@link Score}, as
+ * described in {@link HealthScores}.
  *
  * <p><em>Concurrency:</em> any thread may record calls, and the rates are updated without a lock. A race loses only one
- * sample. Nothing is written while all calls are good. {@link #decay} runs under the balancer's lock.
+ * sample. As long as all calls are good, no field is written. {@link #decay} runs under the balancer's lock.
  */
 final class Symptom {
     /** The minimum bad-call rate that is assumed for the peers. */
     private static final double RARE = 0.01;
     /**
-     * The window sizes for the peers' rate. Short windows detect outages early, and long windows detect rare errors.
+     * The window sizes for the peers' bad-call rate. Short windows detect outages early. Long ones detect rare errors.
      */
     private static final int[] WINDOWS = {12, 64, 256};
 
     private static final int RECENT_CALLS = 8;
     /**
-     * If a peer is clean, the rates are reset after this many consecutive bad calls to instances that are not peers.
+     * The peers' rates are reset after this many consecutive bad calls to non-peers. The reset happens only if some
+     * peer has no bad calls.
      */
     private static final int MAX_UNSAMPLED = 16;
 
@@ -35,7 +36,7 @@ final class Symptom {
     private final String verb;
     private final TimeSource clock;
     private final double[] rates = new double[WINDOWS.length];
-    /** The average number of recent bad calls per instance. An instance at or below this average is a peer. */
+    /** The average number of recent bad calls per instance. Instances at or below this average count as peers. */
     private volatile double averageBad;
 
     private volatile boolean hasCleanPeer;
@@ -53,11 +54,11 @@ final class Symptom {
     }
 
     /**
-     * Adds the log-likelihood ratio of a call to {@code score}. The tested hypothesis is that this instance spoils at
-     * least 25% of the calls that its peers would handle well. If the instance's recent bad-call rate is higher, that
-     * rate is used instead.
+     * Adds the log-likelihood ratio of a call to {@code score}. The ratio tests whether this instance has bad results
+     * for at least 25% of the calls that its peers would handle well. If the instance's recent bad-call rate is higher,
+     * the test uses that rate instead.
      *
-     * @param severe whether a bad call counts double, and undoes the decay, when the peers have no bad calls
+     * @param severe if true and the peers have no bad calls, a bad call counts double and undoes the score's decay
      */
     public void note(Score score, boolean bad, boolean severe, double overlapNanos) {
         if (bad || !score.isClean()) {
@@ -87,9 +88,9 @@ final class Symptom {
     }
 
     /**
-     * Updates the peers' rate if the call went to a peer. If a preference keeps all calls away from the peers, the rate
-     * reflects only the first bad calls of the degraded instances. The rate is then reset, so that it does not hide
-     * their failures permanently.
+     * Updates the peers' bad-call rate if the call went to a peer. A routing preference can keep all calls away from
+     * the peers. The peers' rate then reflects only the early failures of instances that are now degraded. In that case
+     * the rate is reset, because it would hide further failures permanently.
      */
     void sample(Score score, boolean bad) {
         boolean matters = bad || rates[WINDOWS.length - 1] > RARE / 10;
@@ -109,9 +110,9 @@ final class Symptom {
     }
 
     /**
-     * Returns the highest rate of all windows. The shorter windows ignore up to two bad calls, which may come from an
-     * instance that is not yet known to be degraded. The shortest window also caps the result, so that a past outage
-     * soon stops counting.
+     * Returns the peers' bad-call rate, which is the highest rate of all windows. The shorter windows ignore up to two
+     * bad calls, because those calls may come from an instance that has only just degraded. The shortest window also
+     * caps the result, so that a past outage is soon forgotten.
      */
     private double peerRate() {
         double rate = rates[2];
@@ -121,8 +122,8 @@ final class Symptom {
     }
 
     /**
-     * Lowers all scores by at least {@code bits}, and far enough that the best peer's score is 0. Each score is also
-     * capped at the evidence that its bad calls provide at the peers' current rate.
+     * Lowers all scores by {@code bits}, or by the best peer's score if that is larger. Each score is also capped at
+     * the evidence that its bad calls would provide at the peers' current bad-call rate.
      *
      * @param clean the number of additional peers that have no bad calls
      */

@@ -12,17 +12,17 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Ejects unreachable instances, and restores them when a probe connects. A refused connection is conclusive, and the
- * call can safely go to another instance. One refused connection is therefore enough, and the number of ejected
- * instances is not limited.
+ * Ejects unreachable instances, and restores them when a probe connects. A refused connection proves that the instance
+ * is down, and the call can safely go to another instance. A single refused connection therefore ejects an instance,
+ * and any number of instances can be ejected this way.
  *
- * <p>If no instance is reachable, the client's network has probably failed. In that case, all instances are used, and
- * all are restored as soon as one probe connects.
+ * <p>If no instance is reachable, the client's network has probably failed. In that case, the balancer uses all
+ * instances, and ends all their ejections as soon as one probe connects.
  *
  * <p><em>Concurrency:</em> every method runs under the balancer's lock.
  */
 public record UnreachableInstances(EjectionEvents events, Randomness randomness, Set<CandidateStats> connected) {
-    /** The backoff between probes. It finds a restarted process within seconds and sends little to a dead host. */
+    /** The delay between probes is short enough to find a restarted process quickly, without flooding a dead host. */
     private static final Backoff WAIT = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(5));
     /** If a probe reports no result within this time, the instance is probed again. */
     private static final long PROBE_TIMEOUT_NANOS = Duration.ofMinutes(5).toNanos();
@@ -54,7 +54,7 @@ public record UnreachableInstances(EjectionEvents events, Randomness randomness,
         return due;
     }
 
-    /** Applies the result of a probe. A large fleet restores instances in a batch on the next tick. */
+    /** Applies the result of a probe. In a large service, instances are restored together on the next tick. */
     public PlanInputs probed(TrackedCandidate candidate, boolean connects, PlanInputs inputs, long now) {
         Ejection ejection = candidate.stats().ejection();
         if (ejection == null || !candidate.isUnreachable() || !inputs.has(candidate)) {

@@ -19,9 +19,9 @@ import java.util.stream.Collectors;
  */
 public record CallerFleet(List<String> ids, Map<String, Double> zoneShares) {
     public static final CallerFleet UNKNOWN = new CallerFleet(List.of(), Map.of());
-    /** The maximum number of caller-instance pairs for a balanced assignment, which then takes about 20 ms. */
+    /** Instances are assigned evenly only up to this many caller-instance pairs. That computation takes about 20 ms. */
     private static final long MAX_PAIRS = 4_000_000;
-    /** An instance is assigned at most this multiple of the average number of callers. */
+    /** The number of callers per instance is limited to this multiple of the average. */
     private static final double MAX_LOAD = 1.05;
 
     public static CallerFleet of(List<ServiceInstance> fleet) {
@@ -88,7 +88,7 @@ public record CallerFleet(List<String> ids, Map<String, Double> zoneShares) {
         int[] chosen = new int[size];
         int filled = 0;
         for (int round = 0; filled < size; round++) {
-            // If the load bound left too few instances, a second round ignores the bound.
+            // If too few instances were below the load limit, the second round ignores that limit.
             for (int i = 0; i < hashes.length; i++) {
                 if (load[i] < most || round > 0) {
                     filled = insert(best, chosen, filled, Hash.mix(seed ^ hashes[i]), i);

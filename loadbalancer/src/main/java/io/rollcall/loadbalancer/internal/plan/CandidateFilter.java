@@ -45,7 +45,7 @@ public final class CandidateFilter {
         left = kept.among(left);
     }
 
-    /** Narrows the candidates to {@code subset}, unless all its members are ejected and other candidates are not. */
+    /** Narrows the candidates to {@code subset}. If only candidates outside the subset are healthy, keeps them all. */
     void prefer(Subset subset) {
         List<TrackedCandidate> members = TrackedCandidate.filter(left, c -> subset.contains(c.instance()));
         boolean noneIsHealthy = left.stream().allMatch(TrackedCandidate::isEjected);
@@ -59,7 +59,7 @@ public final class CandidateFilter {
         }
     }
 
-    /** Returns the candidate lists from before each preference was applied, in the order in which retries use them. */
+    /** Returns the candidate list as it was before each preference narrowed it. Retries use the lists in this order. */
     List<List<TrackedCandidate>> lessPreferred() {
         return lessPreferred;
     }

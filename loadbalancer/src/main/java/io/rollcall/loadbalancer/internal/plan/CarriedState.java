@@ -7,9 +7,9 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * Holds state that is carried from one plan to the next, such as round-robin positions. Each plan starts with a
- * {@linkplain #successor() successor}, which retains only the entries that are requested again. Unused entries must be
- * evicted because some keys are derived from instance metadata.
+ * Holds state that is carried from one plan to the next, such as round-robin positions. Each new plan gets a
+ * {@linkplain #successor() successor} of this object. The successor keeps only the entries that the new plan uses. Some
+ * keys come from instance metadata, so unused entries would otherwise accumulate.
  *
  * <p><em>Concurrency:</em> this class is used only during plan compilation, under the balancer's lock. The stored
  * objects are thread-safe.
@@ -39,7 +39,7 @@ public final class CarriedState {
         return state;
     }
 
-    /** Returns the state for the next plan, which retains only the entries that are requested again. */
+    /** Returns the state for the next plan. Entries that the next plan does not use are dropped. */
     public CarriedState successor() {
         return new CarriedState(kept);
     }

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A route whose destinations are resolved to pools. This record is immutable.
+ * A route with a pool of candidates for each destination. This record is immutable.
  *
  * @param number the position of the route in the policy, starting at 1
  * @param target selects the pool for each request
@@ -30,8 +30,8 @@ public record CompiledRoute(int number, Route route, RouteTarget target, List<Po
     }
 
     /**
-     * Adds the pools that a retry may use. On a strict route, a retry stays within its original destination and the
-     * fallbacks, even if that destination has lost all its instances.
+     * Adds the pools that a retry may use. On a strict route, a retry may use only its original destination and the
+     * route's fallbacks. This restriction applies even if the original destination has no instances left.
      */
     void addPoolsForRetry(PoolKey destination, List<Pool> pools) {
         Stream.concat(destinations.stream(), fallbacks.stream())

@@ -20,13 +20,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Narrows all instances down to the candidates of one destination. The stages apply required subsets, the route,
- * instance status, ejections, zero shares and preferred subsets, in that order.
+ * Filters all instances down to the candidates of one route destination. The filters run in this order: required
+ * subsets, the route, instance status, ejections, zero traffic shares, preferred subsets.
  */
 public final class Pipeline {
     /** A weight below this fraction of the largest weight is treated as zero. */
     private static final double NOTHING = 1e-9;
-    /** If all weights are below this value, the shares are rescaled. */
+    /** If all weights are below this value, they are scaled up. */
     private static final double BARELY_SHARING = 1e-3;
 
     /** The maximum number of instances that an explanation names in one list. */
@@ -54,12 +54,17 @@ public final class Pipeline {
         this.all = scope(List.of(Subset.all()));
     }
 
-    /** Returns the scope of a non-strict route. Route number 0 stands for requests that match no route. */
+    /**
+     * Returns the scope (all instances that a request may reach) of a non-strict route. Route number 0 stands for
+     * requests that match no route.
+     */
     public Scope lenient(int route) {
         return lenient.computeIfAbsent(route, this::from);
     }
 
-    /** Returns the scope of route {@code first} and all later routes, up to the first strict catch-all route. */
+    /**
+     * Returns the combined scope of route {@code first} and the later routes, up to the first strict catch-all route.
+     */
     private Scope from(int first) {
         List<Route> routes = inputs.routes();
         List<Subset> reached = new ArrayList<>();
@@ -77,7 +82,7 @@ public final class Pipeline {
         return all;
     }
 
-    /** Returns whether all instances are up, not ejected and have a usable weight, so health filters can be skipped. */
+    /** Returns true if the health filters can be skipped, because every instance is up, not ejected and has weight. */
     private static boolean allServe(List<TrackedCandidate> all) {
         double least = Double.MAX_VALUE;
         double greatest = 0;
@@ -92,8 +97,9 @@ public final class Pipeline {
     }
 
     /**
-     * Binds {@code subset} to the attribute value {@code value}. Only the instances in {@code having} are searched for
-     * its members, so the total cost does not grow with the number of distinct values.
+     * Fills the attribute value {@code value} into a {@code sameAs} condition of {@code subset}. The resulting subset's
+     * members are searched only among {@code having}. The total cost therefore does not grow with the number of
+     * distinct values.
      */
     public Subset bound(Subset subset, Subset.Comparison comparison, String value, List<TrackedCandidate> having) {
         Subset bound = subset.bound(comparison, value);
@@ -205,7 +211,9 @@ public final class Pipeline {
         return healthy;
     }
 
-    /** Excludes ejected instances, unless the healthy instances are overloaded or the scope has none. */
+    /**
+     * Excludes ejected instances. They are kept if the healthy instances are overloaded or no healthy one is in scope.
+     */
     private void keepHealthy(CandidateFilter narrowing, Scope scope) {
         int healthy = healthy(narrowing.left());
         if (healthy == narrowing.left().size()) {
@@ -223,7 +231,7 @@ public final class Pipeline {
         }
     }
 
-    /** Excludes instances whose share is currently zero, unless no other instances remain. */
+    /** Excludes instances whose traffic share is currently zero, unless no other instances remain. */
     private void keepSharing(CandidateFilter narrowing) {
         double most = greatest(narrowing.left());
         if (!narrowing.left().isEmpty() && most < BARELY_SHARING) {

@@ -108,7 +108,7 @@ public final class Plan {
         return pools;
     }
 
-    /** Returns the lane that {@code request} asks for, or null. */
+    /** Returns the lane name from the request's lane header, or null. */
     public @Nullable String laneOf(RequestContext request) {
         String header = inputs.policy().laneHeader();
         return header == null ? null : request.attribute(header);
@@ -149,7 +149,7 @@ public final class Plan {
         return inputs.policy().outlierDetection();
     }
 
-    /** Returns whether to measure the latency of a call. If only backpressure needs latencies, calls are sampled. */
+    /** Returns whether to measure this call's latency. If only backpressure needs latencies, a sample is enough. */
     public boolean times(TrackedCandidate picked) {
         return timed || (detection().isOn() && (hasSuspects || picked.stats().ended() % SAMPLING == 0));
     }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** Compiles one plan, and precomputes every decision that does not depend on the request. */
 public final class PlanCompiler {
     private static final RouteTarget NO_INSTANCE = (request, takesTurn) -> null;
-    /** The fallback for a strategy that fails to compile. Without a fallback, removed instances would stay in use. */
+    /** Replaces a strategy that fails to compile. Without it, the old plan would keep calling removed instances. */
     private static final Strategy INSTEAD = Strategies.weightedRandom();
 
     private final PlanInputs inputs;
@@ -74,7 +74,7 @@ public final class PlanCompiler {
     /**
      * Compiles a route. A route with a {@code sameAs} condition is compiled once for each distinct metadata value.
      *
-     * @param among the instances that match the values to which the route is already bound
+     * @param among the instances that match the {@code sameAs} values that were already filled in
      */
     private @Nullable RouteChoice choice(int number, Route route, List<TrackedCandidate> among) {
         Subset.Comparison comparison = route.comparison();
@@ -140,8 +140,8 @@ public final class PlanCompiler {
     }
 
     /**
-     * Returns the pool of a destination, followed by the less preferred pools for retries. The list is empty if the
-     * destination has no usable instance.
+     * Returns the pools of a destination. The preferred pool comes first, and the other pools are used for retries. The
+     * list is empty if the destination has no usable instance.
      */
     private List<Pool> pools(PoolKey key, Scope scope) {
         CandidateFilter narrowed = pipeline.narrow(key, scope, null);

@@ -33,7 +33,9 @@ public record PlanInputs(
     /** The instances that belong to no lane. */
     static final Subset COMMON = Subset.metadata(Metadata.LANE).absent();
 
-    /** Returns whether the fleet is so small that compiling a plan takes no longer than a failed connection. */
+    /**
+     * Returns whether the service has few instances. Compiling its plan then takes no longer than a failed connection.
+     */
     public boolean isSmall() {
         return all.size() <= 100;
     }
@@ -51,7 +53,7 @@ public record PlanInputs(
         return new PlanInputs(snapshot, policy, all, others, index);
     }
 
-    /** Returns a copy if {@code changed} is true, which triggers recompilation. Otherwise returns this object. */
+    /** Returns a copy if {@code changed} is true, and this object if not. A copy causes the plan to be recompiled. */
     public PlanInputs changedIf(boolean changed) {
         return changed ? with(all) : this;
     }
@@ -69,7 +71,8 @@ public record PlanInputs(
         boolean sameOrder = instances.size() == all.size();
         int next = 0;
         for (ServiceInstance instance : instances) {
-            // The order rarely changes, so look up a position only after an instance joined or left.
+            // The order of the instances rarely changes, so search for a position only after an instance joined or
+            // left.
             if (next >= all.size() || !all.get(next).isOf(instance)) {
                 sameOrder = false;
                 next = positions().getOrDefault(instance.id(), all.size());
@@ -101,15 +104,15 @@ public record PlanInputs(
         return known;
     }
 
-    /** Returns whether {@code candidate} is still current. A late outcome may refer to a replaced candidate. */
+    /** Returns whether {@code candidate} is still in use. A call may complete after its candidate was replaced. */
     public boolean has(TrackedCandidate candidate) {
         TrackedCandidate now = find(candidate.instance().id());
         return now != null && now.stats() == candidate.stats();
     }
 
     /**
-     * Returns the policy's routes. If lanes are enabled, two routes are added. The first sends a request to its lane,
-     * and the last keeps the remaining requests out of all lanes.
+     * Returns the policy's routes, plus two extra routes if lanes are enabled. The first extra route sends a request to
+     * the lane that it asks for. The last route sends all remaining requests to instances that belong to no lane.
      */
     public List<Route> routes() {
         String header = policy.laneHeader();
@@ -123,7 +126,7 @@ public record PlanInputs(
         return routes;
     }
 
-    /** Returns the lanes in which the service has instances, including unusable instances. */
+    /** Returns the names of all lanes that have an instance, even an unusable instance. */
     Set<String> lanes() {
         return policy.laneHeader() == null
                 ? Set.of()

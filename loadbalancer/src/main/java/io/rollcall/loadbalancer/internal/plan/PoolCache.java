@@ -10,8 +10,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches a compiled pool across plans. If the candidates and the policy are unchanged, the picker is reused. Otherwise,
- * only the changed candidates are tagged again. This class is not thread-safe and is used only during plan compilation.
+ * Caches a compiled pool across plans. If the candidates and the policy are unchanged, the picker is reused. If some
+ * candidates have changed, only those are tagged again. This class is not thread-safe and is used only during plan
+ * compilation.
  */
 @SuppressWarnings("ReferenceEquality") // unchanged candidates are the same objects
 final class PoolCache {
@@ -40,7 +41,7 @@ final class PoolCache {
 
     /**
      * Tags the candidates and discards the cached picker. If the pool still contains the same processes, the previous
-     * tag is reused, so candidates from the previous plan remain valid.
+     * tag is reused. Candidates from the previous plan then remain valid.
      */
     List<TrackedCandidate> tagged(List<TrackedCandidate> now, PoolTag fresh) {
         boolean stays = tag != null && tag.isLike(fresh) && now.size() == candidates.size();

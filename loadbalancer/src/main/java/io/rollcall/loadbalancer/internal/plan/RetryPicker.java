@@ -20,8 +20,8 @@ public record RetryPicker(Randomness randomness) {
     }
 
     /**
-     * Searches the pool of the previous attempt, and then the route's fallbacks. Ejected instances are only in a pool
-     * in panic mode, and they are tried last. Returns null if all instances were tried.
+     * Searches for an untried instance in the pool of the previous attempt, and then in the route's fallbacks. In panic
+     * mode, a pool also contains ejected instances, which are tried last. Returns null if all instances were tried.
      */
     public @Nullable TrackedCandidate choose(
             Plan plan, PoolKey destination, RequestContext request, Predicate<Candidate> tried) {
@@ -45,7 +45,7 @@ public record RetryPicker(Randomness randomness) {
         return null;
     }
 
-    /** Asks the strategy for a candidate. If the strategy declines, scans the pool from a random position. */
+    /** Asks the strategy for a candidate. If the strategy returns null, scans the pool from a random position. */
     private @Nullable TrackedCandidate in(Pool pool, RequestContext request, Predicate<Candidate> excluded) {
         List<TrackedCandidate> candidates = pool.candidates();
         if (candidates.stream().allMatch(excluded)) {
@@ -62,6 +62,6 @@ public record RetryPicker(Randomness randomness) {
                 return candidate;
             }
         }
-        return null; // The last candidate was ejected concurrently.
+        return null; // Another thread has just ejected the last remaining candidate.
     }
 }

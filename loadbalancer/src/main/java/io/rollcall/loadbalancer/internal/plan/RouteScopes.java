@@ -6,7 +6,10 @@ import io.rollcall.loadbalancer.route.Subset;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Computes the scopes of one route's destinations, for plan compilation and for explanations. */
+/**
+ * Computes which instances the requests for each destination of one route may reach. Both plan compilation and {@code
+ * explain()} use this record.
+ */
 public record RouteScopes(int number, Route route, Pipeline pipeline) {
 
     /** Returns the destinations that have a positive weight. */

@@ -4,12 +4,12 @@ import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
 import java.util.List;
 
 /**
- * Summarizes all instances that a request may reach. For a strict route, these are the instances of the destination and
- * its fallbacks. For other routes, they are all instances that the policy allows. A destination uses ejected or
- * draining instances only if its scope has no better instance.
+ * Summarizes all instances that a request may reach. On a strict route, a request may reach the instances of its
+ * destination and of the route's fallbacks. On other routes, a request may reach all instances that the policy allows.
+ * A destination uses ejected or draining instances only if the request cannot reach a better instance.
  *
- * @param unreachable whether all eligible instances are unreachable. They are then all used, because the client's
- *     network is the likely cause.
+ * @param unreachable whether all eligible instances are unreachable. In that case the balancer uses them all, because
+ *     the client's network is the likely cause.
  * @param draining whether draining instances are used because no instance is up
  * @param eligible the number of instances that may receive traffic
  * @param healthy the number of eligible instances that are not ejected

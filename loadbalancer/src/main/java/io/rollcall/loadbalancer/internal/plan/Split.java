@@ -7,9 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits traffic across several pools by weight. A round-robin split is exact over each full round of its schedule. If
- * the sum of the weights divides 1,000, the split is exact for any 1,000 consecutive requests. A split by key is exact
- * only on average, but always sends the same key to the same pool.
+ * Splits traffic across several pools by weight. A round-robin split matches the weights exactly after each full round.
+ * For example, if 1,000 is a multiple of the total weight, any 1,000 consecutive requests are split exactly. A split by
+ * key matches the weights only on average, but always sends the same key to the same pool.
  */
 final class Split {
     private static final long SALT = 0xd1b54a32d192ed03L;
@@ -30,9 +30,9 @@ final class Split {
     }
 
     /**
-     * Returns a target that splits requests by key. Each destination owns a contiguous range of hashes, so a
-     * destination whose weight grows takes keys only from its neighbors. The keys of an unavailable destination are
-     * spread over the available destinations, and no other key moves.
+     * Returns a target that splits requests by key. Each destination owns a contiguous range of hashes. If a
+     * destination's weight grows, it takes keys only from the adjacent ranges. If a destination is unavailable, its
+     * keys are spread over the available destinations. All other keys keep their destination.
      *
      * @param shares all destinations
      * @param served the available destinations

@@ -11,9 +11,10 @@ import java.util.TreeMap;
  * Computes the fraction of this client's traffic that goes to each zone. The algorithm is Envoy's zone-aware routing,
  * with instance weights as capacity.
  *
- * <p>If the local zone's share of the capacity is at least its share of the callers, all traffic stays local.
- * Otherwise, the local fraction is the capacity share divided by the caller share. The remaining traffic goes to the
- * other zones in proportion to their spare capacity.
+ * <p>The algorithm compares the local zone's fraction of the capacity with its fraction of the callers. If the capacity
+ * fraction is at least as large, all traffic stays local. If it is smaller, the fraction of traffic that stays local is
+ * the capacity fraction divided by the caller fraction. The remaining traffic goes to the other zones in proportion to
+ * their spare capacity.
  */
 public final class ZoneSpill {
     /** Shares below this value are treated as rounding errors. */
@@ -49,7 +50,9 @@ public final class ZoneSpill {
         return shares;
     }
 
-    /** Fills the fallback zones in order, each up to its spare capacity. Returns the unassigned share. */
+    /**
+     * Assigns traffic to the fallback zones in order, each up to its spare capacity. Returns the fraction left over.
+     */
     private static double inOrder(
             double rest, double wanted, List<String> order, Map<String, Double> spare, Map<String, Double> shares) {
         double unit = wanted > 0 ? wanted : 1;
@@ -85,7 +88,9 @@ public final class ZoneSpill {
         return spare;
     }
 
-    /** Returns the capacity of all remote zones, which share the overflow if no zone has spare capacity. */
+    /**
+     * Returns the capacity of each remote zone. If no zone has spare capacity, excess traffic is split by these values.
+     */
     private static Map<String, Double> others(String own, Map<String, Double> capacity) {
         Map<String, Double> others = new TreeMap<>(capacity);
         others.remove(own);

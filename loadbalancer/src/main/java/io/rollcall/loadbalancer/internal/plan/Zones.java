@@ -34,13 +34,17 @@ record Zones(Map<String, List<TrackedCandidate>> candidates, Map<String, Double>
         return new Zones(byZone, ZoneSpill.shares(locality, capacity, callers.zoneShares()));
     }
 
-    /** Returns the candidate's weight without its latency penalty, because a remote zone is always slower. */
+    /**
+     * Returns the candidate's weight without the penalty for slow responses, because remote zones are always slower.
+     */
     private static double capacity(TrackedCandidate candidate) {
         InstanceScores health = candidate.stats().health();
         return candidate.weight() * health.reliability / health.share;
     }
 
-    /** Returns a picker that selects a random zone by share, and then delegates to that zone's picker. */
+    /**
+     * Returns a picker that selects a zone at random, weighted by traffic share, and delegates to that zone's picker.
+     */
     Picker picker(Randomness randomness, BiFunction<String, List<TrackedCandidate>, Picker> compile) {
         List<String> names = shares.keySet().stream().sorted().toList();
         Picker[] pickers = names.stream()
@@ -59,7 +63,7 @@ record Zones(Map<String, List<TrackedCandidate>> candidates, Map<String, Double>
         return mostly(pickers[most], drawn[most], pickers, AliasTable.of(without(most, drawn)), randomness);
     }
 
-    /** Returns a picker that tests the largest zone first, so that the branch is nearly always predicted correctly. */
+    /** Returns a picker that checks the zone with the most traffic first, which helps the CPU's branch prediction. */
     private static Picker mostly(
             Picker first, double share, Picker[] pickers, AliasTable others, Randomness randomness) {
         long bound = (long) (share * (1L << DRAW_BITS));
