@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Good documents with something changed at random: read, or refused with a reason, and nothing else. */
+@Tag("extended")
 class MutationTest {
     private static final int ROUNDS = 400;
     private static final List<String> PIECES = List.of(

@@ -8,8 +8,8 @@ import static org.awaitility.Awaitility.await;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
-import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
+import io.rollcall.registry.RegistryException;
 import io.rollcall.testing.process.ServerProcess;
 import io.rollcall.time.TimeSource;
 import java.io.IOException;
@@ -23,10 +23,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests Rollcall members on real sockets, without Serf agents. */
+@Tag("extended")
 class MembersOnSocketsTest {
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
     private static final ServiceInstance ORDERS = ServiceInstance.named("orders")

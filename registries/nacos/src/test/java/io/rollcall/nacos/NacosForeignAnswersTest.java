@@ -2,8 +2,10 @@ package io.rollcall.nacos;
 
 import io.rollcall.registry.test.ForeignResponsesContract;
 import java.net.URI;
+import org.junit.jupiter.api.Tag;
 
 /** Tests responses from a server that is not Nacos. */
+@Tag("extended")
 class NacosForeignAnswersTest extends ForeignResponsesContract {
     @Override
     protected URI uri(String authority) {

@@ -10,7 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import org.assertj.core.api.AbstractAssert;
-import org.assertj.core.util.CheckReturnValue;
+import org.assertj.core.annotation.CheckReturnValue;
 
 /**
  * AssertJ assertions for a mock registry. See {@link RegistryAssertions} for examples.

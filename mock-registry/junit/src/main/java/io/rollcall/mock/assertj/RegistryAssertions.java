@@ -1,7 +1,7 @@
 package io.rollcall.mock.assertj;
 
 import io.rollcall.mock.MockRegistry;
-import org.assertj.core.util.CheckReturnValue;
+import org.assertj.core.annotation.CheckReturnValue;
 
 /**
  * The entry point for AssertJ assertions on a mock registry. Import {@code assertThat} statically.

@@ -10,12 +10,14 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that an invalid request registers nothing, and that the response names the invalid field and its rule. */
+@Tag("extended")
 class BadInputHttpTest {
     private static final String GOOD = "{'serviceName':'orders','ip':'10.0.0.1','port':8080}";
 

@@ -22,8 +22,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class EventCursorTest {
     private static final List<String> SERVICES =
             IntStream.range(0, 6).mapToObj(i -> "s-" + i).toList();

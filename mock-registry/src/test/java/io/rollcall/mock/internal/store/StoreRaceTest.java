@@ -17,9 +17,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests concurrent access to the store, with real threads and a virtual clock. */
+@Tag("extended")
 class StoreRaceTest {
     private static final int STEPS = 20_000;
 

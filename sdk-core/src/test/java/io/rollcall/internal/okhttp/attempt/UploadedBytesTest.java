@@ -47,6 +47,7 @@ import okio.Okio;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +60,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests that a retried upload either sends identical bytes or returns the first response. Each kind of body is tested
  * over HTTP/1.1 and HTTP/2.
  */
+@Tag("extended")
 class UploadedBytesTest {
     private static final byte[] CONTENT = new byte[100_000];
 

@@ -10,9 +10,11 @@ import io.rollcall.registry.RegistryBackend;
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The bound of a list on either side of the contract, which share no class. */
+@Tag("extended")
 class LargestListTest {
 
     @Test
