@@ -283,7 +283,7 @@ class ConnectionSettingsTest {
             rollcall.tls.bundle=none          | rollcall.tls.bundle: "none" (expected: one of [broken])
             rollcall.tls.bundle=broken        | rollcall.tls.bundle: Could not load
             rollcall.tls.certificate=a.pem    | rollcall.tls.private-key: not set (expected:
-            rollcall.tls.trust=/no/such.pem   | rollcall.tls: /no/such.pem: it cannot be read
+            rollcall.tls.trust=/no/such.pem   | rollcall.tls: /no/such.pem: the file cannot be read
             rollcall.http.keep-alive=0s       | rollcall.http.keep-alive: PT0S (expected: > 0)
             rollcall.http.deadline-headers=a b | rollcall.http.deadline-headers: "a b" (expected: a header name
             rollcall.circuit-breaker.failure-rate-threshold=0 | rollcall.circuit-breaker.failure-rate-threshold: 0.0 (expected: failureRateThreshold
