@@ -4,8 +4,8 @@ import io.rollcall.health.HealthCheck.Result;
 import io.rollcall.model.InstanceStatus;
 
 /**
- * Derives the status of a health check from its results. The first result takes effect immediately. After that, the
- * status changes only after the configured number of consecutive results, as in HAProxy and Consul. This class is not
+ * Derives the status of a health check from its results. The first result takes effect immediately. Later status
+ * changes require the configured number of consecutive results, as in HAProxy and Consul. This class is not
  * thread-safe, and is guarded by its {@link PeriodicCheck}.
  */
 final class CheckStatus {

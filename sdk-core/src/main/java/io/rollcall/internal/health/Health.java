@@ -23,7 +23,7 @@ public record Health(InstanceStatus status, String reason, boolean checked) {
         return status == InstanceStatus.UP;
     }
 
-    /** Returns the worse of the two results. If both have the same status, their reasons are joined. */
+    /** Returns the worse of this result and {@code other}. If both have the same status, their reasons are joined. */
     public Health and(Health other) {
         if (!checked || !other.checked) {
             return checked ? this : other;

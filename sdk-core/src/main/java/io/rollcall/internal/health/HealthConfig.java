@@ -27,7 +27,10 @@ public record HealthConfig(Duration interval, Duration timeout, int rise, int fa
         }
     }
 
-    /** Returns the defaults, which are a 5 s interval, a 1 s timeout, 2 successes to rise and 3 failures to fall. */
+    /**
+     * Returns the default settings: a 5 s interval and a 1 s timeout. By default, 2 consecutive successes mark a check
+     * as up, and 3 consecutive failures mark it as down.
+     */
     public static HealthConfig defaults() {
         return DEFAULTS;
     }

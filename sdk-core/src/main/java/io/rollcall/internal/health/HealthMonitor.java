@@ -68,7 +68,10 @@ public final class HealthMonitor implements AutoCloseable {
         }
     }
 
-    /** Starts a run and logs any exception, because an exception would cancel the periodic task. */
+    /**
+     * Starts a run of {@code check}. Exceptions are caught and logged, because an uncaught exception would cancel the
+     * periodic task.
+     */
     private static void run(PeriodicCheck check) {
         try {
             check.runIfIdle();

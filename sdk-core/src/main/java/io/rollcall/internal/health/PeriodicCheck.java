@@ -14,12 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one health check periodically, without overlapping runs. A run that hangs or waits for a thread counts as
- * another failure at each interval. The timeout starts when the run gets a thread.
+ * Runs one health check periodically, without overlapping runs. While a run hangs or waits for a thread, each interval
+ * that passes counts as another failure. The timeout starts when the run gets a thread.
  *
  * <p><b>Concurrency.</b> This object's monitor guards the status and the current run. The check and the {@code changed}
- * callback run outside the monitor. A thread is interrupted only under the monitor and only while it runs the check, so
- * the interrupt cannot affect its next task.
+ * callback run outside the monitor. A thread is interrupted only under the monitor, and only while the thread is
+ * running the check. An interrupt therefore cannot affect the thread's next task.
  */
 final class PeriodicCheck {
     private static final Logger LOG = LoggerFactory.getLogger(HealthCheck.class);
@@ -128,7 +128,7 @@ final class PeriodicCheck {
 
     private static Result awaited(Future<?> later) throws Exception {
         Object value = later.get();
-        return value == null ? Result.up() : result(value); // Most futures complete with null.
+        return value == null ? Result.up() : result(value); // Null counts as a success here, because most futures complete with null.
     }
 
     /** A single run of the check. The monitor of the enclosing object guards its fields. */

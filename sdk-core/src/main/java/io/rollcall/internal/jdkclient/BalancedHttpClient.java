@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A body of unknown length is replayable only up to 1 MiB.
  * </ul>
  *
- * <p>This class is thread-safe. It holds no resources and is usable as long as the OkHttp client is.
+ * <p>This class is thread-safe. It has no resources of its own, and stays usable until the OkHttp client is closed.
  */
 public final class BalancedHttpClient extends HttpClient {
     private static final Pattern DOT_SEGMENT = Pattern.compile("/(\\.|%2[eE]){1,2}(/|$)");
@@ -71,12 +71,18 @@ public final class BalancedHttpClient extends HttpClient {
         return new BalancedHttpClient(client, context, blocking);
     }
 
-    /** Returns a copy of this client for callers that block on each {@code sendAsync}, such as Spring's RestClient. */
+    /**
+     * Returns a copy of this client for callers that call {@code sendAsync} and immediately block on the result.
+     * Spring's RestClient is such a caller.
+     */
     public BalancedHttpClient blocking() {
         return new BalancedHttpClient(client, context, true);
     }
 
-    /** Returns a builder that ignores all settings and builds this client, for APIs that accept only a builder. */
+    /**
+     * Returns a builder for APIs that accept only a builder. The builder ignores all settings, and its {@code build}
+     * method returns this client.
+     */
     public Builder asBuilder() {
         return (Builder) Proxy.newProxyInstance(
                 BalancedHttpClient.class.getClassLoader(),

@@ -20,12 +20,11 @@ import okhttp3.Callback;
 import okhttp3.Response;
 
 /**
- * One call and the future of its response. The future completes when the body subscriber provides its value, which may
- * happen before the whole body is read.
+ * Runs one call, and acts as the future for its response. The future completes when the body subscriber provides its
+ * value, which may happen before the whole body is read.
  *
- * <p><em>Concurrency:</em> the call runs on a thread of OkHttp's dispatcher, which also reads the body. The
- * subscriber's value is obtained and the future is completed on another thread, because both steps may block until the
- * body is read.
+ * <p><em>Concurrency:</em> the call runs on a thread of OkHttp's dispatcher, which also reads the body. Another thread
+ * obtains the subscriber's value and completes the future, because both steps may block until the body is read.
  */
 final class Exchange<T> extends CompletableFuture<HttpResponse<T>> implements Callback {
     private final Call call;
@@ -82,7 +81,7 @@ final class Exchange<T> extends CompletableFuture<HttpResponse<T>> implements Ca
 
     @Override
     public void onFailure(Call failed, IOException e) {
-        if (responded.complete(null)) { // Otherwise the request timeout has already failed the future.
+        if (responded.complete(null)) { // If the request timeout expired first, the future has already failed.
             completeExceptionally(JdkFailures.of(e));
         }
     }

@@ -36,8 +36,8 @@ final class PublishedBody extends RequestBody {
     }
 
     /**
-     * Returns the body of {@code request}. If there is none, returns an empty body for methods that require a body, and
-     * null otherwise.
+     * Returns the body of {@code request}, or null if the request has no body. If the HTTP method requires a body, an
+     * empty body is returned instead of null.
      */
     static @Nullable RequestBody of(HttpRequest request) {
         BodyPublisher publisher = request.bodyPublisher().orElse(null);
@@ -59,7 +59,8 @@ final class PublishedBody extends RequestBody {
     }
 
     /**
-     * Treats a publisher of unknown length as one-shot until its bytes are recorded, because it may read from a stream.
+     * Returns true if the body has an unknown length and has not been recorded yet. Such a body may come from a stream
+     * that can be read only once.
      */
     @Override
     public boolean isOneShot() {

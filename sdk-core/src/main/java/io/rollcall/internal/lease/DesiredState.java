@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * desired state just before it is sent, so outdated state is never sent. This class is not thread-safe, and is guarded
  * by its {@link LeaseLoop}.
  *
- * <p>The desired status combines the user's status with the health checks. Failing checks override only the status UP.
- * A recovering check therefore never reactivates an instance that the user set to DRAINING.
+ * <p>The desired status combines the user's status with the health checks. A failing check changes the status only if
+ * the user's status is UP. A recovering check therefore never reactivates an instance that the user set to DRAINING.
  */
 final class DesiredState {
     private ServiceInstance chosen;
@@ -64,12 +64,15 @@ final class DesiredState {
         return acknowledged;
     }
 
-    /** Returns whether the registry has yet to acknowledge the desired state. */
+    /** Returns whether the desired state differs from the state that the registry last acknowledged. */
     boolean isUnacknowledged() {
         return !instance.equals(acknowledged);
     }
 
-    /** Returns whether a renewal, which carries only the status, is enough to update the registry. */
+    /**
+     * Returns whether at most the status has changed since the last acknowledged request. In that case, a lease renewal
+     * is enough to update the registry.
+     */
     boolean differsInStatusOnly() {
         ServiceInstance last = acknowledged;
         return last != null

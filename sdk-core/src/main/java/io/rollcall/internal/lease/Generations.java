@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * wall-clock time in milliseconds, so a process that starts later gets a higher number. Within one process, generations
  * always increase, even if the clock goes backward.
  *
- * <p>Clock skew can break the order between processes, which {@link Succession} tries to correct. If that fails, a
- * rejected registration is retried until the lease of the other process expires.
+ * <p>Clock skew can give an older process the higher generation. {@link Succession} tries to correct such cases. If the
+ * correction fails, the rejected registration is retried until the lease of the other process expires.
  */
 final class Generations {
     private static final AtomicLong LAST = new AtomicLong();

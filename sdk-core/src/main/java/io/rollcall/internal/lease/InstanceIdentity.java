@@ -10,14 +10,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Updates the generation, id or host that Rollcall chose for a registration, and deregisters its former ids. Values
- * that the user set never change.
+ * Changes the generation, id or host of a registration when necessary, and deregisters the former ids. Only values that
+ * Rollcall chose are changed, never values that the user set.
  *
  * <p><b>Concurrency.</b> Only the lease loop's current sender thread calls this class. State is accessed under the
- * loop's monitor, and network calls happen outside it.
+ * loop's monitor, and network calls happen outside the monitor.
  */
 final class InstanceIdentity {
-    /** The number of renewals for which an address must be missing before it is replaced. */
+    /** A detected address is replaced after it has been missing from this machine for this many heartbeat intervals. */
     private static final int RENEWALS_WITHOUT_ADDRESS = 2;
 
     private static final int MAX_ID_LENGTH = 128;
@@ -50,7 +50,7 @@ final class InstanceIdentity {
         this.detectedHost = completed.hasDefaultHost() ? completed.instance().host() : "";
     }
 
-    /** Returns the id that {@code instance} has by default at {@code host}. */
+    /** Returns the default id for {@code instance} on {@code host}. */
     static String defaultId(ServiceInstance instance, String host) {
         return ServiceInstance.named(instance.service())
                 .host(host)
@@ -98,8 +98,9 @@ final class InstanceIdentity {
     }
 
     /**
-     * Resolves an id conflict. If an older process holds the id, raises the generation. If a newer process holds the
-     * default id, both processes are replicas at one address, so this process takes a unique id.
+     * Resolves an id conflict. If an older process has registered the id, this method raises the generation. If a newer
+     * process has registered the same default id, this process switches to a unique id. The two processes are then
+     * replicas behind one address.
      *
      * @return whether the instance has changed and should be registered again
      */
@@ -122,8 +123,8 @@ final class InstanceIdentity {
     }
 
     /**
-     * Removes the entries under former ids. A failed removal is retried before the next request, because some
-     * registries keep an entry for as long as its process runs.
+     * Deregisters the ids that this registration used earlier. A failed removal is retried before the next request,
+     * because some registries keep an entry for as long as the process runs.
      */
     void removeFormerEntries() {
         formerEntries.removeIf(former -> {

@@ -14,8 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A registration of one instance in several registries. Each registry has its own lease loop, called a part, so a slow
- * registry cannot delay another. The registration reports the best state among its parts.
+ * A registration of one instance in several registries. Each registry has its own lease loop, so a slow registry cannot
+ * delay another. This class calls those lease loops <em>parts</em>. The combined state is the best state in any
+ * registry.
  *
  * <p>This class is thread-safe.
  */
@@ -32,7 +33,7 @@ final class JointRegistration implements ManagedRegistration {
     private final List<LeaseLoop> parts;
     private final RegistrationEvents events;
 
-    /** Combines one or more {@code parts}, starting with the part for the primary registry. */
+    /** Combines one lease loop per registry. The first element of {@code parts} belongs to the primary registry. */
     JointRegistration(List<LeaseLoop> parts, Listeners listeners) {
         this.parts = List.copyOf(parts);
         ServiceInstance instance = parts.get(0).instance();
@@ -40,12 +41,18 @@ final class JointRegistration implements ManagedRegistration {
         this.events = new RegistrationEvents(this, new RegistrationLog(name), listeners);
     }
 
-    /** Returns whether {@code part} is the first part, which reports the events that all parts share. */
+    /**
+     * Returns whether {@code part} is the lease loop of the primary registry. Only that loop reports events that are
+     * the same for all registries.
+     */
     boolean isFirst(Object part) {
         return parts.get(0) == part;
     }
 
-    /** Recomputes and publishes the combined state. Call this method whenever a part may have changed. */
+    /**
+     * Recomputes and publishes the combined state. Call this method whenever the state in one registry may have
+     * changed.
+     */
     void partChanged() {
         synchronized (this) {
             events.record(state(), isUp());
@@ -98,7 +105,10 @@ final class JointRegistration implements ManagedRegistration {
         RegistrationWaits.forUp(up(), timeout, this);
     }
 
-    /** Returns a future that completes when any part is up, or fails when all parts have ended. */
+    /**
+     * Returns a future that completes when the instance is up in any registry. The future fails when the registration
+     * has ended in all registries.
+     */
     private CompletableFuture<Void> up() {
         CompletableFuture<Void> up = new CompletableFuture<>();
         CompletableFuture<?>[] each = parts.stream()
@@ -112,7 +122,7 @@ final class JointRegistration implements ManagedRegistration {
         return up;
     }
 
-    /** Updates all active parts, skipping any part that a newer process has superseded. */
+    /** Updates the instance in all registries, except where a newer process has taken over the id. */
     @Override
     public void update(Consumer<ServiceInstance.Builder> change) {
         IllegalStateException refusal = null;

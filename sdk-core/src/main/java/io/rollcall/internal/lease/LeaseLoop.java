@@ -19,14 +19,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one instance registered. In each iteration, the loop takes the due request from its {@link LeaseState}, sends
- * it, applies the result and schedules the next request.
+ * Keeps one instance registered. In each iteration, the loop asks its {@link LeaseState} which request is due. The loop
+ * then sends the request, applies the result and schedules the next request.
  *
- * <p><b>Concurrency.</b> This object's monitor guards the state, the timer and the {@code sending} flag. Only the I/O
- * thread for which {@code sending} was set may send a request. That thread chooses the request under the monitor, sends
- * it outside the monitor, and applies the result before clearing the flag. Requests for one instance therefore never
- * overlap, and the deregistration is always the last request. Events are recorded in {@link RegistrationEvents} under
- * the monitor, and published after the flag is cleared.
+ * <p><b>Concurrency.</b> This object's monitor guards the state, the timer and the {@code sending} flag. The {@code
+ * sending} flag lets only one I/O thread at a time send a request. The sending thread chooses the request under the
+ * monitor and sends it outside the monitor. The thread applies the result before it clears the flag. Requests for one
+ * instance therefore never overlap, and the deregistration is always the last request. Events are recorded in {@link
+ * RegistrationEvents} under the monitor, and published after the flag is cleared.
  */
 public final class LeaseLoop implements ManagedRegistration {
     private final LeaseContext context;
@@ -119,7 +119,7 @@ public final class LeaseLoop implements ManagedRegistration {
         }
     }
 
-    /** Sends the due request. Returns null if none is due. */
+    /** Sends the request that is due. Returns null if no request is due. */
     private @Nullable LeaseResult send() {
         identity.removeFormerEntries();
         long sentAt = now();

@@ -18,14 +18,17 @@ import org.jspecify.annotations.Nullable;
  */
 record LeaseRequest(Kind kind, ServiceInstance instance, boolean checked) {
 
-    /** A placeholder lease that sets the request interval for an instance that is not listed. */
+    /**
+     * A placeholder lease for an instance that the registry does not list. The placeholder determines how often
+     * requests are sent.
+     */
     static final Lease UNLISTED = new Lease(Duration.ofSeconds(30), Duration.ofSeconds(10));
 
     enum Kind {
         NOTHING,
         REGISTER,
         RENEW,
-        /** Removes the instance while it is not UP, for registries that cannot store a status. */
+        /** Deregisters an instance that is not UP. This request is used for registries that cannot store a status. */
         WITHHOLD,
         DEREGISTER
     }

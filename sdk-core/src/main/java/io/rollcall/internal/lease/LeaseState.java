@@ -12,8 +12,8 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of one registration. It decides which request is due and how each result changes the state.
- * {@link LeaseLoop} does the sending and scheduling.
+ * The state machine of one registration. The state machine decides which request is due and how each result changes the
+ * state. {@link LeaseLoop} does the sending and scheduling.
  *
  * <pre>
  *   OPEN ──close──► DRAINING ──drain delay──► REMOVING ──acknowledged, or given up──► OVER
@@ -24,10 +24,11 @@ import org.jspecify.annotations.Nullable;
  * lease is renewed but the instance is never registered again. In the REMOVING phase, the deregistration is retried
  * until the registry acknowledges it.
  *
- * <p>A newer generation ends the registration only if the user chose the id. With a default id, the newer process is a
- * replica at the same address. If even a unique id causes a conflict, the registry allows only one entry per address,
- * and the instance goes on <em>standby</em>. A standby instance counts as registered, because callers reach it through
- * the replica's entry. It tries to register again at every heartbeat.
+ * <p>If a newer process registers the same id, a registration with an explicit id ends. With a default id, the newer
+ * process is treated as a replica at the same address, and this process takes a unique id. If even the unique id causes
+ * a conflict, the registry must allow only one entry per address. The instance then goes on <em>standby</em>. A standby
+ * instance counts as registered, because callers reach it through the replica's entry. A standby instance tries to
+ * register again at every heartbeat.
  *
  * <p>Times are monotonic nanoseconds. This class is not thread-safe, and is guarded by its {@link LeaseLoop}.
  */
@@ -57,8 +58,8 @@ final class LeaseState {
     /**
      * Creates the state of a new registration.
      *
-     * @param keepsStatus whether the registry can store a status. If not, the instance is registered only while it is
-     *     UP.
+     * @param keepsStatus whether the registry can store a status. In a registry without statuses, the instance is
+     *     registered only while it is UP.
      */
     LeaseState(CompletedInstance completed, LeaseTiming timing, boolean keepsStatus, long now) {
         this.desired = new DesiredState(completed.instance());
@@ -106,7 +107,7 @@ final class LeaseState {
         return none ? OptionalLong.empty() : OptionalLong.of(due);
     }
 
-    /** Returns how long the next request has been due. The value is negative if no request is due yet. */
+    /** Returns by how many nanoseconds the next request is overdue. The value is negative if no request is due yet. */
     long lateBy(long now) {
         OptionalLong when = due();
         return when.isPresent() ? now - when.getAsLong() : -1;
@@ -203,8 +204,8 @@ final class LeaseState {
     }
 
     /**
-     * Raises the generation above that of an older process. This applies only before the first successful registration,
-     * because any later conflict comes from a newer process.
+     * Raises the generation so that this process can replace an older process with the same id. The generation is
+     * raised only before the first successful registration, because any later conflict comes from a newer process.
      *
      * @return whether the generation was raised
      */

@@ -32,8 +32,8 @@ record LeaseTiming(Randomness randomness, @Nullable Duration heartbeat) {
     }
 
     /**
-     * Returns the backoff after a failed request. Before the first lease, a configured heartbeat interval caps the
-     * backoff.
+     * Returns the backoff after a failed request. Until the registry grants the first lease, the backoff is capped at
+     * the configured heartbeat interval, if any.
      *
      * @param failures the number of consecutive failures, at least 1
      */
@@ -43,7 +43,7 @@ record LeaseTiming(Randomness randomness, @Nullable Duration heartbeat) {
         return new Backoff(FIRST_BACKOFF, Duration.ofNanos(bound)).fullJitterNanos(failures, randomness);
     }
 
-    /** Returns the backoff after an unexpected exception, which is at least one second. */
+    /** Returns the backoff after an unexpected exception. The backoff is at least one second. */
     long untilNextTurn(int failures) {
         return TURN_BACKOFF.equalJitterNanos(failures, randomness);
     }

@@ -97,7 +97,10 @@ public final class ProcessRegistrations implements AutoCloseable {
         return added;
     }
 
-    /** Returns whether the registry accepts registrations. If not, readiness depends only on the health checks. */
+    /**
+     * Returns whether the registry accepts registrations. With a read-only registry, readiness depends only on the
+     * health checks.
+     */
     public boolean registers() {
         return registrars.registry().capabilities().contains(Capability.REGISTRATION);
     }

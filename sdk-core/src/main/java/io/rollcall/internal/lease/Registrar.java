@@ -36,8 +36,8 @@ public final class Registrar implements AutoCloseable {
     /**
      * Creates a registrar. The caller remains responsible for closing the backend and the runtime.
      *
-     * @param ownAddress supplies the host for instances that have none. If it throws an IllegalStateException, it is
-     *     called again later.
+     * @param ownAddress supplies the host for instances that have none. If address detection throws an
+     *     IllegalStateException, it is retried later.
      * @param listeners receive the events of all registrations
      */
     public Registrar(
@@ -88,8 +88,8 @@ public final class Registrar implements AutoCloseable {
      */
     public CompletedInstance complete(ServiceInstance instance) {
         ServiceInstance.Builder builder = instance.toBuilder();
-        // An instance that has a registration time was registered elsewhere and keeps its id. The relay forwards such
-        // instances.
+        // An instance that already has a registration time was first registered elsewhere, so its id must not change.
+        // The relay forwards such instances.
         boolean isNew = instance.registeredAt() == 0;
         if (isNew) {
             builder.registeredAt(context.time().currentTimeMillis());

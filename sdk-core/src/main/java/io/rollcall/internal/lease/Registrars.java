@@ -27,7 +27,8 @@ public final class Registrars implements AutoCloseable {
     private final List<Registrar> registrars;
     private final Listeners listeners;
     /**
-     * Maps each per-registry registration to its joint registration. The map is empty if there is only one registrar.
+     * Maps the registration in each registry to the combined {@code JointRegistration}. The map is empty if there is
+     * only one registrar.
      */
     private final Map<Registration, JointRegistration> joints = new ConcurrentHashMap<>();
 
@@ -115,7 +116,7 @@ public final class Registrars implements AutoCloseable {
     private final class PartListener implements RollcallListener {
         private void with(Registration part, Consumer<JointRegistration> action) {
             JointRegistration joint = joints.get(part);
-            if (joint != null) { // A joint registration that is still being created checks its parts itself.
+            if (joint != null) { // It is safe to skip a joint registration that is still being created, because it reads the current states afterwards.
                 action.accept(joint);
             }
         }

@@ -42,8 +42,8 @@ public record RegistrationConfig(
     }
 
     /**
-     * Returns the defaults, which are the lease's heartbeat interval, a 1 s drain delay, a 5 s close timeout and no
-     * fail-fast.
+     * Returns the default settings: a 1 s drain delay, a 5 s close timeout and no fail-fast. By default, the registry's
+     * lease determines the heartbeat interval.
      */
     public static RegistrationConfig defaults() {
         return new RegistrationConfig(null, DEFAULT_DRAIN_DELAY, DEFAULT_CLOSE_TIMEOUT, false);

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the events of one registration to futures, the log and listeners. Listeners receive each change exactly
- * once and in order.
+ * Publishes the events of one registration, by completing futures, logging and notifying listeners. Listeners receive
+ * each change exactly once and in order.
  *
  * <p><b>Concurrency.</b> This object's monitor guards its state. The lease loop records changes while holding its own
  * monitor, so this monitor is always acquired second. Events are published outside both monitors, on the thread that

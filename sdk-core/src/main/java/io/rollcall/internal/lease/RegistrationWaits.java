@@ -37,7 +37,7 @@ final class RegistrationWaits {
     }
 
     /**
-     * Waits until {@code end} is done, and returns false if {@code bound} passes first. On an interrupt, returns true
+     * Waits until {@code end} is done, and returns false if {@code bound} elapses first. On an interrupt, returns true
      * and keeps the interrupt flag set.
      */
     static boolean forEnd(Future<?> end, Duration bound) {

@@ -8,18 +8,23 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * Decides whether a registration may replace an entry that has a higher generation. Generations are wall-clock times,
- * so a killed process with a fast clock can leave an entry that blocks its successor. This class compares durations
- * instead of clocks. If the entry has existed for longer than this registration, the entry belongs to an older process.
+ * Decides whether a registration may replace an entry that has a higher generation. Generations are wall-clock times.
+ * If the clock of a killed process ran ahead, its leftover entry looks newer than the restarted process and blocks the
+ * registration. This class therefore compares ages instead of timestamps. If the entry has existed for longer than this
+ * registration, the entry belongs to an older process.
  *
- * <p>Time during which this process was suspended counts if either the monotonic clock or the wall clock recorded it.
+ * <p>The age of this registration is measured with both the monotonic clock and the wall clock, and the larger value is
+ * used. One of the clocks may miss the time during which this process was suspended.
  *
  * <p>This class is immutable.
  */
 final class Succession {
     /** The tolerance for clocks that run at different rates on different machines. */
     private static final int DRIFT_PERCENT = 1;
-    /** The range of a random offset that gives concurrent successors different generations. */
+    /**
+     * The range of a random offset that is added to the new generation. The offset keeps two processes that start
+     * together from choosing the same generation.
+     */
     private static final int SPREAD = 1_000;
 
     private final boolean possible;

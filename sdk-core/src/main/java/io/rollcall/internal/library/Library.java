@@ -17,11 +17,12 @@ import okio.Socket;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
- * A required library whose version another dependency or a BOM may override. Each library is checked by using an API
- * that its minimum version introduced. This approach also works for shaded jars, which carry no version.
+ * A required library whose version may be overridden by another dependency or a BOM. To check the version, Rollcall
+ * uses an API that first appeared in the minimum supported version. This check also works for shaded jars, which carry
+ * no version number.
  */
 public enum Library {
-    /** Okio is checked before OkHttp, because OkHttp cannot load without it. */
+    /** Okio is checked before OkHttp, because OkHttp cannot load without okio. */
     OKIO(
             "com.squareup.okio:okio-jvm 3.13 or newer",
             () -> Socket.class,
@@ -64,8 +65,9 @@ public enum Library {
     }
 
     /**
-     * Returns the libraries that must be compatible at startup. OkHttp and okio are left out if OkHttp is too old,
-     * because only the load-balancing clients need a version newer than 4.12.
+     * Returns the libraries that must be compatible at startup. An old OkHttp version does not prevent startup, because
+     * only the load-balancing clients need a version newer than 4.12. If OkHttp is too old, the result omits OkHttp and
+     * okio.
      */
     public static Set<Library> toStart() {
         return OKHTTP.incompatibility().isPresent() ? EnumSet.of(RESILIENCE4J, JACKSON) : EnumSet.allOf(Library.class);

@@ -44,7 +44,10 @@ import org.jspecify.annotations.Nullable;
 public final class BalancedClients implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
-    /** If both limits of a dispatcher are at least this high, the user configured it deliberately, so it is kept. */
+    /**
+     * A dispatcher whose limits are both at least this high is kept, because the user must have configured it
+     * deliberately.
+     */
     private static final int LARGE_DISPATCHER = 1_024;
 
     private static final int FAILURE_THREADS = 8;
@@ -69,8 +72,8 @@ public final class BalancedClients implements AutoCloseable {
         this.threads = pool(config.threads(), IDLE_THREAD);
         this.callThreads =
                 VirtualThreads.ARE_USED ? pool(VirtualThreads.named("rollcall-http"), Duration.ZERO) : threads;
-        // This pool is never shut down, because it must still fail calls after close(). Its threads exit when they are
-        // idle.
+        // This thread pool is never shut down, because it must still deliver failures to calls after close(). Its
+        // threads exit when they are idle.
         this.failures = new ThreadPoolExecutor(
                 FAILURE_THREADS,
                 FAILURE_THREADS,

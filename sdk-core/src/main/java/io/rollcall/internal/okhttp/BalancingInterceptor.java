@@ -50,7 +50,7 @@ import okhttp3.Response;
 record BalancingInterceptor(
         ServiceHosts hosts, BalancerLookup balancers, CallEnvironment calls, EarlyConnections early, ServicePools pools)
         implements Interceptor {
-    /** The same limit as OkHttp's. */
+    /** The maximum number of redirects to follow, which is the same as in OkHttp. */
     private static final int MAX_FOLLOW_UPS = 20;
 
     @Override

@@ -24,19 +24,19 @@ import okhttp3.EventListener;
 import okhttp3.Request;
 
 /**
- * Opens connections to new instances ahead of time, so that calls do not wait for a connection to a process that has
- * just started. The first call after a change triggers connections to the new instances that its route includes. A
- * random delay keeps many callers from connecting simultaneously.
+ * Opens connections to new instances in advance, so that calls do not have to wait for a connection. The first call
+ * after the instance list changes triggers the connections. Only the instances that match that call's route are
+ * connected. A random delay keeps many callers from connecting simultaneously.
  *
- * <p><em>Concurrency:</em> thread-safe. If two calls detect the same change, the second finds the pooled connection of
- * the first.
+ * <p><em>Concurrency:</em> thread-safe. If two calls detect the same change, the second call reuses the connection that
+ * the first call opened.
  */
 final class EarlyConnections {
     private static final int MAX_CONNECTIONS = 50;
     private static final long MAX_DELAY_NANOS = Duration.ofSeconds(5).toNanos();
     /**
-     * The random delay is at most the time that the caller needs to make this many calls. A new instance receives only
-     * a few of those calls.
+     * Limits the random delay to the time in which this process makes this many calls. A new instance receives only a
+     * few of those calls.
      */
     private static final double CALLS = 200;
 

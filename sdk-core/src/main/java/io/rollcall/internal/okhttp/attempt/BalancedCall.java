@@ -20,13 +20,13 @@ import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The retry loop of one OkHttp call to a service. It makes attempts until {@link RetryDecision} stops it, and closes
- * each response that is followed by a retry.
+ * The retry loop of one OkHttp call to a service. The loop makes attempts until {@link RetryDecision} allows no further
+ * retry. Before each retry, the loop closes the previous response.
  *
- * <p>The first attempt normally runs inside the caller's OkHttp call, which avoids overhead. Retries are
- * {@linkplain SeparateCall separate OkHttp calls}, because OkHttp would otherwise reuse the connection to the previous
- * instance. The first attempt is also separate if hedging or an attempt timeout may have to cancel it individually. The
- * same applies if an interceptor sends a second request within one call.
+ * <p>The first attempt normally runs inside the caller's OkHttp call, which avoids overhead. Retries are {@linkplain
+ * SeparateCall separate OkHttp calls}, because OkHttp would otherwise reuse the connection to the previous instance.
+ * With hedging or an attempt timeout, the first attempt is a separate call too, so that it can be cancelled
+ * individually. A second request that an interceptor sends within one call is also a separate call.
  *
  * <p><em>Concurrency:</em> runs on the call's thread. Hedges start on other threads.
  */
@@ -99,7 +99,7 @@ public final class BalancedCall {
                 return result(attempt, RetryDecision.BODY_IS_CONSUMED);
             }
             attempt.discard();
-            if (time.isOverForTheCall()) { // OkHttp's timer may fire late on a busy machine.
+            if (time.isOverForTheCall()) { // Check the call timeout here, because OkHttp's timer may fire late on a busy machine.
                 state.selector().release(next);
                 throw callTimeout();
             }

@@ -17,13 +17,14 @@ import okhttp3.Request;
 import okhttp3.Response;
 
 /**
- * The network interceptor of balanced clients. It rejects stale connections and hides the response headers that OkHttp
- * would act on. One interceptor does both jobs, because each interceptor costs every call a copy of the chain.
- * Immutable.
+ * The network interceptor of balanced clients. The interceptor rejects stale connections and hides the response headers
+ * that OkHttp would act on. One interceptor does both jobs, because each additional interceptor makes OkHttp copy the
+ * chain on every call. Immutable.
  *
  * <p>OkHttp checks an HTTP/1.1 connection only after ten idle seconds, but servers may close connections sooner.
  * OkHttp's check also takes a millisecond. HTTP/2 connections have a reader thread that detects a closed connection
- * after a short delay. A request whose body may not be replayable waits for that reader to catch up.
+ * after a short delay. If a request's body may not be replayable, the request first waits until the reader thread has
+ * processed pending data.
  */
 public record ExchangeInterceptor(ServiceHosts hosts) implements Interceptor {
     @Override
@@ -38,7 +39,8 @@ public record ExchangeInterceptor(ServiceHosts hosts) implements Interceptor {
                 ? chain.proceed(request)
                 : HostHeaderInterceptor.proceed(chain, request);
         if (chain.call().isCanceled()) {
-            // If a call is cancelled while its request is being written, OkHttp does not release the connection.
+            // Close the response explicitly. If a call is cancelled while its request is being written, OkHttp does not
+            // release the connection.
             response.close();
             throw OkHttpFailures.canceled();
         }

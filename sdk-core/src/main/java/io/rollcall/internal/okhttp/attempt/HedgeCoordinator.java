@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs an attempt as a separate OkHttp call, with an optional hedge. If the attempt is slow and
- * {@link RetryDecision#hedge} allows it, the hedge sends the same request to another instance. The first response with
- * a non-retryable status wins. The other attempt is cancelled and does not count against its instance.
+ * Runs an attempt as a separate OkHttp call, with an optional hedge. If the attempt is slow and {@link
+ * RetryDecision#hedge} allows it, the hedge sends the same request to another instance. The caller receives the first
+ * response that has a non-retryable status. The other attempt is cancelled and does not count against its instance.
  *
  * <p>The first attempt runs on the caller's thread. The hedge runs on one of Rollcall's threads.
  *
@@ -124,8 +124,8 @@ final class HedgeCoordinator {
     }
 
     /**
-     * Starts the hedge on one of Rollcall's threads. The hedge bypasses OkHttp's dispatcher, where it could wait behind
-     * its own caller.
+     * Starts the hedged attempt on one of Rollcall's threads. The attempt bypasses OkHttp's dispatcher, where it could
+     * be queued behind the call that is waiting for it.
      */
     private void hedge(Selection first, HedgedRequest request) {
         SeparateCall hedge = beginHedge(first, request);
@@ -160,7 +160,9 @@ final class HedgeCoordinator {
         return begin(hedge, made -> request.reproduce(made, hedge.request()));
     }
 
-    /** Records the result of an attempt, and cancels the other attempt if this one wins. */
+    /**
+     * Records the result of an attempt. If the attempt has produced the final response, the other attempt is cancelled.
+     */
     private void ended(SeparateCall ended) {
         OkHttpAttempt attempt = ended.attempt();
         boolean wins;
@@ -169,7 +171,8 @@ final class HedgeCoordinator {
             running--;
             wins = !won
                     && attempt.hasResponse()
-                    // A server may reject the hedge as a replay, for example because of a nonce.
+                    // A 401 or 403 response to the hedged attempt is not final. The server may have rejected it as a
+                    // replay, for example because of a nonce.
                     && !(ended != calls.get(0) && UNAUTHORIZED.contains(attempt.status()))
                     && !RetryDecision.isRetryable(attempt, call.state().policy().retry());
             loser = won ? attempt : worse(attempt);
@@ -183,7 +186,8 @@ final class HedgeCoordinator {
     }
 
     /**
-     * Keeps the better attempt and returns the worse one. A response beats a failure. Otherwise the later result wins.
+     * Stores the better of the two attempts and returns the worse attempt. An attempt with a response is better than a
+     * failed attempt. In a tie, the attempt that finished later is stored.
      */
     private @Nullable OkHttpAttempt worse(OkHttpAttempt attempt) {
         OkHttpAttempt before = best;
@@ -231,7 +235,7 @@ final class HedgeCoordinator {
         discard(loser);
     }
 
-    /** Cancels all attempts, including the winner, whose body may still be streaming. */
+    /** Cancels all attempts, including an attempt whose response body is still streaming to the caller. */
     private synchronized void cancelAll() {
         calls.forEach(SeparateCall::cancel);
     }

@@ -75,8 +75,8 @@ public record HttpCall(
     }
 
     /**
-     * Returns the socket factory for {@code instance}. Without TLS, the client's protocol determines the kind of
-     * socket.
+     * Returns the socket factory for {@code instance}. For an instance without TLS, the client's configured protocol
+     * determines whether the sockets are multiplexed.
      *
      * @param shared whether the instance's TLS connections are multiplexed
      */

@@ -37,7 +37,7 @@ final class OkHttpAttempt implements AttemptResult {
     private final Request request;
     private final int repeats;
 
-    /** Whether the request was already sent on a stale connection, where the server may have read it. */
+    /** Whether the request was already sent on a stale connection. The server may have read that earlier request. */
     private final boolean sentBefore;
 
     private final ProgressListener events;

@@ -29,16 +29,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks the progress of an attempt through OkHttp's events.
  *
- * <p>The attempt stays in flight until the response body is fully read or closed. After a protocol upgrade, it stays in
- * flight until the connection is closed. The attempt also completes if the call is cancelled or
- * {@linkplain OpenResponses leaked}.
+ * <p>The attempt stays in flight until the response body is fully read or closed. After a protocol upgrade, the attempt
+ * stays in flight until the connection is closed. The attempt also completes if the call is cancelled or {@linkplain
+ * OpenResponses leaked}.
  *
  * <p>A truncated body counts as a connection failure, unless the reader closed the body or the call was cancelled.
  * Closing an upgraded connection never counts as a failure, because either side may close it first.
  *
- * <p><em>Concurrency:</em> events arrive on any thread and set volatile fields. The body may complete before
- * {@link #responded} is called. To handle that race, each thread writes its own field before it reads the other
- * thread's field. Completing a selection twice has no effect.
+ * <p><em>Concurrency:</em> events arrive on any thread and set volatile fields. The body may complete before {@link
+ * #responded} is called. To handle that race, {@code responded} writes {@code open} before reading {@code complete},
+ * and the body events do the opposite. Completing a selection twice has no effect.
  */
 final class ProgressListener extends EventListener {
     private static final int SWITCHING_PROTOCOLS = 101;
@@ -74,8 +74,8 @@ final class ProgressListener extends EventListener {
     }
 
     /**
-     * Returns whether the attempt used a pooled connection. This can be true even if the call opened a new connection,
-     * because OkHttp may switch to an HTTP/2 connection that another call established first.
+     * Returns whether the attempt used a pooled connection. The result can be true even if the call opened a new
+     * connection. OkHttp may switch to an HTTP/2 connection that another call established first.
      */
     boolean hasReusedConnection() {
         Connection used = connection;
@@ -83,8 +83,8 @@ final class ProgressListener extends EventListener {
     }
 
     /**
-     * Returns whether the instance may have processed the request. The result is false until the headers are completely
-     * written and, if there is a body, writing the body has started.
+     * Returns whether the instance may have processed the request. A request without a body counts as sent once its
+     * headers are written. A request with a body counts as sent once writing the body starts.
      */
     boolean isSent() {
         return sent;
@@ -114,7 +114,9 @@ final class ProgressListener extends EventListener {
         }
     }
 
-    /** Records that the response headers have arrived. The attempt completes when the body does. */
+    /**
+     * Records that the response headers have arrived. The attempt stays in flight until the response body is complete.
+     */
     void responded(Response response) {
         upgraded = response.code() == SWITCHING_PROTOCOLS;
         if (!complete || upgraded) {
@@ -182,7 +184,7 @@ final class ProgressListener extends EventListener {
         if (selection.instance().secure()) {
             SecureProtocol.of(selection).learn(connection);
         }
-        networkFailed = false; // An earlier address of the instance may have failed.
+        networkFailed = false; // Ignore any earlier failure to connect to another address of the instance.
     }
 
     @Override
@@ -255,8 +257,8 @@ final class ProgressListener extends EventListener {
     }
 
     /**
-     * Completes the attempt on cancellation. The rest of the response will not be read, and an upgraded connection
-     * emits no further event.
+     * Completes the attempt when the call is cancelled. No later event would complete the attempt, because the rest of
+     * the response is never read. An upgraded connection emits no further events either.
      */
     @Override
     public void canceled(Call call) {
@@ -265,7 +267,7 @@ final class ProgressListener extends EventListener {
         if (socket != null && socket.isWriting()) {
             new ResponseTimer(
                     () -> {
-                        if (!ended) { // If the call has ended, other calls may keep writing.
+                        if (!ended) { // If this call has already ended, the write in progress belongs to another call and must not be aborted.
                             socket.endWrite();
                         }
                     },

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * stale, the request is sent on a new clone.
  *
  * <p><em>Concurrency:</em> runs on one thread, and any thread may cancel it. The running thread writes {@code call}
- * before it reads {@code cancelled}. {@link #cancel()} does the opposite, so no cancellation is lost.
+ * before it reads {@code cancelled}. {@link #cancel()} writes {@code cancelled} before it reads {@code call}, so no
+ * cancellation is lost.
  */
 final class SeparateCall {
     private final HttpCall caller;

@@ -37,8 +37,8 @@ public record SeparateCallTag(
     }
 
     /**
-     * Wraps {@code interceptor} so that separate attempts skip it. The interceptor precedes the balancing interceptor
-     * and has therefore already run for the caller's call.
+     * Wraps {@code interceptor} so that it runs only once per call, not for each attempt. The interceptor comes before
+     * the balancing interceptor, so it has already run when an attempt starts.
      */
     public static Interceptor oncePerCall(Interceptor interceptor) {
         return interceptor instanceof OncePerCall ? interceptor : new OncePerCall(interceptor);

@@ -7,7 +7,7 @@ import okhttp3.Response;
 
 /**
  * Detects attempts that failed only because a pooled connection was stale. Such a failure does not count against the
- * instance, and the request is immediately sent on another connection. This applies only if the request is safe to
+ * instance, and the request is immediately sent on another connection. The request is resent only if it is safe to
  * retry or was certainly not processed.
  */
 final class StaleConnections {
@@ -29,7 +29,7 @@ final class StaleConnections {
         }
         boolean untouched = !events.isSent() && OkHttpFailures.isLostConnection(e);
         if (!events.hasReusedConnection()) {
-            return untouched && attempt.repeats() == 0; // A stopping server may have accepted it.
+            return untouched && attempt.repeats() == 0; // Even a new connection can be stale, because a server that is shutting down may accept it and then close it.
         }
         if (untouched) {
             return true;
@@ -41,9 +41,9 @@ final class StaleConnections {
     }
 
     /**
-     * Returns whether {@code response} may only announce that an idle connection is being closed. Some servers send 408
-     * (Request Timeout) before they close a connection, and that response can race with a new request. The server may
-     * still have read the request, so the request must be safe to retry.
+     * Returns whether {@code response} is probably just the server's notice that it is closing an idle connection. Some
+     * servers send 408 (Request Timeout) before they close a connection, and that response can race with a new request.
+     * The result is true only for requests that are safe to retry, because the server may still have read the request.
      */
     static boolean isStale(OkHttpAttempt attempt, Response response, HttpCall call) {
         return response.code() == REQUEST_TIMEOUT

@@ -19,8 +19,8 @@ import okio.Timeout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The remaining time of one OkHttp call. It is limited by the policy's timeout, the deadline of the incoming request,
- * and OkHttp's call timeout.
+ * The remaining time of one OkHttp call. The time is limited by the policy's timeout, the deadline of the incoming
+ * request, and OkHttp's call timeout.
  *
  * <p><em>Concurrency:</em> any thread may read the remaining time. Only the call's thread waits or stops the timer.
  */
@@ -103,8 +103,8 @@ public final class CallTime implements CallBounds {
     }
 
     /**
-     * Returns the remaining time under OkHttp's call timeout and deadline. The result is 0 if there is no limit, and at
-     * least 1 otherwise.
+     * Returns the nanoseconds left until OkHttp's call timeout or deadline. Returns 0 if there is no limit, and 1 if
+     * the limit has expired.
      */
     public long callNanosLeft() {
         Timeout limits = call.timeout();

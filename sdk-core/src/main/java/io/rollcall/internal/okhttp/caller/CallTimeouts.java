@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Distinguishes a call that timed out from a call that the caller cancelled. OkHttp cancels the call in both cases, but
- * only a timeout counts against the instance. This listener waits for the call to fail, because OkHttp reveals an
- * expired {@code callTimeout} only then.
+ * only a timeout counts against the instance. This listener waits for the call to fail, because only the final
+ * exception shows whether {@code callTimeout} expired.
  */
 public final class CallTimeouts extends EventListener {
     private final Consumer<Boolean> late;

@@ -9,11 +9,11 @@ import okhttp3.EventListener;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Captures the start time of a call, the caller's context, and the deadline of the incoming request. The listener does
- * this on the caller's thread, because OkHttp runs asynchronous calls on other threads. Thread-safe.
+ * Captures the start time of a call, the caller's context, and the deadline of the incoming request. The values are
+ * captured on the caller's thread, because OkHttp runs asynchronous calls on other threads. Thread-safe.
  */
 public final class CallerListener extends EventListener {
-    /** The event listener for the attempt's call that the current thread is creating. */
+    /** Passes the event listener to the listener factory while the current thread clones a call for an attempt. */
     private static final ThreadLocal<@Nullable EventListener> OF_ATTEMPT = new ThreadLocal<>();
 
     private final @Nullable CallObserver observer;
@@ -43,8 +43,8 @@ public final class CallerListener extends EventListener {
 
     /**
      * Clones {@code caller} for an attempt, and forwards the clone's events to {@code listener} as events of the
-     * original call. If a derived client has replaced the listener factory, its listener sees the clone as a separate
-     * call.
+     * original call. If the application has copied the client and replaced its listener factory, the new listener sees
+     * the clone as a separate call.
      */
     public static Call copy(Call caller, EventListener listener) {
         OF_ATTEMPT.set(listener == EventListener.NONE ? listener : new ForwardingEventListener(caller, listener));
@@ -56,8 +56,8 @@ public final class CallerListener extends EventListener {
     }
 
     /**
-     * Returns the captured context of the caller. If a derived client has replaced the listener factory, the context is
-     * captured from the current thread.
+     * Returns the caller's context, as captured when the call started. If the application has replaced the client's
+     * listener factory, the context is captured now, from the current thread.
      */
     public static Caller of(Call call, CallObserver observer) {
         return call.tag(Caller.class, observer::caller);

@@ -51,8 +51,8 @@ public final class CallerTag {
     }
 
     /**
-     * Records that the call is being balanced for the service {@code name}, and returns how many nanoseconds of its
-     * timeout have elapsed. For a follow-up request such as a redirect, the result is zero.
+     * Records that the call is being balanced for the service {@code name}. Returns the nanoseconds since the call
+     * started, or zero for a follow-up request such as a redirect.
      */
     long balancing(String name, long now) {
         boolean first = !balanced;

@@ -38,7 +38,10 @@ public final class DispatcherExecutor extends AbstractExecutorService {
     /** The call that the current thread has just started. OkHttp's tasks do not expose their calls. */
     private static final ThreadLocal<@Nullable Call> STARTING = new ThreadLocal<>();
 
-    /** The bulkhead for tasks whose call is unknown, because a derived client replaced the event listener. */
+    /**
+     * The name of the bulkhead for tasks whose call is unknown. A call is unknown if the application has replaced the
+     * client's event listener.
+     */
     private static final String UNKNOWN_CALLS = "";
 
     private final Executor threads;
@@ -114,8 +117,8 @@ public final class DispatcherExecutor extends AbstractExecutorService {
             caller.enqueued(target.name());
         }
         Runnable closed = () -> abort(task, caller, Reason.CLOSED);
-        // Blocking calls enter the bulkhead later. Polls of a single instance bypass it so that they do not compete
-        // with the application's calls.
+        // Two kinds of calls skip the bulkhead here. Blocking calls enter the bulkhead later. Requests that poll a
+        // single instance must not compete with the application's calls.
         if (call.request().tag(Blocking.class) != null || call.request().tag(OnlyInstance.class) != null) {
             run(task, calls.bulkheads().unlimited(), closed);
             return;
@@ -164,7 +167,7 @@ public final class DispatcherExecutor extends AbstractExecutorService {
             });
         } catch (RejectedExecutionException | OutOfMemoryError e) { // The JVM cannot create a thread.
             withoutThread.run();
-            failures.execute(ticket::close); // Closing on this thread would recurse through the queue.
+            failures.execute(ticket::close); // Close the ticket on another thread, because starting the queued calls on this thread would be recursive.
         }
     }
 
@@ -181,7 +184,10 @@ public final class DispatcherExecutor extends AbstractExecutorService {
         return List.of();
     }
 
-    /** Does nothing. From JDK 19 on, this overrides a method that would wait for termination forever. */
+    /**
+     * Does nothing. On JDK 19 and later, the inherited {@code close()} would wait forever for this executor to
+     * terminate.
+     */
     @SuppressWarnings("MissingOverride")
     public void close() {}
 

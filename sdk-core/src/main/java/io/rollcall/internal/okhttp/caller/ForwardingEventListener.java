@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards the events of a separate attempt to the event listener of the caller's call. Start, end and cancellation
- * events are not forwarded, because the caller's call emits its own. Thread-safe if the delegate is.
+ * events are not forwarded, because the caller's call emits those events itself. This class is thread-safe if the
+ * wrapped listener is thread-safe.
  */
 final class ForwardingEventListener extends EventListener {
     private final Call caller;

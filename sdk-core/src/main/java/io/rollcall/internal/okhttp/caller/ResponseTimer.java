@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Cancels a call if its response headers do not arrive in time.
  *
- * <p><em>Concurrency:</em> thread-safe. The timer is either stopped or expires, but never both.
+ * <p><em>Concurrency:</em> thread-safe. If stopping and expiry race, exactly one of them takes effect.
  */
 public final class ResponseTimer {
     private enum State {

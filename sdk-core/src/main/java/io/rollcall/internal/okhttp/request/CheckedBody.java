@@ -24,14 +24,15 @@ import okio.Sink;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps a custom request body to verify that it can be replayed. A custom body may read from a stream without declaring
- * it, because {@link RequestBody#isOneShot()} is false by default.
+ * Wraps a custom request body to verify that it can be replayed. A custom body may read from a one-time stream and
+ * still claim to be replayable, because {@link RequestBody#isOneShot()} is false by default.
  *
- * <p>After the first write, {@link #isOneShot()} writes the body to a discarding sink and compares the checksums. This
- * check runs before a retry, so the caller can still get the previous response if the check fails.
+ * <p>After the first write, {@link #isOneShot()} writes the body again, without sending it, and compares the checksums
+ * of both writes. This check runs before a retry, so the caller can still get the previous response if the check fails.
  *
- * <p>If the first write was incomplete, the replay must start with the same bytes and have the declared length. Without
- * a declared length, such a body is never replayed, because the remainder of a stream may look like its start.
+ * <p>If the first write was incomplete, the replay must start with the same bytes and have the declared length. A
+ * partly written body without a declared length is never replayed. The unread rest of its stream could match the bytes
+ * already sent and pass the check.
  *
  * <p><em>Concurrency:</em> one thread writes at a time, because only bodies that are {@linkplain #isKnownReplayable
  * known to be replayable} are hedged.
@@ -90,7 +91,7 @@ public final class CheckedBody extends RequestBody {
             writeTo(Okio.buffer(Okio.blackhole()));
             return false;
         } catch (IOException | RuntimeException e) {
-            return true; // The bytes differ, or the stream is closed.
+            return true; // The body is not replayable: the second write produced different bytes, or the stream is closed.
         }
     }
 
@@ -149,8 +150,8 @@ public final class CheckedBody extends RequestBody {
 
         @Override
         public void write(Buffer source, long byteCount) throws IOException {
-            // Consume the bytes before anything can fail. Otherwise a body that ignores exceptions would write them
-            // again.
+            // Consume the bytes from the source before anything can fail. If they stayed in the source, a body that
+            // ignores exceptions would write them again.
             Buffer chunk = new Buffer();
             chunk.write(source, byteCount);
             chunk.copyTo(sum, 0, Math.max(0, Math.min(byteCount, maxSummed - count)));
@@ -161,7 +162,7 @@ public final class CheckedBody extends RequestBody {
                 throw new IOException(NOT_REPLAYABLE); // Stop early, because the rest may be large or slow.
             }
             if (!broken) {
-                broken = true; // After a failure, a second failure on close must not hide the cause.
+                broken = true; // If the write fails, skip later writes, so that a second failure on close cannot hide the first.
                 super.write(chunk, byteCount);
                 broken = false;
             }

@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a hedge send the same request as the first attempt. Interceptors that were added to a balanced client run for
- * each attempt. A hedge runs them on another thread, where thread-local credentials are missing.
+ * Makes a hedged attempt send the same request as the first attempt. Interceptors that were added to a balanced client
+ * run for each attempt. For a hedged attempt, those interceptors run on another thread, where thread-local credentials
+ * are missing.
  *
  * <p>The hedge therefore waits until the first attempt has sent its headers, and copies the changes that the
  * application interceptors made. Changes by network interceptors cannot be copied, because those interceptors run after
@@ -38,8 +39,8 @@ public final class HedgedRequest extends EventListener {
     private volatile @Nullable Request intercepted;
 
     /**
-     * The tag of a call whose client has no interceptors after Rollcall's. A hedge of such a call does not need to
-     * wait.
+     * Marks a call whose client has no interceptors after Rollcall's. The hedged attempt of such a call does not have
+     * to wait for the first attempt's headers.
      */
     public enum PlainClient {
         TAG
@@ -75,8 +76,8 @@ public final class HedgedRequest extends EventListener {
     }
 
     /**
-     * Runs {@code hedge} as soon as the first attempt's request can be reproduced. If that never happens, the hedge
-     * does not run.
+     * Runs {@code hedge} as soon as the first attempt's request can be copied. If the request can never be copied,
+     * {@code hedge} does not run.
      */
     public void whenReproducible(Runnable hedge) {
         reproducible.thenRun(hedge);
@@ -98,7 +99,7 @@ public final class HedgedRequest extends EventListener {
             return;
         }
         Headers.Builder headers = model.headers().newBuilder();
-        for (String name : differences(first.headers(), own.headers())) { // For example, the deadline header.
+        for (String name : differences(first.headers(), own.headers())) { // Keep the headers that Rollcall sets per attempt, such as the deadline header.
             headers.removeAll(name);
             own.headers(name).forEach(value -> headers.addUnsafeNonAscii(name, value));
         }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>After a 503 response with {@code Retry-After: 0}, OkHttp immediately retries on the same instance, regardless of
  * the method and the retry budget. OkHttp also cannot parse values beyond the range of an {@code int}. {@link #hidden}
- * hides such values from OkHttp, and {@link #restored} restores them.
+ * hides both kinds of value from OkHttp, and {@link #restored} puts the original header back.
  */
 public final class HiddenRetryAfter {
     private static final String HEADER = RetryAfterHeader.HEADER;

@@ -7,9 +7,9 @@ import okhttp3.Request;
 import okhttp3.Response;
 
 /**
- * Sets the {@code Host} header to the instance's address instead of the service name. Some servers require this, such
- * as Ollama on a loopback address. The header stays unchanged for TLS requests, because the certificate is issued for
- * the service name. A {@code Host} header that the caller set is also kept.
+ * Sets the {@code Host} header to the instance's address instead of the service name. Some servers accept only their
+ * own address, such as Ollama on a loopback address. The header stays unchanged for TLS requests, because the
+ * certificate is issued for the service name. A {@code Host} header that the caller set is also kept.
  */
 public final class HostHeaderInterceptor implements Interceptor {
 
@@ -41,8 +41,8 @@ public final class HostHeaderInterceptor implements Interceptor {
     }
 
     /**
-     * Rewrites a redirect to the instance's own address so that it points to the service. Otherwise the next request
-     * would lose the caller's credentials.
+     * Rewrites a redirect to the instance's own address so that it points to the service. Without the rewrite, the
+     * redirect would look like a change of host and lose the caller's credentials.
      */
     private static Response redirected(Response response, String location) {
         return response.newBuilder()

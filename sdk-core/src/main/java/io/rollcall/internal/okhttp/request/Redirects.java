@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * redirect counts as a complete response of the instance that sent it. The next request is a separate call, which is
  * load-balanced if its target is a service.
  *
- * <p>OkHttp would follow a redirect within the attempt, so a failure of the target would count against the instance. To
- * prevent that, {@link #hidden} hides the {@code Location} header from OkHttp, and {@link #restored} restores it.
+ * <p>If OkHttp followed the redirect itself, a failure of the redirect target would count against the instance. {@link
+ * #hidden} therefore hides the {@code Location} header from OkHttp, and {@link #restored} puts the header back.
  */
 public final class Redirects {
     private static final String HEADER = "Location";
@@ -27,8 +27,8 @@ public final class Redirects {
         if (!response.isRedirect()) {
             return null;
         }
-        // For a service, use the caller's request, because the instance's scheme may differ. For other hosts, OkHttp
-        // may already have followed redirects.
+        // For a service, resolve the redirect against the caller's request, because the instance may use another
+        // scheme. For other hosts, use the response's request, because OkHttp may already have followed redirects.
         return next(hosts.serviceOf(request.url()) == null ? response.request() : request, response, chain);
     }
 

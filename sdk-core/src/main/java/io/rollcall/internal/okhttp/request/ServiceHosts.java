@@ -65,7 +65,7 @@ public final class ServiceHosts {
 
     private @Nullable String serviceOf(String host) {
         if (host.indexOf(':') >= 0) {
-            return null; // Treat it as an IPv6 address, even if a service has this name.
+            return null; // A host with a colon is an IPv6 address, even if a service has the same name.
         }
         String service = found.get(host);
         if (service != null) {

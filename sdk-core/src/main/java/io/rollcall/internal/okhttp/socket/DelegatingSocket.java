@@ -14,8 +14,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A socket that forwards the methods that HTTP needs to another socket. It exists because the socket of a
- * {@link SocketChannel} cannot be subclassed. Thread-safe.
+ * A socket that delegates to another socket. Only the methods that HTTP needs are delegated. This wrapper exists
+ * because the socket of a {@link SocketChannel} cannot be subclassed. Thread-safe.
  */
 class DelegatingSocket extends Socket {
     private final Socket socket;

@@ -18,12 +18,13 @@ import org.jspecify.annotations.Nullable;
  * checks therefore all use the service name. Calls to instances bypass proxies, and connect only to addresses in the
  * allowed networks.
  *
- * <p>Changing a setting on a chain copies the chain on every call. To avoid that cost, the
- * {@linkplain InstanceSocketFactory socket factory} and the {@linkplain ServiceProxySelector proxy selector} are set
- * once on the client.
+ * <p>Changing a setting on a chain copies the chain on every call. To avoid that cost, the {@linkplain
+ * InstanceSocketFactory socket factory} and the {@linkplain ServiceProxySelector proxy selector} are set once on the
+ * client.
  *
  * <p>An instance's certificate must match the service name, or the name in the instance's {@value #TLS_NAME} metadata.
- * It is never checked against the instance's address, because any server could be listening there.
+ * The certificate is never checked against the instance's address, because any server could be listening at that
+ * address.
  */
 public final class InstanceRoute {
     static final String TLS_NAME = "tls.name";
@@ -75,8 +76,8 @@ public final class InstanceRoute {
             return named;
         }
 
-        // Implemented by hand, because the JVM generates a record's methods on first use, which would slow down the
-        // first request.
+        // This method is written by hand, because a record's generated methods are slow on first use and would delay
+        // the first request.
 
         @Override
         public boolean equals(@Nullable Object other) {
