@@ -342,7 +342,7 @@
             <systemPropertyVariables>
               <!-- Without TCP_NODELAY, each response of the JDK's HTTP server is delayed by 40 ms. -->
               <sun.net.httpserver.nodelay>true</sun.net.httpserver.nodelay>
-              <rollcall.tests.processes>${tests.processes}</rollcall.tests.processes>
+              <tests.processes>${tests.processes}</tests.processes>
               <user.home>${user.home}</user.home>
               <!-- ArchUnit reads only Rollcall's classes. The rules need nothing but the names of other classes. -->
               <archunit.classResolver>com.tngtech.archunit.core.importer.resolvers.SelectedClassResolverFromClasspath</archunit.classResolver>

@@ -211,7 +211,7 @@ class RollcallTest {
         DiscoveredService service = connected().service("user-service");
         assertThatThrownBy(service::choose)
                 .isInstanceOf(RegistryException.class)
-                .hasMessageContaining("Nothing is known of user-service yet")
+                .hasMessageContaining("The instances of user-service are not known yet")
                 .message()
                 .containsOnlyOnce("Next: ");
 

@@ -97,11 +97,11 @@ class SilentRegistryTest {
         assertThatThrownBy(() -> rollcall.httpClient().newCall(to("bounded")).execute())
                 .isInstanceOf(SocketTimeoutException.class)
                 .hasCauseInstanceOf(ServiceCallException.class)
-                .hasMessageContainingAll("Nothing is known of bounded yet", "the timeout of PT0.3S");
+                .hasMessageContainingAll("The instances of bounded are not known yet", "the timeout of PT0.3S");
         assertThatThrownBy(() -> call(rollcall, "bounded"))
                 .isInstanceOf(SocketTimeoutException.class)
                 .hasCauseInstanceOf(ServiceCallException.class)
-                .hasMessageContainingAll("Nothing is known of bounded yet", "the timeout of PT0.3S");
+                .hasMessageContainingAll("The instances of bounded are not known yet", "the timeout of PT0.3S");
     }
 
     @Test

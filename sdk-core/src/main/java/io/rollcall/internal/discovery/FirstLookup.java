@@ -103,7 +103,7 @@ final class FirstLookup {
     }
 
     private synchronized RegistryException withAdvice(RegistryException cause) {
-        String message = "Nothing is known of " + service + " yet: " + cause.getMessage()
+        String message = "The instances of " + service + " are not known yet: " + cause.getMessage()
                 + (over ? "" : " The lookup continues in the background, and ready() waits for it.");
         return new RegistryException(cause.kind(), message, cause);
     }

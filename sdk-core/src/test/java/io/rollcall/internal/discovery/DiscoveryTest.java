@@ -287,7 +287,7 @@ class DiscoveryTest {
         assertThat(users.ready().toCompletableFuture()).isNotDone();
         assertThatThrownBy(users::awaitKnown)
                 .isInstanceOf(RegistryException.class)
-                .hasMessageContainingAll("Nothing is known of users yet", "The registry is down.");
+                .hasMessageContainingAll("The instances of users are not known yet", "The registry is down.");
 
         registry.isUp();
         fixture.advance(Duration.ofSeconds(6));

@@ -168,7 +168,7 @@ class DiskSnapshotTest {
 
         assertThatThrownBy(users::awaitKnown)
                 .isInstanceOf(RegistryException.class)
-                .hasMessageContaining("Nothing is known of users yet");
+                .hasMessageContaining("The instances of users are not known yet");
     }
 
     @Test

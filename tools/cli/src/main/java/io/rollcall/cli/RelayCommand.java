@@ -28,7 +28,7 @@ final class RelayCommand implements Runnable {
     @Option(
             names = "--register",
             paramLabel = "NAME",
-            description = "A service whose instances the relay also registers upstream, using the relay's token."
+            description = "Also registers this service's instances upstream. The relay uses its own token for that."
                     + " A trailing * is a wildcard. May be repeated. Default: none.")
     private List<String> registered = new ArrayList<>();
 

@@ -230,7 +230,7 @@ public final class DelegatedCall {
                 ? known
                 : new RegistryException(
                         RegistryException.Kind.TIMEOUT,
-                        "Nothing is known of " + call.balancer().service() + " yet: " + lookup.getMessage(),
+                        "The instances of " + call.balancer().service() + " are not known yet: " + lookup.getMessage(),
                         lookup);
         return failed(
                 bounds.isMissed()

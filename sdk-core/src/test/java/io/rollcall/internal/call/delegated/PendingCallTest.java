@@ -150,7 +150,7 @@ class PendingCallTest extends DelegatedCalls {
         assertThat(call.handle((reply, failure) -> failure).join())
                 .isInstanceOf(SocketTimeoutException.class)
                 .hasCauseInstanceOf(ServiceCallException.class)
-                .hasMessageContaining("Nothing is known of users yet")
+                .hasMessageContaining("The instances of users are not known yet")
                 .cause()
                 .hasCauseInstanceOf(RegistryException.class)
                 .hasRootCauseInstanceOf(SocketTimeoutException.class);

@@ -8,7 +8,7 @@ final class Processes {
     private Processes() {}
 
     static Process start(ProcessBuilder process) throws IOException {
-        if ("false".equals(System.getProperty("rollcall.tests.processes"))) {
+        if ("false".equals(System.getProperty("tests.processes"))) {
             throw new IllegalStateException("This test starts " + process.command().get(0)
                     + ", but mvn verify allows no processes. Next: annotate the test with @Tag(\"process\").");
         }
