@@ -15,8 +15,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * The {@code bench} command, which compares Rollcall's picks and lookups with baselines and, optionally, with other
- * libraries.
+ * The {@code bench} command, which measures how long Rollcall takes to look up a service and pick an instance. The
+ * command compares the times with minimal baseline implementations and, optionally, with other libraries.
  */
 @Command(
         name = "bench",
@@ -58,7 +58,7 @@ public final class BenchCommand extends MeasuringCommand {
             } else if (!measure(next)) {
                 missing.add(next.name() + " (failed)");
             }
-            out().flush(); // If the run is interrupted, the results so far have already been printed.
+            out().flush(); // Flush after each case, so that an interrupted run still shows its results.
         }
         if (!missing.isEmpty()) {
             out().println("not measured: " + String.join(", ", missing));

@@ -12,7 +12,8 @@ import java.util.TreeMap;
  * @param method the benchmark method
  * @param params the benchmark's parameters, except {@code n}
  * @param n the number of instances
- * @param baselines the names of the cases to compare with, which have the same {@code n}; may be empty
+ * @param baselines the names of the cases to compare with; may be empty. Only cases with the same {@code n} are
+ *     compared.
  */
 record Case(String name, Class<?> type, String method, Map<String, String> params, int n, List<String> baselines) {
 

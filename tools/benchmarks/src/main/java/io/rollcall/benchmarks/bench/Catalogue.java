@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The cases of one run. Each case runs directly after its baselines, so that background load affects both equally.
+ * The benchmark cases of one run. Each case runs directly after its baselines, so that all of them see a similar
+ * background load.
  *
  * @param cases the cases, in execution order
  */

@@ -14,12 +14,13 @@ import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 /**
- * Runs each case with JMH in separate JVMs.
+ * Runs each benchmark case with JMH in separate JVMs.
  *
  * @param forks the number of JVMs, which run sequentially
- * @param warmUps the number of 100 ms warm-up iterations. A busy machine runs more, so that the JIT compiler can
- *     finish.
- * @param iterations the number of measured iterations. Many short iterations make it likely that some run undisturbed.
+ * @param warmUps the number of 100 ms warm-up iterations. On a busy machine, the number is increased so that the JIT
+ *     compiler can finish.
+ * @param iterations the number of measured iterations. With many short iterations, some are likely to run without
+ *     interference from other processes.
  * @param millis the duration of each measured iteration
  */
 record Jmh(int forks, int warmUps, int iterations, int millis) {

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The cases for Rollcall's strategies. Each strategy is compared with a minimal implementation of its algorithm, and
- * with an array and a counter.
+ * The benchmark cases for Rollcall's strategies. The baselines are a minimal implementation of each algorithm, and
+ * plain round robin over an array.
  */
 final class PickCases {
     private static final String ARRAY = "baseline/array-counter";
@@ -57,8 +57,8 @@ final class PickCases {
                     .with("strategy", "wasm:" + Checkout.folder().resolve("loadbalancer/wasm/samples/p2c.wasm")));
 
     /**
-     * The cases that a quick run skips to save time. A quick run may also end before the JIT compiler has optimized a
-     * timed call, so check {@code select/least-request} in a full run.
+     * The cases that a quick run skips to save time. Measure {@code select/least-request} in a full run too, because a
+     * quick run may end before the JIT compiler has optimized that case.
      */
     private static final Set<String> SLOW = Set.of(
             "choose/random",

@@ -13,8 +13,9 @@ import org.openjdk.jmh.results.IterationResult;
 import org.openjdk.jmh.results.ScalarResult;
 
 /**
- * A JMH profiler that measures the CPU time of the benchmark threads per operation. Unlike elapsed time, CPU time
- * excludes other processes. JMH reports the minimum of all iterations, because noise can only increase the time.
+ * A JMH profiler that measures the CPU time of the benchmark threads per operation. Unlike elapsed time, CPU time does
+ * not include the time in which other processes run. JMH reports the minimum of all iterations, because noise can only
+ * increase the time.
  */
 public final class WorkerTime implements InternalProfiler {
     /** The name of this profiler's result. */

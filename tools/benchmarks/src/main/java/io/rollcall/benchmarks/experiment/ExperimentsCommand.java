@@ -19,7 +19,10 @@ public abstract class ExperimentsCommand extends MeasuringCommand {
 
     private final Map<String, Experiment> all;
 
-    /** Creates a command with the given experiments, which are keyed by name and run in iteration order. */
+    /**
+     * Creates a command that runs the given experiments in the map's iteration order. The map's keys are the experiment
+     * names.
+     */
     protected ExperimentsCommand(Map<String, Experiment> all) {
         this.all = all;
     }
@@ -34,7 +37,7 @@ public abstract class ExperimentsCommand extends MeasuringCommand {
                 figures.add(value.of(experiment.getKey()));
                 out().print(row(value.of(experiment.getKey())));
             }
-            out().flush(); // If the run is interrupted, the results so far have already been printed.
+            out().flush(); // Flush after each experiment, so that an interrupted run still shows its results.
         }
         out().println(machine.seen());
         end(figures);

@@ -11,10 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param figure the name of the measured quantity
  * @param value the measured value
  * @param unit the unit of the value
- * @param floor the baseline, which is measured without Rollcall in the same run, or null if there is no baseline
+ * @param floor the baseline value, or null if there is no baseline. The baseline is measured without Rollcall in the
+ *     same run.
  * @param ratio the value divided by the baseline, or null
- * @param target the allowed range, such as {@code <= 1.03}, or null. The range applies to the ratio if there is a
- *     baseline, and otherwise to the value.
+ * @param target the allowed range, such as {@code <= 1.03}, or null. If there is a baseline, the range applies to
+ *     {@code ratio} instead of {@code value}.
  * @param pass whether the target is met
  */
 public record MeasuredValue(

@@ -19,15 +19,18 @@ record CpuTime(long all, long busy, long stolen, long own) {
     private static final Path MACHINE = Path.of("/proc/stat");
     private static final Path PROCESS = Path.of("/proc/self/stat");
     /**
-     * The fields are user, nice, system, idle, iowait, irq, softirq and steal. The user field already includes guest
-     * time.
+     * The number of fields to read from /proc/stat: user, nice, system, idle, iowait, irq, softirq and steal. The user
+     * field already includes guest time.
      */
     private static final int FIELDS = 8;
 
     private static final int IDLE = 3;
     private static final int WAITING = 4;
     private static final int STEAL = 7;
-    /** The index of utime, counted from the end of the process name. The next fields are stime, cutime and cstime. */
+    /**
+     * The index of the utime field in /proc/self/stat, counted from the end of the process name. The next fields are
+     * stime, cutime and cstime.
+     */
     private static final int OWN = 12;
 
     private static final int OWN_END = 16;

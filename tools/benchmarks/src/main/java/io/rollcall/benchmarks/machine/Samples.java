@@ -47,7 +47,7 @@ public final class Samples {
         if (count == 0) {
             throw new IllegalStateException("samples: none (expected: at least one)");
         }
-        Arrays.sort(nanos, 0, count); // Sorting is fast if the samples are already sorted.
+        Arrays.sort(nanos, 0, count); // Sorting on every call is cheap, because the samples are usually sorted already.
         return nanos[Math.max(0, (int) Math.ceil(share * count) - 1)];
     }
 

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
  */
 public record ServerProcess(Process process, int port) implements AutoCloseable {
     /**
-     * Starts the class {@code main}, which must call {@link #serve}, and waits until its server is listening.
+     * Runs the class {@code main} in a child process, and waits until its server is listening. The class must call
+     * {@link #serve}.
      *
      * @throws IOException if the process exits before the server is listening. The process prints the cause.
      */
@@ -65,7 +66,7 @@ public record ServerProcess(Process process, int port) implements AutoCloseable 
     public static void serves(int port) throws IOException {
         System.out.println(port);
         while (System.in.read() >= 0) {
-            continue; // The parent never writes to the stream, so this only waits for the stream to close.
+            continue; // The parent never writes to standard input, so this loop only waits for the stream to close.
         }
         System.exit(0);
     }

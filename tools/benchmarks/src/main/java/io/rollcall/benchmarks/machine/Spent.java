@@ -12,7 +12,7 @@ import java.lang.management.ManagementFactory;
 public record Spent(long cpuNanos, long bytes) {
     private static final ThreadMXBean THREADS = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
 
-    /** Returns the totals of the current thread since it started. */
+    /** Returns the CPU time and memory that the current thread has used since it started. */
     public static Spent now() {
         return new Spent(THREADS.getCurrentThreadCpuTime(), THREADS.getCurrentThreadAllocatedBytes());
     }

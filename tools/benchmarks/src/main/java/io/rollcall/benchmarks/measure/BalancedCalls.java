@@ -28,8 +28,8 @@ final class BalancedCalls implements Experiment {
     private static final List<Integer> CALLERS = List.of(1, 8, 64);
     private static final double MAX_CPU_RATIO = 1.03;
     /**
-     * The maximum latency of a POST relative to plain OkHttp. A POST needs extra checks because it must not be sent
-     * twice.
+     * The maximum ratio of a load-balanced POST's latency to a plain OkHttp POST's latency. A POST needs extra checks
+     * because it must not be sent twice.
      */
     private static final double MAX_LATENCY_RATIO = 1.05;
 
@@ -44,7 +44,10 @@ final class BalancedCalls implements Experiment {
     }
 
     /**
-     * Creates the experiment with the number of warm-up calls, and the number of measured calls per concurrency level.
+     * Creates the experiment.
+     *
+     * @param warmUp the number of warm-up calls
+     * @param calls the number of measured calls at each concurrency level
      */
     BalancedCalls(int warmUp, int calls) {
         this.warmUp = warmUp;

@@ -17,9 +17,9 @@ import okhttp3.RequestBody;
 import okhttp3.Response;
 
 /**
- * Generates load in which each caller alternates between a block of plain calls and a block of load-balanced calls.
- * Half of the callers start with each kind, so that background load affects both kinds equally. By default, callers do
- * not wait between calls.
+ * Generates load with plain and load-balanced calls. Each caller alternates between a block of plain calls and a block
+ * of load-balanced calls. Half of the callers start with plain calls, so that background load affects both kinds of
+ * call equally. By default, callers do not wait between calls.
  */
 final class CallLoad {
     private static final int BLOCK = 50;
@@ -72,7 +72,10 @@ final class CallLoad {
         return new CallLoad(fixed.posting(), balanced.posting(), pause);
     }
 
-    /** The latencies of one kind of call, and the CPU time and allocation of the calling thread for each block. */
+    /**
+     * The measurements for plain or load-balanced calls. Latency is recorded per call. The calling thread's CPU time
+     * and allocation are recorded per block of calls.
+     */
     record Cost(Samples latencies, Samples cpu, Samples bytes) {
         Cost() {
             this(new Samples(), new Samples(), new Samples());
@@ -82,7 +85,10 @@ final class CallLoad {
     /** The costs of plain calls and of load-balanced calls. */
     record Compared(Cost fixed, Cost balanced) {}
 
-    /** Makes a total of {@code calls} calls of each kind, on {@code callers} concurrent threads. */
+    /**
+     * Makes {@code calls} plain calls and {@code calls} load-balanced calls, spread over {@code callers} concurrent
+     * threads.
+     */
     Compared run(int callers, int calls) throws InterruptedException, ExecutionException {
         Compared compared = new Compared(new Cost(), new Cost());
         Workers.run(callers, caller -> {

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 final class Changes {
     static final String SERVICE = "user-service";
     static final int INSTANCES = 10;
-    /** The number of change times to keep, which exceeds the backlog of any caller. */
+    /** The number of change timestamps to keep. No caller falls this many changes behind. */
     private static final int KEPT = 1 << 14;
 
     private final MockRegistry registry;
@@ -40,8 +40,8 @@ final class Changes {
         long period = TimeUnit.SECONDS.toNanos(1) / perSecond;
         for (int i = 1; i <= perSecond * seconds; i++) {
             Delay.of(Duration.ofNanos(start + i * period - time.nanoTime()));
-            // Nothing else changes the registry, so the time can be stored under the next revision before any caller is
-            // notified.
+            // Store the time before making the change, so that notified callers can read it. The next revision is
+            // predictable, because nothing else changes the registry.
             madeAt.set((int) (++revision % KEPT), time.nanoTime());
             registry.register(instance(++count % INSTANCES, count));
         }

@@ -19,7 +19,7 @@ record Consumption(Map<Long, Taken> threads) {
     enum Owner {
         /** The threads of the mock registry and its upstream instances. */
         REGISTRY,
-        /** The threads of {@link ParsingCaller}, which is the baseline. */
+        /** The threads of {@link ParsingCaller}, which provides the baseline measurement. */
         FLOOR,
         CALLER;
 
@@ -28,7 +28,7 @@ record Consumption(Map<Long, Taken> threads) {
         }
     }
 
-    /** The consumption of one thread. */
+    /** The CPU time and memory that one thread has used. */
     private record Taken(Owner owner, long nanos, long bytes) {
         Taken since(@Nullable Taken before) {
             return before == null ? this : new Taken(owner, nanos - before.nanos, bytes - before.bytes);
@@ -57,7 +57,7 @@ record Consumption(Map<Long, Taken> threads) {
                 || thread.startsWith("XNIO");
     }
 
-    /** Returns the consumption since {@code before}, excluding threads that have terminated since then. */
+    /** Returns the CPU time and memory used since {@code before}. Threads that have terminated are not included. */
     Consumption since(Consumption before) {
         Map<Long, Taken> taken = new HashMap<>();
         threads.forEach((id, now) -> taken.put(id, now.since(before.threads.get(id))));

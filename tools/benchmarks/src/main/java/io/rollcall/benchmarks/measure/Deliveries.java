@@ -13,12 +13,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Measures the cost of delivering changes to SDK callers and to callers that only parse events. Both groups run
- * concurrently, so that background load affects them equally.
+ * Measures the cost of delivering registry changes to two groups of callers. One group uses the SDK, and the other
+ * group only parses the events. Both groups run concurrently, so that background load affects them equally.
  */
 final class Deliveries {
     static final int CHANGES_PER_SECOND = 100;
-    /** The measurement stops when a round costs at least this fraction of the previous round. */
+    /** The measurement stops when a round's CPU time is at least this fraction of the previous round's CPU time. */
     private static final double AS_CHEAP = 0.95;
 
     private static final int SECONDS = 5;
@@ -46,13 +46,13 @@ final class Deliveries {
         }
     }
 
-    /** The results of a group. The CPU time and the bytes are per delivery. */
+    /** The results for a group of callers. The CPU time and the allocated bytes are averages per delivery. */
     record Cost(Samples samples, double micros, double bytes) {}
 
     /**
-     * The results of one round.
+     * The results of one measurement round.
      *
-     * @param registryMicros the registry's CPU time per delivery, across both groups
+     * @param registryMicros the registry's CPU time per delivery, averaged over both groups of callers
      */
     record Round(Cost floor, Cost sdk, double registryMicros) {}
 
@@ -63,8 +63,8 @@ final class Deliveries {
     }
 
     /**
-     * Runs up to {@code rounds} rounds and returns the round with the lowest cost. Stops early if the cost no longer
-     * decreases.
+     * Repeats the measurement up to {@code rounds} times, and returns the result with the lowest CPU time. Stops early
+     * if the CPU time no longer decreases.
      *
      * @param parsing the number of callers that only parse events
      * @param planning the number of SDK callers

@@ -49,7 +49,10 @@ final class EurekaEstate implements AutoCloseable {
                 .awaitPort();
     }
 
-    /** Starts an instance of user-service that registers with the Eureka client and responds with its name. */
+    /**
+     * Starts an instance of user-service. The instance registers through the Eureka client, and responds to requests
+     * with its name.
+     */
     SpringProcess instance(String name, int port) throws IOException {
         Path root = folder.path().resolve(name);
         Files.writeString(Files.createDirectories(root.resolve("users")).resolve("7"), name);

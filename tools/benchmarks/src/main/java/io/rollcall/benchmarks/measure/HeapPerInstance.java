@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Measures the heap usage per instance in the registry and in a caller's cache, with 100 instances per service. Also
- * measures the heap usage of one caller.
+ * Measures how much heap each instance uses in the registry and in a caller's cache. Each service has 100 instances.
+ * Also measures the heap usage of one caller.
  */
 final class HeapPerInstance implements Experiment {
     static final int REGISTERED = 100_000;

@@ -24,7 +24,10 @@ import okhttp3.RequestBody;
 final class HeartbeatingFleet implements Experiment {
     private static final int CONNECTIONS = 5;
     private static final Duration PERIOD = Duration.ofSeconds(10);
-    /** The run lasts for two lease durations, so an instance expires if its heartbeats are lost. */
+    /**
+     * The number of heartbeat periods in a run. The run lasts for two lease durations, which is long enough for lost
+     * heartbeats to expire an instance.
+     */
     private static final int PERIODS = 6;
 
     private final TimeSource time = TimeSource.system();

@@ -15,7 +15,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Measures the caller's CPU time for calls to a large fleet, including when half of the instances refuse connections.
+ * Measures the caller's CPU time for calls to a service with thousands of instances. In one variant, 50% of the
+ * instances refuse connections.
  */
 final class LargeFleet implements Experiment {
     private static final int CALLS = 200_000;

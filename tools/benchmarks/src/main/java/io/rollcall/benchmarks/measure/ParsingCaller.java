@@ -13,8 +13,8 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * The baseline for the cost of a push. This caller reads events from a socket on a dedicated thread, parses them with
- * Jackson's streaming parser, and discards them.
+ * A minimal subscriber that provides the baseline for the cost of receiving a registry event. A dedicated thread reads
+ * events from a socket, parses them with Jackson's streaming parser, and discards them.
  */
 final class ParsingCaller extends Caller {
     /** The name of the reader thread. */

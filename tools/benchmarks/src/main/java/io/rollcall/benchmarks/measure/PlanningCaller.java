@@ -7,7 +7,7 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
 
-/** A caller that uses the SDK. A change counts as delivered when the load balancer's plan includes it. */
+/** A caller that uses the SDK. A registry change counts as delivered when the load balancer has applied the change. */
 final class PlanningCaller extends Caller implements RollcallListener {
     private static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(30);
 

@@ -21,7 +21,8 @@ import java.util.function.Consumer;
 final class Propagation implements Experiment {
     private static final int CLIENTS = 100;
     /**
-     * The JIT compiler optimizes most of the code within this time. Later rounds become faster as the rest is compiled.
+     * The JIT compiler optimizes most of the code during this warm-up time. The measurements still improve afterwards,
+     * while the remaining code is compiled.
      */
     private static final int WARM_UP_SECONDS = 25;
 

@@ -26,7 +26,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Restarts one of two instances while Spring gateways call them. Compares the Eureka client with Rollcall. */
+/**
+ * Restarts one of two instances while Spring gateways are calling both instances. Compares the Eureka client with
+ * Rollcall.
+ */
 final class Restart implements Experiment {
     private static final Duration BEFORE = Duration.ofSeconds(5);
     /**

@@ -29,9 +29,10 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Compares Spring Cloud LoadBalancer with Rollcall for complete calls through Spring's HTTP clients.
  *
- * <p>Two processes of the same application run alternately, so both use the same HTTP libraries. The instances run in
- * this process. JIT compilation varies between runs, so the experiment is repeated with a second pair of processes.
- * Each turn makes a fixed number of calls, so that the JIT compiler also finishes on a busy machine.
+ * <p>Each load balancer runs in its own process of the same application, so both use the same HTTP libraries. The two
+ * processes take turns making calls. The called instances run in the benchmark's process. JIT compilation varies
+ * between runs, so the experiment is repeated with a second pair of processes. A turn has a fixed number of calls
+ * instead of a fixed duration, so that the JIT compiler can finish even on a busy machine.
  */
 final class SpringClients implements Experiment {
     private static final int PAIRS = 2;
@@ -43,12 +44,12 @@ final class SpringClients implements Experiment {
      */
     private static final int WARM_UP = 7_000;
     /**
-     * The number of calls per caller in each turn. With 1,000 calls, a single garbage collection would distort the
-     * result.
+     * The number of calls per caller in each measurement. With only 1,000 calls, a single garbage collection would
+     * distort the result.
      */
     private static final int TURN = 4_000;
 
-    /** The number of calls per caller in the turn with a slow instance. */
+    /** The number of calls per caller in the measurement with a slow instance. */
     private static final int SLOW_TURN = 100;
 
     private static final Duration LATENCY = Duration.ofMillis(10);
@@ -151,7 +152,7 @@ final class SpringClients implements Experiment {
         return SpringProcess.start(folder, SpringProcess.GATEWAY, all);
     }
 
-    /** Runs each client with the first load balancer, and then with the second. */
+    /** Runs each HTTP client with Spring Cloud LoadBalancer, and then with Rollcall. */
     private void turn(List<SpringProcess> applications, int count, Map<Way, Calls> calls, boolean slow)
             throws Exception {
         for (Client client : Client.values()) {

@@ -28,9 +28,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures how much each registry client adds to the startup of the example order service. Each startup uses a new JVM,
- * and the variants run in rotation. All variants have the same libraries, but each variant enables only one client's
- * auto-configuration.
+ * Measures how much each registry client adds to the startup of the example order service. The application variants
+ * take turns starting, each time in a new JVM. All variants have the same libraries, but each variant enables only one
+ * client's auto-configuration.
  */
 final class Start implements Experiment {
     private static final int ROUNDS = 10;
@@ -38,11 +38,14 @@ final class Start implements Experiment {
     private static final int MAX_MAIN_THREAD_PERCENT = 15;
 
     private static final Path APPLICATION = Path.of("examples/order-service/target/order-service.jar");
-    /** This directory contains the libraries of all clients. */
+    /** The directory that contains the libraries of all registry clients. */
     private static final Path CLOUD_LIBRARIES = Path.of("tests/spring-apps/boot-4.1-estate/target/lib");
 
     private static final String MAIN = "com.example.orders.OrderApplication";
-    /** The name prefixes of the jars that auto-configure a client. Each variant includes at most one client. */
+    /**
+     * The name prefixes of the jars that auto-configure a registry client. Each application variant includes at most
+     * one client.
+     */
     private static final List<String> CLIENTS = List.of(
             "rollcall-spring-boot-starter",
             "spring-cloud-netflix-eureka-client",
@@ -114,7 +117,10 @@ final class Start implements Experiment {
         MAIN("CPU time of the main thread", "ms", started -> started.mainNanos() / 1e6),
         CPU("CPU time until started", "ms", started -> started.cpuNanos() / 1e6),
         CLASSES("classes loaded until started", "", StartedApplication::classes),
-        /** For a variant without a client, this is the time until the server is listening. */
+        /**
+         * The time until callers discover the application. Without a registry client, the time until the server is
+         * listening is used instead.
+         */
         FOUND("time until callers find it", "ms", started -> started.foundNanos() / 1e6);
 
         private final String text;
@@ -132,7 +138,8 @@ final class Start implements Experiment {
         }
 
         /**
-         * Compares runs within the same round, because the CPU time for the same work varies with the background load.
+         * Returns the median difference between the two variants. Only runs from the same round are compared, because
+         * background load changes the CPU time.
          */
         double medianDifference(List<StartedApplication> started, List<StartedApplication> plain) {
             return median(IntStream.range(0, started.size())

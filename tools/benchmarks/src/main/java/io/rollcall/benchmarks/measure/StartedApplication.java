@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 /**
  * The startup cost of one application. Unlike elapsed time, CPU time and class counts are reliable on a busy machine.
  *
- * @param mainNanos the CPU time of the main thread when Spring Boot reports that it has started
- * @param cpuNanos the CPU time of all threads at that point
- * @param classes the number of classes loaded at that point
+ * @param mainNanos the CPU time of the main thread when Spring Boot reports that the application has started
+ * @param cpuNanos the CPU time of all threads when the application has started
+ * @param classes the number of loaded classes when the application has started
  * @param foundNanos the time from the start of the process until callers discover the application
  */
 record StartedApplication(double mainNanos, double cpuNanos, double classes, double foundNanos) {
@@ -54,8 +54,8 @@ record StartedApplication(double mainNanos, double cpuNanos, double classes, dou
     }
 
     /**
-     * Returns the CPU time of Java's main thread (see proc(5)). That is the second thread of the process, because the
-     * launcher's first thread only waits.
+     * Returns the CPU time of Java's main thread (see proc(5)). Java's main thread is the second thread of the process.
+     * The first thread belongs to the launcher and only waits.
      */
     private static double mainThread(long pid) throws IOException {
         try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {

@@ -22,7 +22,10 @@ interface Caller extends AutoCloseable {
     @Override
     void close();
 
-    /** Returns a Rollcall caller, followed by a plain OkHttp caller for each load balancer in this build. */
+    /**
+     * Returns a Rollcall caller, followed by one plain OkHttp caller for each of the other load balancers in this
+     * build.
+     */
     static List<Caller> all(List<Integer> ports) {
         List<Caller> callers = new ArrayList<>();
         callers.add(new RollcallCaller());

@@ -17,9 +17,10 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * An instance process that handles two requests concurrently and queues any further requests. Each request takes at
- * least 40 ms, of which 5 ms are CPU time. The capacity therefore does not depend on other processes on the machine.
+ * least 40 ms, of which 5 ms are CPU time. Because a request mostly waits, other processes on the machine do not change
+ * the instance's capacity.
  *
- * <p><em>Concurrency:</em> one thread reads and rejects requests, and two worker threads process them.
+ * <p><em>Concurrency:</em> one thread reads and rejects requests, and two worker threads process the accepted requests.
  */
 final class Instance {
     static final int WORKERS = 2;
@@ -29,9 +30,15 @@ final class Instance {
 
     /** On this path, the instance sheds load and reports its load. */
     static final String SHEDDING = "/shedding";
-    /** Works like {@link #SHEDDING}, but a rejecting instance responds with 429 above 20% of its capacity. */
+    /**
+     * This path works like {@link #SHEDDING}. An instance that is configured to reject requests also returns 429 for
+     * traffic above 20% of its capacity.
+     */
     static final String LIMITED = "/limited";
-    /** Works like {@link #SHEDDING}, but a rejecting instance responds to every third request with 429. */
+    /**
+     * This path works like {@link #SHEDDING}. An instance that is configured to reject requests also returns 429 for
+     * every third request.
+     */
     static final String EVERY_THIRD = "/every-third";
     /**
      * On this path, load shedding is enabled but the instance is not overloaded. Two of three requests wait for a

@@ -18,9 +18,9 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 /**
- * Measures how much traffic stays in its zone when three zones have equal numbers of instances and callers. The first
- * zone then loses two of its three instances, loses the last instance, and gets three new instances. The instances have
- * a limited capacity but use little CPU time.
+ * Measures how much traffic stays in the caller's zone. Initially, three zones have equal numbers of instances and
+ * callers. The first zone then loses two of its three instances. Later, that zone loses its last instance and gets
+ * three new instances. The instances have a limited capacity but use little CPU time.
  */
 final class LostZone implements Experiment {
     private static final List<String> ZONES = List.of("a", "b", "c");
@@ -63,8 +63,8 @@ final class LostZone implements Experiment {
     }
 
     /**
-     * Kills the zone's last instance under load, removes it from the registry after a delay, and then adds three new
-     * instances.
+     * Kills the first zone's last instance under load, and deregisters the instance after a delay. Then adds three new
+     * instances to the zone.
      */
     private static List<MeasuredValue> emptied(
             Fleet fleet, Callers rollcall, Traffic traffic, Map<Integer, String> zones) throws Exception {
@@ -100,7 +100,7 @@ final class LostZone implements Experiment {
         return ZONES.stream().map(zone -> new Traffic.Outcome()).toList();
     }
 
-    /** One caller of the same kind in each zone. */
+    /** A group of callers that use the same load balancer, with one caller in each zone. */
     private record Callers(String name, List<Caller> inZones, List<Traffic.Outcome> outcomes) {
         /** Returns the callers for Rollcall and for the other libraries in this build. */
         static List<Callers> all(Map<Integer, String> zones) {

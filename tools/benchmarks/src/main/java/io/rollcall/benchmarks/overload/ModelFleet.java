@@ -23,9 +23,10 @@ import okhttp3.RequestBody;
 import okhttp3.Response;
 
 /**
- * Runs two experiments with three servers of one AI model. In the first experiment, each server caches the prefixes of
- * its last 10 conversations, and a cache hit is 10 times faster. In the second experiment, five callers share servers
- * with two slots each, and every sixth request is slow.
+ * Runs two experiments with three servers of one AI model. In the first experiment, each server caches the prompt
+ * prefixes of its last 10 conversations. A request that hits the cache is 10 times faster. In the second experiment,
+ * five callers share the servers, and every sixth request is slow. Each server then accepts only two concurrent
+ * requests.
  */
 final class ModelFleet implements Experiment {
     private static final int SERVERS = 3;
@@ -74,7 +75,7 @@ final class ModelFleet implements Experiment {
         return values;
     }
 
-    /** Runs the scene with each client. Each client gets new servers with empty caches. */
+    /** Runs the experiment {@code scene} with each client. Each client gets new servers with empty caches. */
     private static List<MeasuredValue> all(Scene scene, int places) throws Exception {
         List<MeasuredValue> values = new ArrayList<>();
         for (int kind = 0; kind < 3; kind++) {

@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A load balancer that only picks instances. The caller sends the request and passes on any load report.
- * Implementations must be thread-safe.
+ * A load balancer that only picks instances. The caller sends the request itself, and passes the response's load report
+ * back to the load balancer. Implementations must be thread-safe.
  */
 public interface Picker {
 
@@ -22,7 +22,10 @@ public interface Picker {
     interface Picked {
         int port();
 
-        /** Receives the load report from the response in ORCA's TEXT format, or null if the response had no report. */
+        /**
+         * Receives the response's load report in ORCA's TEXT format. The argument is null if the response had no
+         * report.
+         */
         default void reported(@Nullable String load) {}
     }
 

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Measures how many calls fail when one of three instances responds with 429, and how many calls that instance still
- * gets. The instance rejects either all calls above 20% of its capacity, or every third call.
+ * Measures calls to three instances, one of which responds with 429. The results are the number of failed calls, and
+ * the rejecting instance's share of the traffic. That instance rejects either all calls above 20% of its capacity, or
+ * every third call.
  */
 final class Refusals implements Experiment {
     private static final int INSTANCES = 3;

@@ -19,7 +19,7 @@ import okhttp3.Response;
 /** A caller that uses Rollcall with default settings, except for the timeout and an optional zone. */
 final class RollcallCaller implements Caller {
     private static final String SERVICE = "user-service";
-    /** The service under which the callers register in the zone experiment. */
+    /** The service name that the callers register with in the zone experiment. */
     private static final String CALLERS = "order-service";
 
     private final MockRegistry registry = MockRegistry.builder()
@@ -92,7 +92,7 @@ final class RollcallCaller implements Caller {
         }
     }
 
-    /** Returns the bytes that stayed in this caller's zone, and the total bytes. */
+    /** Returns the bytes exchanged with instances in this caller's zone, and the bytes exchanged with all instances. */
     Counts bytes() {
         return new Counts(stayed.sum(), all.sum());
     }

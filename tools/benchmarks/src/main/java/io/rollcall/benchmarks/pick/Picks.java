@@ -26,7 +26,9 @@ public class Picks {
     @Param("false")
     public boolean load;
 
-    /** Whether 10% of the instances reject every third call, which reduces their share. */
+    /**
+     * Whether 10% of the instances reject every third call. The load balancer sends less traffic to those instances.
+     */
     @Param("false")
     public boolean refusals;
 
@@ -36,7 +38,10 @@ public class Picks {
 
     private LoadBalancer balancer = LoadBalancer.of(Fleet.SERVICE);
 
-    /** Compiles the plan and makes some calls to initialize the statistics. Weighted strategies get unequal weights. */
+    /**
+     * Creates the load balancer and makes some calls to initialize its statistics. For a weighted strategy, the
+     * instances get unequal weights.
+     */
     @Setup
     public void compile() {
         balancer = LoadBalancer.builder(Fleet.SERVICE)

@@ -30,7 +30,7 @@ public class RequestPicks {
     @Param("round-robin")
     public String strategy = "";
 
-    /** The kind of route, which matches by header, by zone or by lane. The route is optional. */
+    /** The kind of route to configure, if any. A route matches by header, by zone or by lane. */
     @Param("none")
     public String route = "";
 
@@ -48,7 +48,7 @@ public class RequestPicks {
     private ServiceInstance[] instances = new ServiceInstance[0];
     private int[] table = new int[0];
 
-    /** Compiles the plan and fills the baseline's table. */
+    /** Creates the load balancer and fills the lookup table for the baseline. */
     @Setup
     public void compile() {
         ServicePolicy.Builder policy = ServicePolicy.builder();
@@ -98,7 +98,10 @@ public class RequestPicks {
         return balancer.choose(way.next(requests));
     }
 
-    /** Mixes the key's hash code with two multiplications, and looks it up in a table of the same size as Maglev's. */
+    /**
+     * Hashes the request's key with two multiplications, and looks up the result in a table. The table is as large as
+     * Maglev's table.
+     */
     @Benchmark
     @SuppressWarnings("NullAway") // Every request has a key.
     public ServiceInstance hashTable(Way way) {

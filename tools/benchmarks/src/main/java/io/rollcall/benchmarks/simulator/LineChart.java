@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
-/** Renders an SVG line chart that supports light and dark themes. The x values are the integers from 0. */
+/** Renders an SVG line chart that supports light and dark themes. The x values are 0, 1, 2 and so on. */
 final class LineChart {
     private static final int WIDTH = 760;
     private static final int HEIGHT = 340;
@@ -45,7 +45,9 @@ final class LineChart {
                 .orElse(1));
     }
 
-    /** Rounds up to 1, 2, 2.5, 5 or 10 times a power of ten. */
+    /**
+     * Rounds up to the next value in the series 1, 2, 2.5, 5, 10, 20, 25 and so on. The series also continues below 1.
+     */
     private static double roundedUp(double value) {
         double power = Math.pow(10, Math.floor(Math.log10(value)));
         return DoubleStream.of(1, 2, 2.5, 5)

@@ -65,7 +65,7 @@ public final class SimulateCommand extends MeasuringCommand {
             Plots.write(played, plots).forEach(out()::println);
         }
         end(results);
-        // Print the machine to standard error, so that standard output depends only on the seed.
+        // Print the machine description to standard error, so that the same seed always gives the same standard output.
         err().println(machine.seen());
         return results.stream().allMatch(result -> result.figure().passes()) ? 0 : 1;
     }

@@ -70,13 +70,13 @@ final class Faults {
         return kinds.size();
     }
 
-    /** Starts a round, in which each host gets at most one host-specific fault. */
+    /** Starts a new round of faults. Within a round, at most one host-specific fault affects each host. */
     void newRound(List<String> hosts) {
         freeHosts.clear();
         freeHosts.addAll(hosts);
     }
 
-    /** Returns a fault of the given kind at a random location. */
+    /** Returns a fault of the given kind. The affected host or caller is chosen at random. */
     Fault draw(int kind) {
         return kinds.get(kind).get();
     }
@@ -101,8 +101,8 @@ final class Faults {
 
     /**
      * Returns a fault in which a proxy responds in place of the registry, as can happen during a deployment.
-     * Deregistrations still reach the registry. If the proxy acknowledged them, the instances would stay listed until
-     * their leases expired.
+     * Deregistrations still reach the registry. If the proxy intercepted deregistrations too, the instances would stay
+     * listed until their leases expired.
      */
     private Fault proxyAnswers() {
         String page = "<!doctype html><title>Welcome</title>";

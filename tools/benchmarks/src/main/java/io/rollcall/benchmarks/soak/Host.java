@@ -114,8 +114,9 @@ final class Host implements AutoCloseable {
     }
 
     /**
-     * Closes the connections that have exceeded the keep-alive time, and returns their number. This method does nothing
-     * while a request is in progress, because a quiet connection may be waiting for the response.
+     * Closes the connections that have been idle for longer than the keep-alive time, and returns how many were closed.
+     * While a request is in progress, nothing is closed, because a connection that looks idle may be waiting for the
+     * response.
      */
     int closeIdle() {
         return requests.get() == 0 ? front.closeIdle(keepAlive) : 0;

@@ -18,8 +18,8 @@ record ResourceLevel(int threads, int heapMegabytes) {
     }
 
     /**
-     * Returns the minimum of several readings. Faults temporarily enlarge the pools, but only a leak raises the
-     * minimum.
+     * Returns the minimum of several readings. Faults raise individual readings by temporarily enlarging the thread and
+     * connection pools. Only a leak raises the minimum.
      */
     static ResourceLevel lowest(List<ResourceLevel> levels) {
         return new ResourceLevel(
@@ -27,7 +27,7 @@ record ResourceLevel(int threads, int heapMegabytes) {
                 levels.stream().mapToInt(ResourceLevel::heapMegabytes).min().orElseThrow());
     }
 
-    /** Returns whether the usage has grown since {@code before} by more than busy pools can explain. */
+    /** Returns whether the thread count or heap usage has grown since {@code before} by enough to indicate a leak. */
     boolean hasGrownSince(ResourceLevel before) {
         return threads > before.threads + MORE_THREADS || heapMegabytes > before.heapMegabytes + MORE_MEGABYTES;
     }

@@ -23,20 +23,21 @@ import java.util.stream.IntStream;
 
 /**
  * Runs 50 instances on 10 hosts, 20 callers and one registry under random faults. Some callers use a relay. In each
- * round, a few faults start and stop, and then the fleet must converge.
+ * round, a few faults start and stop. The registry and all callers must then agree on the live instances.
  *
- * <p>Calls continue throughout over HTTP/1.1 and HTTP/2, and 10% of the calls are POSTs. Hosts close idle connections,
- * and some request bodies throw exceptions. Half of the callers use a WebAssembly strategy whose module is replaced
- * repeatedly, sometimes with a broken module.
+ * <p>The callers make HTTP/1.1 and HTTP/2 calls during the whole test, and 10% of the calls are POSTs. Hosts close idle
+ * connections, and some request bodies throw exceptions. Half of the callers use a WebAssembly strategy. The test
+ * repeatedly replaces that strategy's module, sometimes with a broken module.
  *
  * <p>The test checks these invariants:
  *
  * <ul>
- *   <li>No call fails while its caller knows a healthy instance, unless an instance crashes during the response.
- *   <li>No POST is processed twice. The outcome of a POST is only unknown if its connection broke.
- *   <li>No call goes to an instance after the caller has learned of its removal.
+ *   <li>If a caller knows a healthy instance, its calls succeed. The only exception is an instance that crashes during
+ *       the response.
+ *   <li>No POST is processed twice. The caller knows the outcome of every POST, unless the connection broke.
+ *   <li>After a caller has learned that an instance was removed, the caller sends no more calls to that instance.
  *   <li>One heartbeat after the last fault, the registry lists exactly the live instances, without duplicates.
- *   <li>Shortly after that, every caller also has exactly the live instances.
+ *   <li>Shortly after the registry has recovered, every caller also knows exactly the live instances.
  *   <li>The thread count and the heap do not grow.
  * </ul>
  *
@@ -161,7 +162,7 @@ final class Soak {
         } while (time.nanoTime() - begin < length.toNanos());
     }
 
-    /** Returns a few distinct fault kinds for a round. Successive rounds cover every kind. */
+    /** Returns a few distinct kinds of fault for one round. Over successive rounds, every kind is used. */
     private static Set<Integer> kinds(int all, int round, Randomness random) {
         Set<Integer> kinds = new TreeSet<>();
         kinds.add(round % all);

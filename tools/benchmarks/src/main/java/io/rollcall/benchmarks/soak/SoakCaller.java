@@ -32,8 +32,8 @@ import okhttp3.RequestBody;
 import okhttp3.Response;
 
 /**
- * Calls random services and checks each call. A call must not go to an instance that the caller knows to be removed. A
- * call must not fail while the caller knows a healthy instance.
+ * Calls random services and checks each call. After the caller has learned that an instance was removed, no call may go
+ * to that instance. A call must not fail while the caller knows a healthy instance.
  *
  * <p><b>Concurrency.</b> Calls run one at a time on the scheduler's threads. Events arrive on the SDK's threads.
  */
@@ -214,8 +214,8 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
     /**
      * Checks whether a failed call violates an invariant.
      *
-     * @param known the instances that were known when the call started. Only instances that stayed known until the
-     *     failure count as available.
+     * @param known the instances that the caller knew when the call started. Instances that were removed during the
+     *     call are ignored.
      */
     private void failed(String service, List<ServiceInstance> known, String why) {
         counts.failed.increment();

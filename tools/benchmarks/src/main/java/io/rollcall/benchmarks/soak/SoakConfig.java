@@ -12,7 +12,7 @@ final class SoakConfig {
             List.of("user-service", "order-service", "stock-service", "price-service", "mail-service");
     static final int HOSTS = 10;
     static final int CALLERS = 20;
-    /** One in this many callers uses the relay. */
+    /** Every nth caller uses the relay, where n is this value. */
     static final int IN_SITE = 5;
 
     static final Duration HEARTBEAT = seconds(1);
@@ -27,10 +27,10 @@ final class SoakConfig {
     /** The times after which hosts close idle connections. */
     static final List<Duration> KEEP_ALIVE = List.of(millis(200), millis(500), seconds(1), seconds(2), seconds(5));
 
-    /** One in this many calls has a body that throws an exception. */
+    /** On average, one call in this number of calls has a body that throws an exception. */
     static final int BROKEN_BODIES = 50;
 
-    /** One in this many calls is a POST. */
+    /** On average, one call in this number of calls is a POST. */
     static final int ORDERS = 10;
 
     /** The status that a failing host returns. */
@@ -42,39 +42,48 @@ final class SoakConfig {
      */
     static final int ATTEMPTS = 6;
 
-    /** The timeout of an attempt. Only a half-open connection reaches this timeout, even on a busy machine. */
+    /**
+     * The timeout of an attempt. The timeout is so long that only half-open connections reach it, even on a busy
+     * machine.
+     */
     static final Duration ATTEMPT_TIMEOUT = seconds(2);
 
     /**
-     * The maximum time for which a half-open connection can remain in use, including the idle time and the last call's
-     * timeout.
+     * How long a half-open connection can remain in use. This duration includes the connection's idle time and the
+     * timeout of its last call.
      */
     static final Duration CUT = seconds(20);
 
-    /** The maximum time for which a request can race with the closing of an idle connection, on a busy machine. */
+    /**
+     * How long after a host closes an idle connection a request can still fail on that connection. The value allows for
+     * a busy machine.
+     */
     static final Duration CROSSING = seconds(1);
 
-    /** The part of a round in which faults start. */
+    /** Each fault starts within this time from the start of its round. */
     static final Duration ROUND = seconds(6);
 
     static final Duration LONGEST_FAULT = seconds(5);
 
     /**
-     * The time after the last fault until the registry must list exactly the live instances. This time covers one
-     * backoff and one heartbeat.
+     * After the last fault, the registry must list exactly the live instances within this time. The time is long enough
+     * for one backoff delay and one heartbeat.
      */
     static final Duration HEALED = HEARTBEAT.plus(TTL.dividedBy(3)).plus(REQUEST_TIMEOUT.multipliedBy(2));
 
     /**
-     * The additional time until every caller must have the registry's list. This time covers a watch reconnect or the
-     * next poll.
+     * After the registry has recovered, every caller must know the live instances within this time. The time is long
+     * enough to reconnect a watch or to poll again.
      */
     static final Duration SEEN = DISCOVERY_TTL.plus(LOST_RETAINED).plus(seconds(1));
 
-    /** The time that a caller may take to apply an event to its calls. */
+    /** After a caller receives a change event, its calls must reflect the change within this time. */
     static final Duration PROPAGATION = millis(250);
 
-    /** The time until a restored WebAssembly module must be in use. This time covers two reads of the file. */
+    /**
+     * After the WebAssembly module is restored, callers must use it within this time. The time is long enough for the
+     * file to be read twice.
+     */
     static final Duration RELOADED = seconds(5);
 
     private SoakConfig() {}

@@ -14,6 +14,6 @@ final class SoakCounts {
     final LongAdder brokenBodies = new LongAdder();
     /** The POST requests. These requests are not included in {@link #calls}. */
     final LongAdder orders = new LongAdder();
-    /** The POST requests for which the caller cannot tell whether they were processed. */
+    /** The POST requests whose outcome is unknown to the caller. */
     final LongAdder ordersInDoubt = new LongAdder();
 }

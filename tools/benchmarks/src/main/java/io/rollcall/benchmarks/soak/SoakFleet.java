@@ -85,8 +85,8 @@ final class SoakFleet implements AutoCloseable {
     }
 
     /**
-     * Returns whether the connection to {@code authority} may have broken while {@code order} was in flight. The cause
-     * is either an injected fault, or an idle close before the host read the order.
+     * Returns whether the connection to {@code authority} may have broken while {@code order} was in flight. An
+     * injected fault can break the connection. The host can also close the connection as idle before reading the order.
      */
     boolean wasCut(String order, String authority) {
         return isRecent(cutNanos, authority, SoakConfig.CUT)

@@ -15,9 +15,11 @@ import java.util.Map;
  * @param faults the number of injected faults
  * @param faultKinds the number of faults of each kind
  * @param idleClosed the number of idle connections that hosts closed
- * @param settledMillis the longest time from the end of the faults until every caller had exactly the live instances
- * @param threads the minimum thread count in the first third of the rounds, and in the last third
- * @param heapMegabytes the minimum heap usage after garbage collection in the same two periods
+ * @param settledMillis the longest time that callers needed to know exactly the live instances again after the faults
+ *     stopped
+ * @param threads the minimum thread count in the first third of the test, and in the last third
+ * @param heapMegabytes the minimum heap usage after garbage collection in the first third of the test, and in the last
+ *     third
  * @param violations the number of invariant violations
  * @param violated the first 100 violations
  */

@@ -8,7 +8,7 @@ import java.util.SplittableRandom;
 
 /**
  * An idealized strategy that picks the server with the shortest queue. No real client can see every queue, so this
- * strategy gives an upper bound for balancing by load.
+ * strategy shows the best result that load-based balancing could achieve.
  */
 record Oracle(Cluster cluster, SplittableRandom random) implements Strategy {
 

@@ -70,7 +70,7 @@ public final class Recording {
         return failed;
     }
 
-    /** Returns the number of calls that started in each second and succeeded within 1 s. */
+    /** Returns, for each second, how many of the calls that started in that second succeeded within 1 s. */
     public Timeline prompt() {
         return prompt;
     }

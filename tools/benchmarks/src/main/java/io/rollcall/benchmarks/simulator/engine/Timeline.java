@@ -39,7 +39,10 @@ public final class Timeline {
         return sum;
     }
 
-    /** Returns this timeline's count divided by the count of {@code whole}, for each second of {@code whole}. */
+    /**
+     * Returns, for each second, this timeline's count divided by the count in {@code whole}. The result has one element
+     * for each second of {@code whole}.
+     */
     public List<Double> shareOf(Timeline whole) {
         List<Double> shares = new ArrayList<>();
         for (int i = 0; i < whole.length; i++) {

@@ -20,7 +20,9 @@ interface Fault {
      */
     record Request(int server, double seconds, boolean otherPath, int owner, double dice) {}
 
-    /** A simulated response. Its latency is the normal latency multiplied by the factor, plus the delay. */
+    /**
+     * A simulated response. Its latency is the normal latency multiplied by {@code factor}, plus {@code delaySeconds}.
+     */
     final class Response {
         int status = 200;
         double factor = 1;

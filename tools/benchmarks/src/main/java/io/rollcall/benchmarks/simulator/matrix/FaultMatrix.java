@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Scenario M18, which tests failing, slow and overloaded servers. It also covers situations in which the load balancer
- * should not react. Responses take 23 ms on average, with a p99 of 63 ms. Only the default strategy must meet the
- * targets.
+ * Scenario M18, which tests failing, slow and overloaded servers. The scenario also includes situations in which the
+ * load balancer should not react. Responses take 23 ms on average, with a p99 of 63 ms. Only the default strategy must
+ * meet the targets.
  */
 public final class FaultMatrix {
     /** The default strategy with outlier detection disabled. */
@@ -19,8 +19,8 @@ public final class FaultMatrix {
     private FaultMatrix() {}
 
     /**
-     * Runs all situations that apply to {@code strategy}. A situation that sets its own strategy only runs with the
-     * default. The oracle skips situations with routes or weights.
+     * Runs all situations that apply to {@code strategy}. Situations that set their own strategy run only if {@code
+     * strategy} is the default strategy. The oracle strategy skips situations with routes or weights.
      */
     public static Report play(String strategy, long seed) {
         boolean isDefault = strategy.equals(ServicePolicy.defaults().strategy().name());

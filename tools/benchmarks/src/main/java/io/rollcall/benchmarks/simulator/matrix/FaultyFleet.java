@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
-/** The servers of one situation. Only the simulation thread may use this class. */
+/** The simulated servers for one row of the fault matrix. Only the simulation thread may use this class. */
 final class FaultyFleet {
     /** The status code that represents a timeout. */
     static final int TIMED_OUT = 0;
@@ -130,7 +130,10 @@ final class FaultyFleet {
         };
     }
 
-    /** Returns the server that would respond first. If servers have queues, an error counts as a latency of 300 ms. */
+    /**
+     * Returns the server that would respond first. If the servers queue requests, an error response is treated like a
+     * response that takes 300 ms.
+     */
     private Candidate best(List<Candidate> candidates, boolean otherPath) {
         int start = random.nextInt(candidates.size());
         Candidate best = candidates.get(start);

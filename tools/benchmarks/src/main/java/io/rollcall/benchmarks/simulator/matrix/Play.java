@@ -18,7 +18,8 @@ import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
 /**
- * Runs one situation with real load balancers and the retry rules of the HTTP clients. This class is not thread-safe.
+ * Runs one row of the fault matrix with real load balancers. Calls are retried by the same rules as in the HTTP
+ * clients. This class is not thread-safe.
  */
 final class Play {
     private static final double TICK_SECONDS = 0.25;
@@ -104,7 +105,7 @@ final class Play {
         };
     }
 
-    /** Returns the share of failed calls in each of the first seconds of the fault. */
+    /** Returns the fraction of failed calls for each of the first 60 seconds of the fault. */
     List<Double> failuresOverTime() {
         return IntStream.range(0, CHART_SECONDS)
                 .mapToObj(second -> (double) failuresBySecond[second] / Math.max(1, callsBySecond[second]))

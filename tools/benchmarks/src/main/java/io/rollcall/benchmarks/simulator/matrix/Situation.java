@@ -20,8 +20,8 @@ final class Situation {
         MEAN("mean ms"),
         P99("p99 ms"),
         /**
-         * The first server's share of attempts. With zones or keys, this is the share of attempts that leave their zone
-         * or their key's server.
+         * The percentage of attempts that go to the first server. With zones, this metric counts the attempts that
+         * leave the caller's zone instead. With hash keys, it counts the attempts that miss the key's server.
          */
         SHARE("share %");
 
@@ -50,7 +50,10 @@ final class Situation {
     double until = 300;
     /** The median service time of a request. */
     double workSeconds = 0.02;
-    /** The share of calls to a second path, which takes {@link #otherFactor} times as long. */
+    /**
+     * The fraction of calls that go to a second URL path. These calls take {@link #otherFactor} times as long as other
+     * calls.
+     */
     double otherPath;
 
     double otherFactor = 1;
@@ -73,7 +76,7 @@ final class Situation {
     @Nullable
     ObjIntConsumer<ServicePolicy.Builder> policy;
 
-    /** Creates a situation. A low call rate gets more callers, which reduces random variation. */
+    /** Creates a situation. If the call rate is low, the situation uses more callers to reduce random variation. */
     Situation(String name, int servers, double rate, Fault fault) {
         this.name = String.format(Locale.ROOT, "%s (%d, %.0f/s)", name, servers, rate);
         this.servers = servers;
@@ -124,7 +127,7 @@ final class Situation {
         return this;
     }
 
-    /** Uses GET, which is retried, instead of POST. */
+    /** Makes the callers send GET instead of POST requests, so that failed calls are retried. */
     Situation get() {
         idempotent = true;
         return this;

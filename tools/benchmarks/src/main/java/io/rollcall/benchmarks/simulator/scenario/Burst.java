@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Scenario B16, in which the load doubles for 30 s, to 1.4 times the servers' capacity. With load shedding, the servers
- * reject the excess and recover within 5 s after the burst. Without load shedding, callers have to wait for the
- * backlog.
+ * Scenario B16, in which the load doubles for 30 s and reaches 1.4 times the servers' capacity. With load shedding, the
+ * servers reject the excess requests and recover within 5 s after the burst. Without load shedding, callers have to
+ * wait until the servers have processed their backlog.
  */
 final class Burst {
     static final String WITHOUT_SHEDDING = "round-robin without shedding";

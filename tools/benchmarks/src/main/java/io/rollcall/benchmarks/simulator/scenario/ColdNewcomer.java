@@ -10,8 +10,9 @@ import java.util.List;
 
 /**
  * Scenario J15, in which a cold server joins under load. The server's first 500 requests take 5 times as long as
- * normal. The scenario compares the worst p99 of the next five minutes with the p99 of the preceding minute. It also
- * runs without slow start, for comparison.
+ * normal. The scenario measures the p99 latency in each of the five minutes after the server joins. The worst of these
+ * values is compared with the p99 of the minute before the server joins. For comparison, the scenario also runs without
+ * slow start.
  */
 final class ColdNewcomer {
     private static final double LOAD = 0.6;
@@ -62,7 +63,7 @@ final class ColdNewcomer {
                 .run();
     }
 
-    /** Returns the new server's final share of calls, relative to an equal share. */
+    /** Returns the new server's share of the calls at the end of the run. A result of 1 means an equal share. */
     private static double lastShare(String strategy, long seed, int servers) {
         Cluster cluster = cluster(strategy, SlowStart.earned(), seed, servers);
         Duration from = JOINS.plus(MINUTE.multipliedBy(MINUTES));

@@ -12,8 +12,8 @@ import java.util.List;
 
 /**
  * Scenario S7, in which one server joins, while another server fails, is ejected and recovers. The new server has a
- * slow start of 30 s, and the recovered server's share follows its health score. Both shares must rise to the fair
- * share without exceeding it.
+ * slow start of 30 s. The recovered server gets more traffic as its health score improves. The traffic of both servers
+ * must rise to an equal share, but not above it.
  */
 final class ComingAndGoing {
     private static final int SERVERS = 10;
@@ -70,7 +70,7 @@ final class ComingAndGoing {
                         patient.received().shareOf(seen.began()))));
     }
 
-    /** A server's share of calls in 5-second windows, as a multiple of the fair share. */
+    /** A server's share of the calls in 5-second windows. A value of 1 means an equal share. */
     private record Shares(Server server, Recording seen) {
         double from(Duration start) {
             return server.received().between(start, start.plus(STEP))
@@ -86,8 +86,8 @@ final class ComingAndGoing {
         }
 
         /**
-         * Allows the fair share plus four standard deviations, because the result is the maximum of hundreds of
-         * windows.
+         * Returns the limit for a server's peak share, which is an equal share plus four standard deviations. The
+         * margin is large because the peak is the maximum of hundreds of random samples.
          */
         Gate gate() {
             double expected = FAIR * seen.began().between(JOINS, JOINS.plus(STEP));

@@ -9,12 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Scenario K11, in which one to nine of ten servers stop simultaneously. They stay registered and refuse connections
- * until they restart. No call may fail, and very few calls may go to the stopped servers.
+ * Scenario K11, in which several of ten servers stop simultaneously. The scenario runs nine times, with one to nine
+ * stopped servers. The stopped servers stay registered and refuse connections until they restart. No call may fail, and
+ * only very few calls may go to the stopped servers.
  *
- * <p>The restarted servers must quickly regain their share, averaged over the nine runs. A single run with few calls is
- * too noisy, because a restarted server gets more calls only after its first calls succeed. A larger initial share
- * would reduce the noise, but would raise the p99 of {@link ColdNewcomer} by up to 20%.
+ * <p>The restarted servers must quickly regain their share of the traffic. This target applies to the average of the
+ * nine runs. A single run with few calls is too noisy, because a restarted server gets more calls only after its first
+ * calls succeed. Giving a restarted server more traffic initially would reduce the noise. However, the p99 latency in
+ * {@link ColdNewcomer} would then rise by up to 20%.
  */
 final class DeadServers {
     private static final int SERVERS = 10;

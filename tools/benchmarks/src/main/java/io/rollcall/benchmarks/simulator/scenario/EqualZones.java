@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Scenario Z17, in which three zones have equal capacity and equal numbers of callers, at 70% load. Zone preference
- * must not increase latency, so calls must move from a busy local instance to other instances.
+ * Scenario Z17, in which three zones have equal capacity and equal numbers of callers, at 70% load. Preferring the
+ * local zone must not increase latency. If a local instance is busy, the load balancer must therefore send calls to
+ * other instances.
  */
 final class EqualZones {
     private static final String ZONES = "abc";
@@ -19,8 +20,9 @@ final class EqualZones {
     private static final Duration LENGTH = Duration.ofSeconds(60);
 
     /**
-     * The p99 limit with one instance per zone, where no local peer can absorb a burst. Seeds 1 to 6 give 1.16 to 1.24
-     * with all strategies.
+     * The maximum ratio of the p99 with zones to the p99 without zones, if each zone has only one instance. The limit
+     * is higher because no second local instance can absorb a burst. With seeds 1 to 6, all strategies have ratios from
+     * 1.16 to 1.24.
      */
     private static final double ONE_EACH = 1.25;
 

@@ -30,7 +30,10 @@ public record Figure(String metric, double value, @Nullable Gate gate) {
         return new Figure(metric, value, condition);
     }
 
-    /** Returns a copy with the given target if {@code when} is true, and otherwise returns this metric. */
+    /**
+     * Returns a copy with the given target if {@code when} is true. Returns this metric unchanged if {@code when} is
+     * false.
+     */
     public Figure must(boolean when, Gate condition) {
         return when ? must(condition) : this;
     }

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Creates the fleet that most scenarios use. The fleet has 20 clients and 50 servers, each with four workers and a mean
- * service time of 28 ms. With these values, the results for round robin, two choices and the oracle are within a few
- * percent of the reference simulator.
+ * Creates the servers and clients that most scenarios use. There are 20 clients and 50 servers. Each server has four
+ * workers and a mean service time of 28 ms. With these values, round robin, power of two choices and the oracle
+ * strategy match the reference simulator within a few percent.
  */
 final class Fleets {
     static final int SERVERS = 50;
@@ -30,7 +30,8 @@ final class Fleets {
     }
 
     /**
-     * Adds servers and clients, with one letter for the zone of each. Every client gets the list of all clients.
+     * Adds servers and clients. Each letter in {@code servers} or {@code clients} adds one server or client in the zone
+     * with that name. Every client gets the list of all clients.
      *
      * @param policy returns the policy for the clients in a zone
      */

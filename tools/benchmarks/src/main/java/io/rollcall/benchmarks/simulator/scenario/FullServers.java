@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Scenario Q13, in which one server of a small fleet rejects calls within 1 ms while the other servers have spare
- * capacity. The server rejects all calls for 20 s, every third call, or all calls above 25% of its share. Very few
- * calls may fail, and the server must keep the share that it accepts.
+ * Scenario Q13, in which one of a few servers rejects calls within 1 ms while the other servers have spare capacity.
+ * The scenario has three variants. The server rejects all calls for 20 s, rejects every third call, or accepts only 25%
+ * of its share of the traffic. Only very few calls may fail. The server must still get as much traffic as it accepts.
  *
- * <p>In the last part, the caller's quota is exhausted and all servers reject calls. The shares must not change, and
- * very few calls may be retried.
+ * <p>In the last part, the caller's quota is exhausted and all servers reject calls. The distribution of traffic must
+ * not change, and only very few calls may be retried.
  */
 final class FullServers {
     private static final int PER_SECOND = 300;
@@ -73,7 +73,7 @@ final class FullServers {
         return Figure.of("refused: " + what, run(cluster).failureShare()).must(HARDLY_ANY);
     }
 
-    /** Returns the first server's share of requests since {@code from}, relative to an equal share. */
+    /** Returns the first server's share of the requests since {@code from}. A value of 1 means an equal share. */
     private static Figure share(String what, Cluster cluster, Duration from) {
         List<Server> servers = cluster.servers();
         long all = servers.stream()

@@ -8,18 +8,21 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Scenarios that run the real gossip protocol on a virtual network. In these scenarios, the strategy names select the
- * fleet size or the fraction of slow members.
+ * Scenarios that run the real gossip protocol on a virtual network. In these scenarios, the "strategy" name specifies
+ * the number of members or the percentage of slow members.
  */
 public final class GossipingFleet {
     private static final int SECONDS = 30;
     private static final int SLOW_FLEETS = 20;
     /**
-     * The time until the first suspicion with memberlist's timing, in protocol periods. This time does not depend on
-     * the fleet size.
+     * The median time until a killed member is first suspected, in protocol periods, with memberlist's timing. This
+     * time does not depend on the number of members.
      */
     private static final double SUSPECTED = 1.7;
-    /** The limit is 6 periods plus a 20% margin, because the p99 depends on 1 sample in 100. */
+    /**
+     * The p99 limit for the time until a killed member is first suspected. The limit is 6 protocol periods plus 20%,
+     * because a p99 from few samples is noisy.
+     */
     private static final double LATE = 7.2;
 
     private static final double BYTES_OF_100 = 76;
@@ -93,7 +96,7 @@ public final class GossipingFleet {
         return sorted[(int) (share * (sorted.length - 1))];
     }
 
-    /** Returns the cumulative distribution of the values at each integer. */
+    /** Returns, for each integer from 0 to {@code most}, the fraction of values that do not exceed that integer. */
     private static List<Double> shares(double[] sorted, int most) {
         List<Double> shares = new ArrayList<>();
         IntStream.rangeClosed(0, most)

@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Scenario H2, in which half of the servers run at half speed, and the clients do not know which servers are slow. At
- * 90% load, equal shares overload the slow servers, whose queues then grow without limit.
+ * Scenario H2, in which half of the servers run at half speed, and the clients do not know which servers are slow. The
+ * load is 90%. If all servers get equal traffic, the slow servers are overloaded and their queues grow without limit.
  */
 final class MixedFleet {
     private static final double LOAD = 0.9;

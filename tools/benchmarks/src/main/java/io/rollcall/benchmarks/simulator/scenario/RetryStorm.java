@@ -11,8 +11,8 @@ import java.util.List;
 
 /**
  * Scenario R10, in which every server fails 50% of its requests for 20 s, and clients make up to three attempts.
- * Without a retry budget, the load would grow by 75%. With a budget, the load may only grow by the budget, and must
- * return to normal when the errors stop.
+ * Without a retry budget, the load would grow by 75%. With a retry budget, the extra load must stay within the budget.
+ * The load must return to normal when the errors stop.
  */
 final class RetryStorm {
     private static final double LOAD = 0.6;
@@ -25,8 +25,8 @@ final class RetryStorm {
     private static final int WINDOW = 10;
     private static final int SOON = 5;
     /**
-     * Clients must not spend their accumulated retry budget in one burst. The limit is 1.2, plus a margin for random
-     * variation within one second.
+     * Clients must not spend their accumulated retry budget in one burst. In any second, they may send 1.2 requests per
+     * call, plus a margin for random variation.
      */
     private static final double WORST_SECOND = 1.25;
 
@@ -71,8 +71,8 @@ final class RetryStorm {
     }
 
     /**
-     * Allows the original load, plus the retry budget, plus a margin. The margin is needed because each client's budget
-     * depends on its number of calls in the last 10 s, which varies.
+     * Returns the limit for the load during the errors, which is the original load plus the retry budget and a margin.
+     * The margin is needed because a client's budget varies with its number of calls in the last 10 s.
      */
     private static Gate offeredAtMost() {
         double callsInWindow = LOAD * Fleets.capacity(SERVERS) / CLIENTS * WINDOW;
@@ -92,7 +92,7 @@ final class RetryStorm {
         }
     }
 
-    /** Returns the seconds from the end of the storm until errors and retries have practically stopped. */
+    /** Returns how many seconds errors and retries continue after the servers have recovered. */
     private static double recovered(Recording seen) {
         int second = TO;
         while (second < LENGTH.toSeconds() && !isWell(seen, second)) {

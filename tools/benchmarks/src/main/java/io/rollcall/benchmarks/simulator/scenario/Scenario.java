@@ -19,7 +19,10 @@ public record Scenario(String name, String title, List<String> strategies, boole
         Report play(String strategy, long seed);
     }
 
-    /** Creates a scenario that supports every strategy. The oracle is only supported if it is in {@code strategies}. */
+    /**
+     * Creates a scenario that supports every real strategy. To support the oracle strategy too, include it in {@code
+     * strategies}.
+     */
     public Scenario(String name, String title, List<String> strategies, Script script) {
         this(name, title, strategies, false, script);
     }

@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Scenario P14, which reproduces the setup of the Prequal paper. Each server is allocated part of a machine, and runs
- * faster while other tenants leave the machine idle. The idle capacity changes every few seconds. Demand exceeds the
- * allocation, so calls must go to machines with idle capacity. Calls time out after 5 s.
+ * faster while other tenants leave the machine idle. The idle capacity changes every few seconds. The load exceeds the
+ * servers' allocated capacity, so calls must go to machines with idle capacity. Calls time out after 5 s.
  */
 final class SharedMachines {
     private static final Duration LENGTH = Duration.ofSeconds(60);

@@ -44,8 +44,8 @@ final class SlowForAWhile {
     }
 
     /**
-     * Returns the seconds until the slow server gets less than 10% of its fair share. Returns the full duration if that
-     * never happens.
+     * Returns the seconds until the slow server's traffic drops below 10% of an equal share. If the traffic never drops
+     * that far, returns the length of the slow period.
      */
     private static double drained(List<Double> share) {
         int from = (int) SLOW_FROM.toSeconds();

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Scenario T12, in which one of two to five servers fails 67% of its calls, but never five consecutive calls. In the
- * second part, all servers fail at that rate, and no server may be ejected.
+ * Scenario T12, which runs with two to five servers. One server fails 67% of its calls, but never five consecutive
+ * calls. In the second part, all servers fail 67% of their calls, and no server may be ejected.
  */
 final class SmallFleet {
     private static final int PER_SECOND = 120;
