@@ -60,8 +60,8 @@ final class Agent extends EndpointClient {
         this.token = new AclToken(context.credentials());
         this.queryLimit = new QueryLimit(url.toString(), watches.queries(), context.clock());
         int queries = watches.maxQueries();
-        // The dispatcher already limits the number of threads. A pool limit could reject a call just before a thread
-        // becomes free.
+        // The pool is unbounded, because the dispatcher already limits the number of threads. A bounded pool could
+        // reject a call just before a thread becomes free.
         this.queryThreads =
                 new ThreadPoolExecutor(0, Integer.MAX_VALUE, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
                     Thread thread = new Thread(task, "rollcall-watch " + url);
@@ -140,8 +140,8 @@ final class Agent extends EndpointClient {
     }
 
     /**
-     * Returns the exception for an error response. The body is also checked, because Consul may return 500 for an
-     * unknown check, a rejected token or a missing leader.
+     * Returns the exception for an error response. The status code is not enough to classify the error, because Consul
+     * may return 500 for an unknown check, a rejected token or a missing leader.
      *
      * @param missing the failure kind for a 404 response, which can mean an unknown instance or a wrong URL
      */

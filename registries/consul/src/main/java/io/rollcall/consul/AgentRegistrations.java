@@ -18,21 +18,23 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Registers, renews and deregisters instances at a Consul agent. Each operation first reads the current registration,
- * so that an older generation does not overwrite a newer generation.
+ * so that an old process does not overwrite the registration of a newer process. The newer process has the higher
+ * generation number.
  *
- * <p>The agent has no conditional write, so a newer generation may register between the read and the write. The older
- * process then overwrites or removes the newer registration. The newer process detects the loss at its next renewal and
- * registers again.
+ * <p>The agent has no conditional write, so a newer process may register between the read and the write. The older
+ * process then overwrites or removes the newer registration. At its next renewal, the newer process notices that its
+ * registration is gone and registers again.
  *
- * <p>The generation check covers only one agent. If two generations are registered at different agents, callers use the
- * newer generation. The older process detects the conflict at its next call to {@link #isListed}.
+ * <p>Generations are compared only within one agent. If two generations of an instance are registered at different
+ * agents, callers use the newer generation. The older process detects the conflict at its next call to {@link
+ * #isListed}.
  *
  * <p>The agent forwards a change to the Consul servers before it responds, so a write is immediately readable. If the
  * servers have no leader, the agent responds after a few seconds and forwards the change later.
  *
- * <p>The agent stores the token of a registration, and reuses that token to forward updates and the deregistration. An
- * instance is therefore registered again after a token rotation. Otherwise, deregistration would fail once the old
- * token is deleted.
+ * <p>The agent stores the ACL token of each registration, and uses that token to send later changes to the servers.
+ * Deregistration would fail once the stored token is deleted, so this class registers each instance again after a token
+ * rotation.
  *
  * <p>This class is thread-safe.
  */
@@ -156,7 +158,8 @@ final class AgentRegistrations {
     }
 
     /**
-     * Renews the lease. The check output is constant, so the agent contacts the servers only if the lease had expired.
+     * Renews the lease by updating the TTL check. The update never changes the check's output, so the agent contacts
+     * the Consul servers only if the lease had expired.
      */
     private Lease renewLease(String operation, ServiceInstance instance, Optional<AgentService> before) {
         HttpUrl to = url.path("v1", "agent", "check", "update", ServiceDefinition.leaseCheck(id(instance)))
@@ -169,8 +172,8 @@ final class AgentRegistrations {
     }
 
     /**
-     * Returns whether the catalog lists the instance. Also returns true if the result is unknown, because the request
-     * failed temporarily or ACLs filtered the list.
+     * Returns whether the catalog lists the instance. If a temporary failure or ACL filtering leaves the answer
+     * unknown, returns true.
      *
      * @throws RegistryException of kind CONFLICT if a newer generation is listed
      */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param status the HTTP status
  * @param index the value of {@code X-Consul-Index}, which is at least 1, or 0 if the header is missing
- * @param filtered whether ACLs removed entries from the result. Consul reports this since version 1.11
+ * @param filtered whether ACLs removed entries from the result. Only Consul 1.11 and newer report such filtering
  * @param body the body, at most 32 MiB
  */
 record AgentResponse(int status, long index, boolean filtered, byte[] body) {

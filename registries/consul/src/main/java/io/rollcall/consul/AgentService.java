@@ -10,7 +10,8 @@ import tools.jackson.databind.JsonNode;
  *
  * @param generation the generation, or {@link Long#MIN_VALUE} for a third-party registration
  * @param status the status that the instance last reported, or an empty string for a third-party registration
- * @param hasStatusCheck whether the registration has the critical check that hides it from plain Consul clients
+ * @param hasStatusCheck whether the registration has Rollcall's status check, which hides the instance from plain
+ *     Consul clients
  */
 record AgentService(long generation, String status, Checks checks, boolean hasStatusCheck) {
 
@@ -38,8 +39,8 @@ record AgentService(long generation, String status, Checks checks, boolean hasSt
     }
 
     /**
-     * Returns the status that Consul's checks or maintenance mode impose on a Rollcall instance, or null. This status
-     * overrides the reported status.
+     * Returns DOWN if a Consul check fails, or DRAINING in maintenance mode. The result overrides the status that the
+     * instance reports. Returns null if there is no override, or for a third-party registration.
      */
     @Nullable
     InstanceStatus operatorStatus() {

@@ -21,17 +21,17 @@ import org.jspecify.annotations.Nullable;
  * is then repeated with the new index.
  *
  * <p>Consul cannot query several services together, and each blocking query needs a thread and a connection. The number
- * of blocking queries is therefore {@linkplain QueryLimit limited}. If there are more services than the limit, the
- * services in use get the blocking queries. The remaining services in use are polled, and idle services are
- * {@linkplain WatchListener#paused paused}. This assignment is updated every second.
+ * of blocking queries is therefore {@linkplain QueryLimit limited}. If there are too many services, only services that
+ * the application is using get a blocking query. A service in use that gets no blocking query is polled instead. Idle
+ * services are {@linkplain WatchListener#paused paused}. The blocking queries are reassigned every second.
  *
- * <p>The watch ends when the agent fails, and does not reconnect. No change is lost, because a new watch starts with
- * complete lists. An invalid or rejected response for one service affects only that service, and the query is retried
- * later.
+ * <p>The watch ends when the agent fails, and does not reconnect. No change is lost, because a new watch starts by
+ * fetching the complete instance lists. If the query for one service is rejected or gets an invalid response, that
+ * query is retried later. The other services are not affected.
  *
  * <p><b>Concurrency.</b> A query is repeated only after its response has been handled, so the state of a query needs no
- * lock. This object's monitor guards the set of queries, and is acquired before the monitor of {@code events}.
- * {@link #close()} does not acquire this object's monitor, because the listener may call that method.
+ * lock. This object's monitor guards the set of queries, and is acquired before the monitor of {@code events}. {@link
+ * #close()} does not acquire this object's monitor, because the listener may call {@code close()}.
  */
 final class BlockingQueries implements Watch {
     private static final Duration POLL_SPACING = Duration.ofMillis(20);
@@ -66,7 +66,7 @@ final class BlockingQueries implements Watch {
         return this;
     }
 
-    /** Reassigns the queries if the limit has dropped below the number of blocking queries. */
+    /** Reassigns the blocking queries if more are running than the current limit allows. */
     synchronized void checkLimit() {
         if (blockingQueries > agent.queryLimit.get()) {
             assign();
@@ -184,7 +184,7 @@ final class BlockingQueries implements Watch {
     void answered(String service) {
         refusals.answered(service);
         events.alive();
-        checkLimit(); // A rejected fetch or heartbeat may have lowered the limit.
+        checkLimit(); // The agent may have rejected a fetch or heartbeat, which lowers the query limit.
     }
 
     void failed(Throwable cause) {

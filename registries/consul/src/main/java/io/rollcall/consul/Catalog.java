@@ -41,12 +41,12 @@ final class Catalog {
     }
 
     /**
-     * A query for one service. The query records the state at the time of sending, which is needed to interpret the
-     * response.
+     * A query for one service. The query also records what was known when it was sent, so that a decrease of Consul's
+     * index can be detected.
      *
-     * @param index the last known index, which makes the query block until the index changes, or 0 to return
-     *     immediately
-     * @param before the incarnation and the highest index known when the query was created
+     * @param index the last known index, or 0 to get an immediate response. With a positive value, the query blocks
+     *     until the index changes
+     * @param before the highest index of the service when the query was created, and the incarnation of that index
      */
     record Query(String service, long index, boolean consistent, Incarnations.HighestIndex before) {}
 
@@ -60,7 +60,7 @@ final class Catalog {
         return new Query(service, index, false, incarnations.of(service));
     }
 
-    /** Returns a consistent query, which confirms whether the index has really decreased. */
+    /** Returns a query in Consul's consistent mode, to confirm that the index of the service has really decreased. */
     Query consistentQuery(String service) {
         return new Query(service, 0, true, incarnations.of(service));
     }
@@ -124,12 +124,12 @@ final class Catalog {
                 Json.array(response.body()),
                 entry -> CatalogEntry.read(service, entry),
                 CatalogEntry::consulId);
-        // If all third-party instances have Consul's default weight of 1, they get Rollcall's default weight.
+        // Consul's weights are used only if a third-party instance has a weight other than Consul's default of 1.
         boolean weighted = read.legal().stream().anyMatch(entry -> entry.isForeign() && entry.foreignWeight() != 1);
         Map<String, CatalogEntry> byId = new LinkedHashMap<>();
         read.legal().forEach(entry -> byId.merge(entry.instance().id(), entry, CatalogEntry.PREFERRED));
-        // Older entries with the same address are kept, because the discovery layer decides whether they are replicas
-        // or duplicates.
+        // Keep older entries that have the same address as a newer entry. The discovery layer decides whether such
+        // entries are replicas or duplicates.
         List<CatalogEntry> replicas = read.legal().stream()
                 .filter(entry -> !entry.suspect()
                         && entry.mayBeReplicaOf(
@@ -155,7 +155,7 @@ final class Catalog {
      * @throws RegistryException if the list is empty because the token lacks read permission
      */
     List<String> names(String operation, AgentResponse response) throws UnreadableException {
-        // Requires the index header, because any JSON object would otherwise parse as a list of names.
+        // Check for the index header. Without this check, any JSON object would be accepted as a list of names.
         response.listIndex();
         List<String> names =
                 refusedEntries.legalNames(Json.object(response.body()).propertyNames());

@@ -24,8 +24,8 @@ import tools.jackson.databind.JsonNode;
  */
 record CatalogEntry(ServiceInstance instance, int foreignWeight, boolean suspect, long modifiedAt) {
     /**
-     * Selects one of several entries with the same id. An instance may register at a new agent before its lease at the
-     * old agent has expired.
+     * Selects one of several entries with the same id. Such duplicates occur when an instance registers at a new agent
+     * before its lease at the old agent has expired.
      */
     static final BinaryOperator<CatalogEntry> PREFERRED =
             BinaryOperator.maxBy(Comparator.comparing((CatalogEntry entry) -> entry.instance.generation())
@@ -116,9 +116,9 @@ record CatalogEntry(ServiceInstance instance, int foreignWeight, boolean suspect
         builder.id(foreignId(registered.path("ID").stringValue(""), node)).status(checks.status(InstanceStatus.UP));
         Map<String, String> entries =
                 metadata(registered, key -> key.startsWith(MetaKey.OWN_PREFIX), UnaryOperator.identity());
-        // Read the secure flag before the metadata is truncated, so that a long metadata list cannot disable TLS.
+        // Read the secure flag before the metadata is truncated, because dropping the flag would disable TLS.
         builder.secure("true".equals(entries.get("secure")));
-        // This leaves room for Consul's weight, which may be added as another entry.
+        // The truncated metadata has room for one more entry, because Consul's weight may be added later.
         ForeignInstance.addMetadata(entries, builder);
         return builder;
     }
@@ -165,8 +165,8 @@ record CatalogEntry(ServiceInstance instance, int foreignWeight, boolean suspect
     }
 
     /**
-     * Returns the instance. If {@code weighted} is true, a third-party instance without weight metadata gets Consul's
-     * weight.
+     * Returns the instance. If {@code weighted} is true, Consul's weight is applied to a third-party instance that has
+     * no weight in its metadata.
      */
     ServiceInstance weighted(boolean weighted) {
         if (!weighted || !isForeign() || instance.metadata(Metadata.WEIGHT) != null) {
@@ -176,8 +176,8 @@ record CatalogEntry(ServiceInstance instance, int foreignWeight, boolean suspect
     }
 
     /**
-     * Returns whether this entry may be a replica of {@code newer}, which has the same id at another agent. Processes
-     * that register the same address get the same default id.
+     * Returns whether this entry and {@code newer} may be separate replicas, although both have the same id. Replicas
+     * at different agents get the same default id if they register the same address.
      */
     boolean mayBeReplicaOf(CatalogEntry newer) {
         return instance.generation() < newer.instance.generation()

@@ -6,8 +6,8 @@ import tools.jackson.databind.JsonNode;
 /**
  * A summary of the Consul checks of an instance and its node.
  *
- * @param fails whether a check other than the lease check is critical. This includes an unreachable node, because other
- *     nodes have confirmed that failure
+ * @param fails whether a check other than the lease check is critical. An unreachable node also counts as a failure,
+ *     because other nodes have confirmed that it is down
  * @param expired whether the lease check is critical, which means that the agent received no heartbeat within the TTL
  * @param warns whether any check is in the warning state
  * @param maintained whether the instance or its node is in maintenance mode

@@ -2,8 +2,8 @@ package io.rollcall.consul;
 
 /**
  * Recognizes Consul errors by their message. Consul sends errors as plain text, and the status code depends on the
- * version. All matched messages are in this class. {@code ConsulErrorsTest} checks the token and check errors against a
- * real agent.
+ * Consul version. This class contains all Consul messages that the backend matches literally. {@code ConsulErrorsTest}
+ * tests the messages for a rejected token and an unknown check against a real agent.
  */
 final class ConsulErrors {
     private ConsulErrors() {}

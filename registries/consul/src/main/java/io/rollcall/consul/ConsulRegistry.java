@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The backend for one Consul agent. Instances are registered at the agent, and the catalog is read through the agent.
  *
- * <p>An unparsable response fails with {@link Kind#UNAVAILABLE}, and is never treated as an empty list. A request also
- * fails with that kind if the Consul servers have no leader.
+ * <p>A request fails with {@link Kind#UNAVAILABLE} if the response cannot be parsed or the Consul servers have no
+ * leader. An unparsable response is never treated as an empty instance list.
  *
  * <p><b>Concurrency.</b> Requests run on the calling thread. Watches use one thread per blocking query, and idle
  * threads exit.

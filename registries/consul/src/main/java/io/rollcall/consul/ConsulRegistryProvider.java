@@ -25,8 +25,8 @@ public final class ConsulRegistryProvider implements RegistryBackendProvider {
     /**
      * Creates a backend for one Consul agent.
      *
-     * @throws IllegalArgumentException if the URL has an unknown query parameter or an invalid value, if the
-     *     credentials are a user name and password, or if both the URL and the context have a token
+     * @throws IllegalArgumentException if the URL has an unknown query parameter or an invalid value. Also thrown if
+     *     the credentials are a user name and password, or if both the URL and the context have a token
      */
     @Override
     public RegistryBackend create(URI endpoint, BackendContext context) {

@@ -93,7 +93,8 @@ record ConsulUrl(
     /**
      * Returns credentials for the URL's token, or {@code given} if the URL has no token.
      *
-     * @throws IllegalArgumentException if there are two tokens, or if {@code given} is a user name and password
+     * @throws IllegalArgumentException if both the URL and {@code given} have a token, or if {@code given} is a user
+     *     name and password
      */
     Credentials credentials(Credentials given) {
         if (given.isBasic()) {

@@ -10,11 +10,11 @@ import java.time.Duration;
  *   <li>If the last query blocked for a long time, the next query starts immediately.
  *   <li>After a change, queries start at least 20 ms apart. A busy service therefore causes at most 50 responses per
  *       second.
- *   <li>After a fast response without a change, the delay doubles up to 1 second, which prevents a busy loop.
- *   <li>After a failure of this service, the delay starts at 1 second and doubles up to 30 seconds.
+ *   <li>If a query returns quickly without a change, the delay doubles, up to 1 second. The delay prevents a busy loop.
+ *   <li>After a failed query, the delay starts at 1 second and doubles up to 30 seconds.
  * </ul>
  *
- * <p>This class is not thread-safe. Each query has a separate instance.
+ * <p>This class is not thread-safe. Each query has its own {@code QueryBackoff}.
  */
 final class QueryBackoff {
     private static final Backoff GAP = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(1));

@@ -19,8 +19,8 @@ final class QueryLimit {
     private static final Logger LOG = LoggerFactory.getLogger(QueryLimit.class);
     private static final long INCREASE_NANOS = Duration.ofSeconds(30).toNanos();
     /**
-     * Rejections within this period halve the limit only once, because the agent may still be counting canceled
-     * queries.
+     * Several rejections within this period halve the query limit only once. The agent may need some time to notice
+     * that canceled queries have closed their connections.
      */
     private static final long BURST_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -44,8 +44,8 @@ final class QueryLimit {
     }
 
     /**
-     * Records the number of running blocking queries. A rejection halves this number, because halving an unreached
-     * limit would free no connection.
+     * Records the number of running blocking queries. After a rejection, the new limit is at most half this number.
+     * Halving only the old limit might free no connection.
      */
     synchronized void running(int queries) {
         running = queries;

@@ -5,9 +5,9 @@ import io.rollcall.registry.RegistryException.Kind;
 
 /**
  * Decides whether a rejected query affects one service or the whole agent. An agent rejects all queries if it has no
- * servers, is behind a broken proxy, or is not a Consul agent at all. Consecutive rejections for two different services
- * indicate such a failure. A rejected token always affects all services. An invalid query affects only its own service,
- * provided that the agent has responded to other queries.
+ * servers, is behind a broken proxy, or is not a Consul agent at all. If consecutive queries for two different services
+ * are rejected, the whole agent is considered to have failed. A rejected token always affects all services. If the
+ * agent has responded to other queries, an invalid query affects only its own service.
  *
  * <p>This class is thread-safe. All state is guarded by this object's monitor.
  */

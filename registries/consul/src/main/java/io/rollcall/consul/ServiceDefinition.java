@@ -13,10 +13,10 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Builds the Consul service definition for an instance.
  *
- * <p>The lease is a TTL check, which passes as long as it is renewed, regardless of the instance status. Consul removes
- * the service after that check has been critical for one minute, or for one TTL if the TTL is longer. An instance that
- * accepts no traffic gets a second check that is always critical. The second check hides the instance from plain Consul
- * clients, but does not cause its removal.
+ * <p>The lease is a Consul TTL check. Heartbeats keep the lease check passing, regardless of the instance status. If
+ * the lease check stays critical for one minute or one TTL, whichever is longer, Consul removes the instance. An
+ * instance that accepts no traffic also gets a status check, which is always critical. The status check hides the
+ * instance from plain Consul clients, but does not make Consul remove the instance.
  */
 final class ServiceDefinition {
     static final String STATUS = MetaKey.OWN_PREFIX + "status";
@@ -34,8 +34,8 @@ final class ServiceDefinition {
     private ServiceDefinition() {}
 
     /**
-     * Returns the Consul service id for an instance. The id includes the service name, because it must be unique per
-     * agent.
+     * Returns the Consul service id for an instance. The id includes the service name, because all services at one
+     * agent share one id namespace.
      */
     static String id(String service, String instance) {
         return service + ":" + instance;
@@ -71,7 +71,7 @@ final class ServiceDefinition {
         }
         instance.metadata().forEach((key, value) -> meta.put(MetaKey.encode(key), value));
         if (instance.metadata(Metadata.WEIGHT) != null) {
-            // Consul rejects a weight of 0, so the status check represents that weight instead.
+            // Consul rejects a weight of 0. An instance with weight 0 gets a critical status check instead.
             int weight = Math.max(1, instance.weight());
             json.putObject("Weights").put("Passing", weight).put("Warning", weight);
         }

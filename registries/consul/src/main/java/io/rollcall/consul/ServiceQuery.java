@@ -18,14 +18,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The query loop for one service of a watch. It sends a query, handles the response and sends the next query.
+ * The query loop for one service of a watch. The loop sends a query, handles the response and sends the next query.
  *
- * <p><b>Concurrency.</b> Only one call runs at a time. Handing the next call to OkHttp or to another thread safely
- * publishes the fields.
+ * <p><b>Concurrency.</b> Only one call runs at a time. The fields need no lock, because submitting the next call to
+ * OkHttp or an executor creates a happens-before relationship.
  */
 final class ServiceQuery implements Callback {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceQuery.class);
-    /** The time within which the agent rejects a connection. A query that fails later had an established connection. */
+    /**
+     * The maximum time that the agent takes to reject a connection. If a query fails after this time, the agent had
+     * accepted the connection.
+     */
     private static final Duration REJECTION_TIME = Duration.ofSeconds(2);
 
     private final BlockingQueries watch;
@@ -111,9 +114,9 @@ final class ServiceQuery implements Callback {
     }
 
     /**
-     * Decides whether a closed connection was a rejection or an agent failure. Consul 1.8 rejects a connection by
-     * closing it, and a proxy does the same if the agent is down. After a delay, the state of the other queries shows
-     * which case applies.
+     * Decides whether a connection was closed because of the agent's connection limit, or because the agent is down.
+     * Consul 1.8 closes excess connections without a response, and a proxy also closes connections if the agent is
+     * down. If other queries still work after a delay, the cause was the connection limit.
      */
     private void checkRejection(IOException e) {
         if (stopped) {
@@ -147,8 +150,8 @@ final class ServiceQuery implements Callback {
     }
 
     /**
-     * Retries later after a rejected connection. No failure is reported, because the agent would also reject the
-     * resulting fetch.
+     * Retries the query later, after the agent has rejected the connection. Reporting a failure would make the SDK
+     * fetch the service, and the agent would reject that connection too.
      */
     private void rejected(Exception e) {
         LOG.debug("{} was rejected; retrying later", operation, e);
@@ -191,7 +194,7 @@ final class ServiceQuery implements Callback {
         return changed ? pace.afterChange(took) : pace.afterNoChange(took);
     }
 
-    /** Parses the response. A list that ACLs have hidden still proves that the agent is up. */
+    /** Parses the response. Even if ACLs hide all instances, the response proves that the agent is up. */
     private Optional<ServiceView> view(Catalog.Query sent, AgentResponse response) throws UnreadableException {
         try {
             return watch.catalog.view(operation, sent, response);
@@ -201,7 +204,7 @@ final class ServiceQuery implements Callback {
         }
     }
 
-    /** Reports a failure of this service only, and schedules a query for the complete list. */
+    /** Reports a failure for this service only, and schedules a query for its complete instance list. */
     private void slowDown(Throwable e) {
         if (stopped) {
             return;

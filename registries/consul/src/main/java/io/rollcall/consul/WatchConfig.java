@@ -5,12 +5,12 @@ import java.time.Duration;
 /**
  * The settings for watching services in Consul.
  *
- * @param queries the maximum number of blocking queries per watch. Each query needs one thread and one of the 200
- *     connections that the agent allows per client address by default. Additional services are polled while they are in
- *     use
+ * @param queries the maximum number of blocking queries per watch. Each query needs one thread and one connection. By
+ *     default, the agent allows 200 connections per client address. Services without a blocking query are polled while
+ *     the application uses them
  * @param longPoll the time that a query blocks at the agent. The agent adds a jitter of up to 1/16 of this time
- * @param pollPeriod the polling interval for services without a blocking query. The interval grows if there are many
- *     such services
+ * @param pollPeriod the polling interval for services without a blocking query. The interval grows if many services are
+ *     polled
  */
 record WatchConfig(int queries, Duration longPoll, Duration pollPeriod) {
     private static final int AGENT_JITTER = 16;
@@ -20,8 +20,7 @@ record WatchConfig(int queries, Duration longPoll, Duration pollPeriod) {
 
     /**
      * Returns the default settings with the given query limit and a polling interval of 5 seconds. The long poll is
-     * chosen so that a dead connection is detected within 30 seconds, including the agent's jitter and the request
-     * timeout.
+     * short enough to detect a dead connection within 30 seconds, even with the agent's jitter and the request timeout.
      */
     static WatchConfig of(int queries) {
         return new WatchConfig(queries, Duration.ofSeconds(26), Duration.ofSeconds(5));

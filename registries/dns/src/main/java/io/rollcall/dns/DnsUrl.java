@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>dns://10.0.0.2:8600?domain=service.consul</pre>
  *
- * @param domain the domain of the services, in which {@code *} stands for the service name, or null to use service
- *     names as they are
- * @param port the port for instances that have an address record but no SRV record, or 0 to ignore such records
+ * @param domain the domain of the services, or null to look up service names unchanged. A {@code *} in the domain
+ *     stands for the service name
+ * @param port the port for instances that have an address record but no SRV record, or 0 to ignore such instances
  * @param isTcp true to always use TCP, or false to use TCP only for truncated responses
  * @param poll the minimum time between two queries for a service
  */
@@ -64,7 +64,7 @@ record DnsUrl(RegistryUrl url, @Nullable String domain, int port, boolean isTcp,
         return pattern.replace(SERVICE, service);
     }
 
-    /** Returns the address and any domain. URLs with different domains identify different registries. */
+    /** Returns the address and the domain, if set. URLs with different domains identify different registries. */
     @Override
     public String toString() {
         return domain == null ? url.toString() : url + "?domain=" + domain;

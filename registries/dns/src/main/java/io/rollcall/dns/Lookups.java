@@ -21,9 +21,9 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up services concurrently and converts the results to views. If all records of a name disappear together, a zone
- * error is more likely than a shutdown of the service. This case is treated as a registry restart, so callers
- * temporarily keep the last known instances. This class is thread-safe.
+ * Looks up services concurrently and converts the results to views. If all records of a service disappear together, an
+ * error in the DNS zone is more likely than a shutdown of the service. Rollcall treats such a loss like a registry
+ * restart, so callers temporarily keep the last known instances. This class is thread-safe.
  */
 final class Lookups {
     private final ServiceLookup lookup;

@@ -209,7 +209,8 @@ final class NameServers {
     }
 
     /**
-     * Returns whether a name has more than one CNAME or DNAME record. dnsjava would log this error for every response.
+     * Returns whether a name has more than one CNAME or DNAME record. Without this check, dnsjava would log an error
+     * for every such response.
      */
     private static boolean contradictsItself(Message response) {
         return response.getSectionRRsets(Section.ANSWER).stream()
@@ -222,12 +223,12 @@ final class NameServers {
             cause = cause.getCause();
         }
         if (cause instanceof ErrorResponse error) {
-            // SERVFAIL may be temporary, but any other error would recur.
+            // SERVFAIL may be temporary. Any other error would occur again on a retry.
             Kind kind = error.code == Rcode.SERVFAIL ? Kind.UNAVAILABLE : Kind.INVALID;
             return failures.failed(kind, operation, Rcode.string(error.code));
         }
         if (url.isOfMachine()) {
-            ResolverConfig.refresh(); // The host may have moved to another network.
+            ResolverConfig.refresh(); // Reload the name servers, as this host may be on a new network.
         }
         return failures.broken(operation, cause);
     }

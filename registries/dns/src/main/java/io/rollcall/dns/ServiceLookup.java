@@ -58,7 +58,7 @@ final class ServiceLookup {
         }
     }
 
-    /** Tries the names of the search path in order until a name has endpoints. */
+    /** Tries the names of the search path in order, and stops at the first name that has endpoints. */
     private CompletableFuture<Found> first(NameServers.LookupQueries queries, Iterator<Name> names) {
         CompletableFuture<Found> result = at(queries, names.next());
         if (!names.hasNext()) {
@@ -66,8 +66,8 @@ final class ServiceLookup {
         }
         return result.handle((found, failure) -> {
                     if (failure != null) {
-                        // The service may exist under the name that failed, so report the failure instead of an empty
-                        // result.
+                        // The service may exist under the name whose lookup failed. If no later name has an address,
+                        // report the failure instead of an empty result.
                         return first(queries, names)
                                 .thenCompose(later ->
                                         later.hasAddress() ? CompletableFuture.completedFuture(later) : result);

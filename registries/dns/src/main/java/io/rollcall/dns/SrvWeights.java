@@ -5,8 +5,9 @@ import java.util.List;
 
 /**
  * Converts the priorities and weights of SRV records (RFC 2782) to Rollcall weights. The records with the best priority
- * share the traffic in proportion to their weights, scaled up to 10,000. All other records are backups and get weight
- * 1. For strict failover, use a route with a fallback on the {@code priority} metadata.
+ * share the traffic in proportion to their weights. Their weights are scaled so that the highest is 10,000. Records
+ * with a worse priority are backups and get weight 1. To send no traffic to backups until they are needed, use a route
+ * with a fallback on the {@code priority} metadata.
  */
 final class SrvWeights {
     private static final int MAX_WEIGHT = 10_000;

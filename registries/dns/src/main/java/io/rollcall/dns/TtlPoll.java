@@ -13,13 +13,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The poll of a DNS watch, which looks up each service again when its TTL has expired. A failed lookup does not affect
- * the other services, but the watch ends if all lookups fail. This class is not thread-safe. Only the watch thread uses
- * it.
+ * Polls DNS for a watch. Each service is looked up again when its TTL has expired. A failed lookup does not affect the
+ * other services, but the watch ends if all lookups fail. This class is not thread-safe, and is used only by the watch
+ * thread.
  */
 final class TtlPoll implements PollingWatch.Poll {
     /**
-     * The maximum interval between lookups, regardless of the TTL. A caching resolver absorbs the additional queries.
+     * The maximum interval between lookups, even if the TTL is longer. The extra queries are cheap, because a caching
+     * resolver answers them.
      */
     private static final Duration MAX_INTERVAL = Duration.ofSeconds(30);
 

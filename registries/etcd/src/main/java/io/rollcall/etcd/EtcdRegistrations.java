@@ -21,10 +21,11 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Registers, renews and deregisters instances in etcd. Each instance has one key, and all keys of this process share
- * one lease. etcd deletes the keys when the lease expires. Writes use compare-and-swap, so an older generation can
- * never replace or remove a newer generation.
+ * one lease. etcd deletes the keys when the lease expires. Writes use compare-and-swap, so an older generation of an
+ * instance can never replace or remove a newer generation.
  *
- * <p>A renewal reads the lease id from the key. An instance can therefore be renewed through any member of the cluster.
+ * <p>An instance can be renewed through any member of the cluster, because a renewal reads the lease id from the
+ * instance's key.
  *
  * <p>This class is thread-safe. The lease for new registrations is guarded by this object's monitor.
  */
@@ -79,8 +80,8 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
     }
 
     /**
-     * Renews a lease and returns its TTL in seconds. For an expired lease, etcd responds successfully without a TTL,
-     * and this method returns 0.
+     * Renews a lease and returns its TTL in seconds. Returns 0 for an expired lease, because etcd then sends a
+     * successful response without a TTL.
      */
     private long renewed(String operation, long lease) {
         JsonNode renewed =
@@ -106,7 +107,10 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
                 .collect(Collectors.toSet());
     }
 
-    /** Deletes an abandoned instance, unless another process has attached the key to its own lease. */
+    /**
+     * Deletes the key of an instance that is no longer being renewed. Does nothing if the key now belongs to the lease
+     * of another process.
+     */
     @Override
     public boolean end(ServiceInstance abandoned) {
         try {
@@ -167,7 +171,7 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
                 .failed(Kind.UNAVAILABLE, operation, "another process keeps changing the same instance");
     }
 
-    /** Applies {@code write} unless the key has changed since it was read. */
+    /** Applies {@code write} only if the key has not changed since it was read. */
     private boolean isApplied(String operation, ServiceInstance instance, Registered registered, ObjectNode write) {
         ObjectNode transaction = Json.newObject();
         transaction

@@ -72,7 +72,7 @@ final class EtcdRegistry implements RegistryBackend {
     @Override
     public void deregister(ServiceInstance instance) {
         registrations.deregister(instance);
-        heartbeats.forget(instance); // Only after success: the batch must clean up after a failure.
+        heartbeats.forget(instance); // If deregistration throws, JointHeartbeats retries the removal later.
     }
 
     @Override

@@ -15,8 +15,8 @@ import java.util.Set;
  */
 public final class EtcdRegistryProvider implements RegistryBackendProvider {
     /**
-     * The idle timeout of a watch stream. Replacing idle streams ensures that a dead connection delays a change by at
-     * most 30 seconds.
+     * The time after which an idle watch stream is replaced. If the connection has died unnoticed, a change is then
+     * delayed by at most 30 seconds.
      */
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(25);
 

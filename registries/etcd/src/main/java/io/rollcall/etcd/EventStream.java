@@ -20,12 +20,13 @@ import okio.BufferedSource;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A watch that lists the services and then reads the events of all services from one stream. etcd sends nothing while
- * nothing changes, so an idle stream cannot be distinguished from a broken stream. Each stream is therefore replaced
- * periodically, and the new stream resumes after the last known event.
+ * A watch that lists the instances of all watched services, and then reads their changes from one stream. etcd sends
+ * nothing while nothing changes, so an idle stream cannot be distinguished from a broken stream. Each stream is
+ * therefore replaced periodically, and the new stream resumes after the last known event.
  *
- * <p>The lists are published only after etcd has confirmed the stream with a {@code created} message. A buffering proxy
- * holds back that message, so the SDK keeps polling instead of trusting a watch that delivers nothing.
+ * <p>The instance lists are published only after etcd has confirmed the stream with a {@code created} message. Behind a
+ * buffering proxy, the confirmation never arrives. The SDK then keeps polling instead of relying on a watch that
+ * delivers nothing.
  *
  * <p>The watch ends when etcd fails, and does not reconnect. If etcd rejects the request for one service, only that
  * service is affected.
@@ -36,8 +37,8 @@ import tools.jackson.databind.JsonNode;
 final class EventStream extends HttpStream {
     private static final String OPERATION = "watching";
     /**
-     * The maximum number of ranges per stream. Over HTTP/1.1, etcd stops reading watch requests once it has sent its
-     * first response. In tests, etcd read about 50 requests before that.
+     * The maximum number of key ranges per stream. Over HTTP/1.1, etcd stops reading watch requests once it has sent
+     * its first response. In tests, etcd read about 50 watch requests before it responded.
      */
     private static final int MAX_RANGES = 8;
 
@@ -45,13 +46,13 @@ final class EventStream extends HttpStream {
     private final Keys keys;
     private final Ranges ranges;
     private final List<WatchedEntries> services;
-    /** Whether the user lacks permission to watch a single range that spans all services. */
+    /** Whether etcd has denied this user the permission to watch all services with a single key range. */
     private boolean isSpanDenied;
-    /** The listed views that are held back until etcd confirms the next stream, by service name. */
+    /** The views to publish as soon as etcd confirms the next stream, by service name. */
     private final Map<String, ServiceView> unpublished = new LinkedHashMap<>();
     /**
-     * Whether the services were listed just before the current stream was opened, which proves that the token was
-     * valid.
+     * Whether the services were listed just before the current stream was opened. If so, the token was valid at that
+     * time.
      */
     private boolean isAfterList;
 
@@ -86,7 +87,7 @@ final class EventStream extends HttpStream {
         }
     }
 
-    /** Updates all services, and returns the services that could be listed. */
+    /** Reads the current entries of all services, and returns the services that were read successfully. */
     private List<WatchedEntries> list() {
         List<WatchedEntries> listed = new ArrayList<>();
         for (int from = 0; from < services.size(); from += Ranges.MAX_QUERIES) {
@@ -122,16 +123,16 @@ final class EventStream extends HttpStream {
     }
 
     /**
-     * Returns whether a failure affects all services. An unreadable response does not, because it may only have been
-     * too large.
+     * Returns whether a failure affects all services. An unreadable response is not such a failure, because the
+     * response may only have been too large.
      */
     private static boolean affectsAllServices(RegistryException e) {
         return e.kind().isTransient() && !(e.getCause() instanceof UnreadableException);
     }
 
     /**
-     * Lists one service separately, because a rejected transaction does not identify the service that caused the
-     * rejection.
+     * Reads the entries of one service, and returns whether the read succeeded. When etcd rejects a transaction for
+     * several services, it does not say which service was the cause.
      */
     private boolean isListed(WatchedEntries service) {
         try {
@@ -211,7 +212,8 @@ final class EventStream extends HttpStream {
     private boolean receive(WatchedRange range, JsonNode result) {
         if (result.path("created").booleanValue(false)) {
             range.services().forEach(service -> events.confirmed(service.name()));
-            // If etcd lost its data, it would send no events until it reached the old revision again.
+            // A lower revision means that etcd has lost its data. The stream would then deliver no events until etcd
+            // reached the old revision again.
             return Ranges.number(result.path("header"), "revision") >= range.revision();
         }
         range.apply(result.path("events")).forEach(events::changed);

@@ -26,12 +26,15 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class Gateway extends EndpointClient {
     private static final MediaType JSON = MediaType.get("application/json");
-    /** The header that makes a member without a leader reject a watch, instead of accepting it and sending nothing. */
+    /**
+     * With this header, an etcd member that has no leader rejects a watch. Without the header, the member would accept
+     * the watch and send nothing.
+     */
     private static final String REQUIRE_LEADER = "Grpc-Metadata-hasleader";
 
     /**
-     * Tokens are not renewed proactively. etcd expires a token after a few idle minutes, and the rejection triggers a
-     * new login.
+     * This TTL is long, so that tokens are not renewed in advance. etcd expires a token after a few idle minutes, and
+     * the client logs in again when the token is rejected.
      */
     private static final Duration TOKEN_TTL = Duration.ofDays(365);
 

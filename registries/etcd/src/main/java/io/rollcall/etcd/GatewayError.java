@@ -12,8 +12,8 @@ import okhttp3.Response;
 import tools.jackson.databind.JsonNode;
 
 /**
- * An error that etcd returned for a request. Errors are classified by their gRPC status code where possible. All etcd
- * messages that must be matched literally are in this class, and tests check them against a real etcd server.
+ * An error that etcd returned for a request. Errors are classified by their gRPC status code where possible. This class
+ * contains all etcd messages that the backend matches literally. Tests check these messages against a real etcd server.
  *
  * @param kind the failure kind, which determines how the SDK reacts
  * @param reason a human-readable reason that is safe to log
@@ -32,8 +32,8 @@ record GatewayError(Kind kind, String reason) {
             return of(json.path("error").isObject() ? json.path("error") : json);
         } catch (UnreadableException e) {
             String text = Untrusted.line(new String(body, UTF_8));
-            // With authentication enabled, etcd rejects a client certificate that has a common name in plain text. Any
-            // other plain text comes from a proxy.
+            // etcd sends only one error as plain text: with authentication enabled, it rejects client certificates that
+            // have a common name. Any other plain-text error comes from a proxy.
             Kind kind = text.startsWith("CommonName")
                     ? Kind.UNAUTHORIZED
                     : RegistryFailures.kindOf(response.code(), Kind.INVALID);
@@ -49,7 +49,10 @@ record GatewayError(Kind kind, String reason) {
                 kindOf(code, message), Untrusted.line(message.isEmpty() ? "gRPC status " + code : message));
     }
 
-    /** Returns the error for a watch that etcd canceled. The gRPC status is available only as part of the reason. */
+    /**
+     * Returns the error for a watch that etcd canceled. For such a watch, etcd reports the gRPC status only inside the
+     * {@code reason} string.
+     */
     static GatewayError ofCanceledWatch(String reason) {
         return new GatewayError(
                 reason.contains("PermissionDenied") ? Kind.UNAUTHORIZED : Kind.UNAVAILABLE,
@@ -84,8 +87,8 @@ record GatewayError(Kind kind, String reason) {
     }
 
     /**
-     * Returns whether an invalid-argument error requires a login. etcd uses that status for a missing token, and for a
-     * JWT that predates the last change of a user or role.
+     * Returns whether an invalid-argument error means that the client must log in. etcd sends this error if the token
+     * is missing, or if a user or role has changed since the JWT was issued.
      */
     private static boolean needsLogin(String message) {
         return message.contains("user name is empty") || message.contains("revision of auth store is old");

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A key-value pair from etcd. The value is parsed only once and then discarded, so changes to other instances cause no
- * repeated parsing. This class is not thread-safe.
+ * A key-value pair from etcd. The parsed instance is cached, so a change to another instance does not parse this value
+ * again. This class is not thread-safe.
  */
 final class KeyValue {
     private final String key;

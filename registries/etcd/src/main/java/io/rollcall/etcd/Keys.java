@@ -28,7 +28,8 @@ record Keys(String prefix) {
 
     /** Returns one key range that covers {@code services} and all services that sort between them. */
     ObjectNode rangeOf(Collection<String> services) {
-        // Sort with the trailing slash, because the slash makes keys sort differently from names.
+        // Sort the names with their trailing slash, as in the keys. For example, "a-b/" sorts before "a/", but "a-b"
+        // sorts after "a".
         List<String> starts = services.stream().map(name -> name + "/").sorted().toList();
         return range(prefix + starts.get(0), prefix + starts.get(starts.size() - 1));
     }
@@ -39,8 +40,8 @@ record Keys(String prefix) {
     }
 
     /**
-     * Returns the range from {@code start} through all keys with the prefix {@code last}. Incrementing the last byte
-     * gives the exclusive end.
+     * Returns the key range that starts at {@code start} and ends after the last key with the prefix {@code last}. The
+     * exclusive end of the range is {@code last} with its final byte incremented.
      */
     private static ObjectNode range(String start, String last) {
         byte[] end = last.getBytes(UTF_8);

@@ -15,7 +15,7 @@ record Ranges(Gateway gateway, Keys keys) {
     /**
      * A query for the entries of a service.
      *
-     * @param after the revision after which entries must have changed to be returned, or 0 for all entries
+     * @param after a revision, to get only the entries that changed after it, or 0 to get all entries
      */
     record Query(String service, long after) {}
 
@@ -69,8 +69,8 @@ record Ranges(Gateway gateway, Keys keys) {
     }
 
     /**
-     * Returns the revision in the response header. etcd omits empty fields, so only the header identifies a response as
-     * etcd's.
+     * Returns the revision in the response header. etcd omits empty fields, so the header is the only proof that the
+     * response came from etcd.
      */
     private long revision(String operation, JsonNode response) {
         long revision = number(response.path("header"), "revision");

@@ -7,12 +7,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** The cached entries of one watched service. This class is not thread-safe. Only the watch thread uses it. */
+/** The cached entries of one watched service. This class is not thread-safe, and is used only by the watch thread. */
 final class WatchedEntries {
     private final String name;
     private final EtcdViews views;
     private final Map<String, KeyValue> entries = new LinkedHashMap<>();
-    /** The etcd revision that the entries reflect, or 0 before the first list. */
+    /** The etcd revision that the entries reflect, or 0 before the entries are first read. */
     private long revision;
 
     private @Nullable ServiceView view;
@@ -31,7 +31,10 @@ final class WatchedEntries {
         return new Ranges.Query(name, revision);
     }
 
-    /** Returns whether the result of {@link #query} contains no changes, and advances the revision in that case. */
+    /**
+     * Returns whether the result of {@link #query} shows that the cached entries are current. If so, this method also
+     * advances the cached revision.
+     */
     boolean isCurrent(Ranges.Entries changes) {
         boolean current = revision > 0
                 && changes.revision() >= revision

@@ -13,8 +13,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A local copy of Eureka's applications and their instances. Eureka always sends all applications, so for unwatched
- * services only the fields needed for the hash are kept. This class is not thread-safe.
+ * A local copy of Eureka's applications and their instances. Eureka always sends all applications. For services that
+ * are not watched, this class keeps only the fields that are needed to compute Eureka's {@code apps__hashcode}. This
+ * class is not thread-safe.
  */
 final class Applications {
     private static final Set<String> COUNTED = Set.of("status", "vipAddress");
@@ -62,7 +63,7 @@ final class Applications {
         return instance instanceof ObjectNode object ? object.retain(fields) : instance;
     }
 
-    /** Returns the {@link #hash} that the server expects after {@code list} is applied. */
+    /** Returns the {@link #hash} that the local copy should have after {@code list} is applied. */
     static String hashAfter(JsonNode list) {
         return list.path("apps__hashcode").asString("");
     }
@@ -80,8 +81,8 @@ final class Applications {
     }
 
     /**
-     * Returns the instances of the application named {@code service}. If there are none, returns the instances with
-     * that virtual address.
+     * Returns the instances of the application named {@code service}. If that application has no instances, returns the
+     * instances whose virtual address is {@code service}.
      */
     Collection<JsonNode> of(String service) {
         Map<String, JsonNode> own = of(instances, InstanceInfo.application(service));

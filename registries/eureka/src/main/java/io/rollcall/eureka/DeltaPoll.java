@@ -15,17 +15,17 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The poll of a Eureka watch. Like Eureka's own client, it fetches the full list once and then fetches deltas for all
- * services together. It fetches the full list again if the hash does not match, or if the last update is too old for a
- * delta.
+ * Polls Eureka for a watch. Like Eureka's own client, this class fetches the full registry once and then fetches deltas
+ * for all services together. If the hash of the local copy differs from the server's hash, the full registry is fetched
+ * again. A full fetch is also needed if the last update is too old for a delta.
  *
- * <p>This class is not thread-safe. Only the watch thread uses it.
+ * <p>This class is not thread-safe, and is used only by the watch thread.
  */
 final class DeltaPoll implements PollingWatch.Poll {
     private static final String OPERATION = "watching";
     /**
-     * The maximum age of an update that a delta can continue. Servers keep changes for three minutes, and their cache
-     * may be 30 seconds old.
+     * If the last update is older than this limit, a delta may miss changes. Eureka servers keep changes for three
+     * minutes, and their response cache may be 30 seconds old.
      */
     private static final long KEPT_NANOS = Duration.ofMinutes(2).toNanos();
 
@@ -74,8 +74,8 @@ final class DeltaPoll implements PollingWatch.Poll {
     /**
      * Updates the local copy, and returns the names that may have changed.
      *
-     * @param areKept whether the server still has all changes since the last update. The hash cannot show this, because
-     *     it stays the same when one instance replaces another
+     * @param areKept whether the server still has all changes since the last update. Comparing hashes is not enough,
+     *     because the hash stays the same when one instance replaces another
      */
     private Set<String> update(boolean areKept) {
         Applications before = known;

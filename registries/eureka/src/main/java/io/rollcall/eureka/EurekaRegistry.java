@@ -28,8 +28,9 @@ import tools.jackson.databind.JsonNode;
  * The backend for one Eureka server.
  *
  * <p>Eureka has neither generations nor conditional writes. Each operation first reads the current registration, so
- * that an older process does not overwrite a newer process. A newer process may still register between the read and the
- * write. That process detects the overwrite at its next heartbeat.
+ * that an older process does not overwrite the registration of a newer process. A newer process may still register
+ * between the read and the write. At its next heartbeat, the newer process notices that its registration was
+ * overwritten.
  *
  * <p><b>Concurrency.</b> Requests run on the calling thread. Each watch uses one thread, regardless of the number of
  * services.
@@ -42,8 +43,9 @@ final class EurekaRegistry implements RegistryBackend {
     private final Views views;
     private final Polls watches;
     /**
-     * The instances that the next heartbeat registers again. If Eureka fills its cache during a write, the cached list
-     * may lack the instance for three minutes. Only another write invalidates the cache.
+     * The instances to register a second time, at their next heartbeat. If Eureka fills its response cache during a
+     * registration, the instance may be missing from the cached list for three minutes. The second registration
+     * invalidates that cache.
      */
     private final Set<HttpUrl> unconfirmed = ConcurrentHashMap.newKeySet();
 
@@ -147,8 +149,8 @@ final class EurekaRegistry implements RegistryBackend {
     }
 
     /**
-     * Fetches the instances of a service. For an application without instances, Eureka returns an empty 404, which any
-     * other server could also send.
+     * Fetches the instances of a service. For an application without instances, Eureka returns an empty 404. Such a
+     * response does not prove that the server is a Eureka server.
      */
     private List<JsonNode> instances(String service) {
         String operation = "fetching " + service;

@@ -16,9 +16,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Converts an instance to and from Eureka's JSON format. Fields that Eureka lacks are stored as metadata with the
- * prefix {@code rollcall.}. Other metadata is stored unchanged, so native Eureka clients can read entries such as
- * {@code zone}.
+ * Converts an instance to and from Eureka's JSON format. If Eureka has no field for a Rollcall property, the property
+ * is stored as metadata with the prefix {@code rollcall.}. The instance's own metadata is stored unchanged, so native
+ * Eureka clients can read entries such as {@code zone}.
  */
 final class InstanceInfo {
     /** The JSON fields that this class reads. */
@@ -39,9 +39,9 @@ final class InstanceInfo {
     private static final String GENERATION = "rollcall.generation";
     private static final String REGISTERED_AT = "rollcall.registered-at";
     /**
-     * The metadata key that marks a DOWN instance as draining. OUT_OF_SERVICE is not used, because it requires a status
-     * override. Eureka stores overrides by instance id only, so an override would also affect other applications with
-     * the same id.
+     * The metadata key that marks a DOWN instance as draining. Rollcall does not use Eureka's OUT_OF_SERVICE, because
+     * that status must be set as an override. Eureka stores overrides by instance id only, so an override would also
+     * affect instances with the same id in other applications.
      */
     private static final String DRAINING = "rollcall.draining";
     /** The internal keys, which are not exposed as instance metadata. */
@@ -106,8 +106,8 @@ final class InstanceInfo {
     /**
      * Parses an instance.
      *
-     * @param own the IP addresses of Rollcall instances. For these hosts, the IP address is used even if another client
-     *     registered a host name
+     * @param own the IP addresses of instances that Rollcall registered. Any instance at one of these addresses gets
+     *     the IP address as its host, even if it registered a host name
      * @throws IllegalArgumentException if the instance is invalid. The message starts with the name of the invalid
      *     field
      */
@@ -172,8 +172,7 @@ final class InstanceInfo {
     }
 
     /**
-     * Returns the status override with which an operator has taken the instance out of service. An override of UP is
-     * ignored.
+     * Returns the status override if an operator has taken the instance out of service. An override of UP is ignored.
      */
     static Optional<InstanceStatus> operatorStatus(JsonNode json) {
         String set = json.path("overriddenStatus")

@@ -1,9 +1,9 @@
 package io.rollcall.gossip;
 
 /**
- * The local health score of Lifeguard, where 0 means healthy. The score rises when this member misses acks or is
- * suspected by other members. A member with a high score may be slow itself, so it waits longer before it suspects
- * another member. This class is not thread-safe.
+ * This member's health score, as defined by the Lifeguard extensions to SWIM. A score of 0 means healthy. The score
+ * rises when this member misses acks or is suspected by other members. A member with a high score may be slow itself,
+ * so it waits longer before it suspects another member. This class is not thread-safe.
  */
 final class Awareness {
     private static final int WORST = 7;

@@ -10,13 +10,13 @@ import java.util.Objects;
 import java.util.TreeSet;
 
 /**
- * The queue of updates that still have to be gossiped. The least transmitted updates are sent first, and newer updates
- * win ties. This class is not thread-safe.
+ * The queue of updates that still have to be gossiped. Updates that have been sent least often go first. Among updates
+ * with the same send count, the newest goes first. This class is not thread-safe.
  */
 final class Broadcasts {
     /**
-     * The queue size limit. On overflow, the most transmitted update is dropped, and the periodic state exchange
-     * repairs any loss.
+     * The maximum queue size. If the queue overflows, the update that has been sent most often is dropped. Members that
+     * missed the update catch up in the periodic state exchange.
      */
     private static final int MAX_SIZE = Membership.MAX_MEMBERS;
 

@@ -21,7 +21,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches instances that do not fit into a member's tags from that member over TCP. A member announces a new revision
+ * Fetches a member's instances over TCP if they do not fit into the member's tags. A member announces a new revision
  * whenever its instances change. This class is not thread-safe.
  */
 final class DetailsFetcher {
@@ -41,8 +41,8 @@ final class DetailsFetcher {
     private final Map<String, String> revisions = new HashMap<>();
 
     /**
-     * The members to fetch from. Members that failed to respond are queued last, so that they cannot occupy all request
-     * slots.
+     * The members whose instances must be fetched. A member that failed to respond goes to the end of the queue, so
+     * that its retries do not delay other fetches.
      */
     private final Deque<Member> due = new ArrayDeque<>();
 
@@ -96,14 +96,17 @@ final class DetailsFetcher {
         }
     }
 
-    /** Stops tracking a member that has left or now announces its instance in tags. */
+    /**
+     * Stops tracking a member. Call this method when the member has left, or when its instance fits into its tags
+     * again.
+     */
     void forget(Member member) {
         revisions.remove(member.name());
     }
 
     /**
-     * Runs {@code task} when all pending fetches have completed or failed, or after three seconds at the latest. The
-     * timeout prevents members that are reachable only by UDP from blocking this process.
+     * Runs {@code task} when all pending fetches have completed or failed, or after three seconds at the latest.
+     * Without the timeout, a member that is reachable by UDP but not by TCP would block this process.
      */
     void whenKnown(Runnable task) {
         waiting.add(task);

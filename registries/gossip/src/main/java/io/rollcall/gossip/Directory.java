@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds service views from the instances that members announce. If several members announce the same id, the newest
- * generation wins, so an older process cannot replace a newer process.
+ * Builds service views from the instances that members announce. If several members announce the same instance id, the
+ * instance with the highest generation is used. An older process therefore cannot replace a newer process.
  *
  * <p>This class is not thread-safe. It is confined to the {@link Wire} thread, which also calls the watch listeners.
  */
@@ -76,7 +76,7 @@ final class Directory {
     private void announces(String member, List<Announcement> announced) {
         List<Announcement> before = announced.isEmpty() ? byMember.remove(member) : byMember.put(member, announced);
         if (!announced.equals(before == null ? List.of() : before) && !publishes) {
-            // Defer publishing, so that a burst of changes such as a state exchange is published once.
+            // Defer publishing, so that a burst of changes, such as from a state exchange, results in only one update.
             publishes = true;
             wire.schedule(Duration.ZERO, this::publish);
         }
@@ -113,7 +113,7 @@ final class Directory {
 
     private static Announcement newer(Announcement one, Announcement other) {
         boolean isOther = one.generation() == other.generation()
-                ? other.member().compareTo(one.member()) > 0 // Break ties identically on all members.
+                ? other.member().compareTo(one.member()) > 0 // All members must break ties the same way.
                 : other.generation() > one.generation();
         return isOther ? other : one;
     }

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A cluster member that speaks the memberlist protocol and is compatible with Serf agents. All I/O and timers go
- * through the {@link Wire}, and this class is confined to the wire's thread.
+ * A cluster member that implements HashiCorp's memberlist protocol and is compatible with Serf agents. All I/O and
+ * timers go through the {@link Wire}. This class is confined to the wire's thread.
  */
 final class Gossip {
     private static final Logger LOG = LoggerFactory.getLogger(Gossip.class);
@@ -44,7 +44,8 @@ final class Gossip {
     private final SerfLayer serf;
     private final Reconnector failed;
     /**
-     * The delay before the next state exchange after startup. The delay doubles until it reaches the regular interval.
+     * The current delay between state exchanges. The delay is short after startup, and doubles until it reaches the
+     * regular interval.
      */
     private Duration startupExchangeDelay = Duration.ofSeconds(1);
 
@@ -52,9 +53,9 @@ final class Gossip {
      * The dependencies of a member.
      *
      * @param known the store for all known members, which is usually empty at first
-     * @param isSeed a predicate that tells whether new processes join through an address
+     * @param isSeed tests whether an address is a seed, through which new processes join the cluster
      * @param changed the callback for a change of a member's metadata or status
-     * @param keysChanged the callback that runs after {@code serf keys} has changed the keys
+     * @param keysChanged the callback that runs after the {@code serf keys} command has changed the encryption keys
      */
     record Parts(
             Alive self,
@@ -136,8 +137,8 @@ final class Gossip {
     }
 
     /**
-     * Returns the delay before the next state exchange. A new member exchanges state more often, because its seed may
-     * also be new and know few members.
+     * Returns the delay before the next state exchange. A new member exchanges state more often, because the seed that
+     * it joined through may not know all members yet.
      */
     private Duration untilExchange() {
         Duration usual = timing.exchange(members.size());
@@ -193,7 +194,8 @@ final class Gossip {
     void leave(Runnable done) {
         serf.announce(true);
         gossipRound();
-        // Serf agents must receive the leave intent first, or they mark this member as failed.
+        // Wait until the leave intent has spread. A Serf agent that has not received the intent would mark this member
+        // as failed.
         wire.schedule(timing.gossip(), () -> {
             members.leave();
             awaitLeaveBroadcast(MAX_LEAVE_ROUNDS, done);
@@ -218,8 +220,8 @@ final class Gossip {
     }
 
     /**
-     * Runs a parsing step and drops malformed input. One malformed message must not affect the rest of the packet,
-     * because the message may have been forwarded.
+     * Runs a parsing step and drops malformed input. A malformed message does not invalidate the rest of its packet,
+     * because the sender may only have forwarded that message.
      */
     private static void guarded(InetSocketAddress from, Runnable reading) {
         try {

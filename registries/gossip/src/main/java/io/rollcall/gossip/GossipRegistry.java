@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class GossipRegistry implements RegistryBackend {
     /**
-     * A nominal lease. An instance never expires while its process is a member, and heartbeats only check for a newer
-     * generation.
+     * The lease that is reported to the SDK, but never enforced. An instance never expires while its process is a
+     * member. Heartbeats only check whether a newer generation has replaced the instance.
      */
     private static final Lease LEASE = new Lease(Duration.ofSeconds(30), Duration.ofSeconds(10));
 

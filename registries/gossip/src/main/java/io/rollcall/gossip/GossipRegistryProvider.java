@@ -25,8 +25,8 @@ public final class GossipRegistryProvider implements RegistryBackendProvider {
     /**
      * Creates a backend that joins the gossip cluster at its first request.
      *
-     * @throws IllegalArgumentException if the URL is invalid, if the key file is unreadable, if the cluster spans other
-     *     hosts and has no key, or if the context has credentials
+     * @throws IllegalArgumentException if the URL is invalid, the key file is unreadable, or the context has
+     *     credentials. Also thrown if the cluster includes other hosts and has no encryption key
      */
     @Override
     public RegistryBackend create(URI endpoint, BackendContext context) {

@@ -6,19 +6,20 @@ import static java.time.Duration.ofSeconds;
 import java.time.Duration;
 
 /**
- * The intervals and timeouts of the gossip protocol. The profiles use memberlist's defaults.
+ * The intervals and timeouts of the gossip protocol. The predefined profiles use memberlist's defaults.
  *
  * @param probe the interval between probes
- * @param probeTimeout the time without an ack after which indirect probes start
- * @param suspicion the suspicion multiplier. A suspect has at least {@code suspicion * log10(members)} probe intervals
- *     to refute the suspicion
+ * @param probeTimeout how long to wait for an ack before indirect probes start
+ * @param suspicion the multiplier for the suspicion timeout. A suspected member has at least {@code suspicion *
+ *     log10(members)} probe intervals to show that it is alive
  * @param gossip the interval between gossip rounds
- * @param gossipTo the number of members that receive updates in each round
+ * @param gossipTo the number of members that receive updates in each gossip round
  * @param exchange the interval between full state exchanges in a cluster of up to 32 members
  * @param indirectProbes the number of members that are asked to probe indirectly
  * @param retransmissions the retransmit multiplier. An update is sent about {@code retransmissions * log10(members)}
  *     times
- * @param gossipToDead the time for which a dead member still receives updates, so that it can refute its death
+ * @param gossipToDead how long a member still receives updates after it was declared dead. If the member is actually
+ *     alive, it can then correct the mistake
  * @param lifeguard whether to enable the Lifeguard extensions, which prevent a slow member from declaring healthy
  *     members dead
  */
@@ -59,8 +60,8 @@ record GossipTiming(
     }
 
     /**
-     * Returns the state exchange interval. The interval grows with the cluster size, because each exchange carries all
-     * members.
+     * Returns the state exchange interval. The interval grows with the cluster size, because each exchange transfers
+     * the whole member list.
      */
     Duration exchange(int members) {
         int factor = members <= SMALL_CLUSTER ? 1 : (int) Math.ceil(Math.log(members) / Math.log(2) - 5) + 1;

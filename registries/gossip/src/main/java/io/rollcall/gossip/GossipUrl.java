@@ -21,8 +21,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param seeds the unresolved seed addresses. If the URL has no host, the seeds are the default ports on the loopback
  *     address
- * @param advertise the address or interface name to advertise, or null to use the local address of the route to a seed
- * @param port the port to bind, or 0 to use the first free default port and then any free port
+ * @param advertise the address or interface name to advertise. If null, the member advertises the local address from
+ *     which it reaches a seed
+ * @param port the port to bind, or 0 to use the first free default port. If all default ports are in use, any free port
+ *     is used
  * @param name the member name, or null to derive the name from the address
  * @param keys the key file, or null to disable encryption
  * @param peers the file in which known members are saved, or null
@@ -105,7 +107,8 @@ record GossipUrl(
     }
 
     /**
-     * Returns the ports to try, in order. Port 0 is tried several times, because a free TCP port may be in use for UDP.
+     * Returns the ports to try, in order. Port 0 (any port) is tried several times, because the system may pick a port
+     * that is free for TCP but not for UDP.
      */
     List<Integer> ports() {
         return port != 0

@@ -12,11 +12,11 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The encryption keys of a cluster. The first key encrypts with AES-GCM, and any key can decrypt. An empty keyring
- * disables encryption.
+ * The encryption keys of a cluster. Data is encrypted with AES-GCM and the first key, and can be decrypted with any of
+ * the keys. An empty keyring disables encryption.
  *
- * <p>Unlike memberlist, this class rejects a replayed packet as long as its nonce is still cached. A packet that was
- * captured on its way to another member cannot be detected, because the format includes no recipient or timestamp.
+ * <p>Unlike memberlist, this class rejects a replayed packet as long as its nonce is still cached. A replay is not
+ * detected if the original packet went to another member, because packets contain no recipient or timestamp.
  *
  * <p>This class is thread-safe, except that only one thread may call {@link #decrypt}.
  */

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The addresses through which a member joins the cluster. These are the seeds from the URL, which are resolved on each
- * attempt, and the members saved by the previous run. All methods may block.
+ * The addresses through which a member joins the cluster. The addresses come from the seeds in the URL, and from the
+ * member list that the previous run saved. The seeds are resolved again on each join attempt. All methods may block.
  */
 record KnownPeers(List<InetSocketAddress> seeds, @Nullable Path file, Duration lookupTimeout) {
     private static final Logger LOG = LoggerFactory.getLogger(KnownPeers.class);
@@ -43,7 +43,8 @@ record KnownPeers(List<InetSocketAddress> seeds, @Nullable Path file, Duration l
     }
 
     /**
-     * Resolves a host. IP literals bypass the timeout, which a process pause during startup could otherwise trigger.
+     * Resolves a host. IP literals are parsed without a timeout, so that a pause of the process during startup cannot
+     * make them fail.
      */
     private CompletableFuture<List<InetAddress>> lookUp(String host) {
         return host.matches("[0-9.]+|.*:.*")

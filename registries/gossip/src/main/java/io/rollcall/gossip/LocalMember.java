@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
 final class LocalMember {
     private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
     /**
-     * The interval between join attempts while this member is alone. This is also the timeout for resolving the seeds.
+     * The interval between join attempts while this member knows no other member. The same value is the timeout for
+     * resolving the seeds.
      */
     private static final Duration JOIN_INTERVAL_ALONE = Duration.ofSeconds(2);
 
@@ -95,7 +96,8 @@ final class LocalMember {
     }
 
     /**
-     * Returns the address to advertise. This is the configured address, or the local address of the route to a seed.
+     * Returns the address to advertise. If no address is configured, returns the local address from which this host
+     * reaches a seed.
      */
     private static InetAddress address(GossipUrl url) throws IOException {
         String advertised = url.advertise();
@@ -121,8 +123,8 @@ final class LocalMember {
     }
 
     /**
-     * Returns the member name. The default name is unique per process, because members reject a known name at a new
-     * address for some time.
+     * Returns the member name. The default name is unique per process, because a reused name is rejected for some time
+     * if its address has changed.
      */
     private static String name(GossipUrl url, InetSocketAddress self) {
         String given = url.name();
@@ -140,8 +142,8 @@ final class LocalMember {
     }
 
     /**
-     * Joins the cluster through the seeds. While this member is alone, it tries all seeds. Afterwards, it tries one
-     * seed that is not a member, so that separately started clusters merge.
+     * Joins the cluster through the seeds. If this member knows no other member, it tries all seeds. Once it has
+     * joined, each call tries one seed outside the cluster, so that separately started clusters merge.
      */
     private void join() {
         if (isAlone() && joined.isDone() && !joined.join()) {
@@ -160,7 +162,8 @@ final class LocalMember {
 
     private void join(List<InetSocketAddress> found) {
         seeds = found;
-        // A seed may be the first member of its cluster. Any other member must find at least one peer.
+        // A seed may be the first member of its cluster, so it can succeed without finding a peer. All other members
+        // must find at least one peer.
         boolean isSeed = found.contains(gossip.members().self().address());
         List<InetSocketAddress> nonMembers = new ArrayList<>(found);
         gossip.members().all().stream()

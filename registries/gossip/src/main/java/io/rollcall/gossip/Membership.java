@@ -18,16 +18,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The member list, maintained according to the SWIM protocol. Each member increments its own incarnation number. Of two
- * messages about a member, the message with the higher incarnation wins. For equal incarnations, the worse status wins.
- * Every change is gossiped to other members. This class is not thread-safe.
+ * The member list, maintained according to the SWIM protocol. Each member versions its state with an incarnation
+ * number, which only that member increments. If two messages about a member conflict, the message with the higher
+ * incarnation number applies. If the numbers are equal, the worse status applies. Every change is gossiped to other
+ * members. This class is not thread-safe.
  */
 final class Membership {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
     /** The maximum number of known members, including this member. A full list takes about 20 MB of heap. */
     static final int MAX_MEMBERS = 20_000;
 
-    /** The largest accepted increase of a 32-bit incarnation. It equals one change per second for eight years. */
+    /**
+     * The maximum amount by which one message may raise a member's 32-bit incarnation number. With one change per
+     * second, a member would need eight years for such an increase.
+     */
     private static final long MAX_INCARNATION_JUMP = 1 << 28;
 
     private final String name;
@@ -63,8 +67,8 @@ final class Membership {
     }
 
     /**
-     * Returns the number of live members, including this member. Departed members are excluded, because they cannot
-     * confirm a suspicion.
+     * Returns the number of live members, including this member. Members that died or left are not counted, because
+     * they cannot confirm a suspicion.
      */
     int size() {
         return all.size() - absent.size();
@@ -93,7 +97,9 @@ final class Membership {
         broadcast(name, update);
     }
 
-    /** Announces that this member is leaving. From now on, it does not refute suspicions. */
+    /**
+     * Announces that this member is leaving. After this call, the member no longer refutes suspicions against itself.
+     */
     void leave() {
         leaving = true;
         accuse(new Accusation(Status.DEAD, self().incarnation(), name, name));
@@ -168,8 +174,8 @@ final class Membership {
     }
 
     /**
-     * Returns whether an incarnation is implausibly high. Such a message is ignored, because the maximum incarnation
-     * could never be refuted.
+     * Returns whether the incarnation number in a message is implausibly high. Such a message is ignored, because a
+     * member can refute a message only with a higher number, and the range is limited.
      */
     private static boolean skips(long incarnation, Member known) {
         return incarnation - known.incarnation() > MAX_INCARNATION_JUMP;
@@ -231,11 +237,12 @@ final class Membership {
     }
 
     /**
-     * Merges the state of another member. A member that is reported dead is only suspected, because the sender may be
-     * partitioned itself.
+     * Merges the member list of another member. If the sender reports a member as dead, that member is only suspected,
+     * because the sender itself may have been cut off from the network.
      */
     void merge(List<MemberState> others) {
-        // A member that was alone does not gossip what it learns, because the other members already know each other.
+        // If this member knew no other member before, it does not gossip the merged list. The members in that list
+        // already know each other.
         isLearning = size() == 1;
         try {
             others.forEach(this::merge);
@@ -260,7 +267,7 @@ final class Membership {
                 .toList();
     }
 
-    /** Evicts and returns the members that have been absent for longer than {@code gossipToDead}. */
+    /** Evicts and returns the members that died or left more than {@code gossipToDead} ago. */
     List<Member> forget() {
         if (absent.isEmpty()) {
             return List.of(); // This is the common case on a hot path.

@@ -109,8 +109,8 @@ final class Messages {
     record Alive(long incarnation, String node, InetSocketAddress address, byte[] meta, byte[] versions)
             implements PacketMessage {
         /**
-         * The protocol versions of Serf protocol 4. A single member with other versions can break the state exchange of
-         * all members.
+         * The version numbers that a member with Serf protocol 4 announces. If one member announces different numbers,
+         * the state exchange can fail for all members.
          */
         static final byte[] VERSIONS = {1, 5, 2, 2, 5, 4};
 
@@ -134,7 +134,7 @@ final class Messages {
                     .with("Vsn", versions);
         }
 
-        /** Returns a copy of this message with another incarnation. */
+        /** Returns a copy of this message with another incarnation number. */
         Alive in(long other) {
             return other == incarnation ? this : new Alive(other, node, address, meta, versions);
         }

@@ -13,8 +13,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subset of MessagePack that memberlist and Serf use. They use the old specification, in which strings and byte
- * arrays are the same type.
+ * The subset of MessagePack that memberlist and Serf use. Both libraries use the old MessagePack specification, in
+ * which strings and byte arrays are the same type.
  *
  * <p>A decoded value is a {@code Long}, {@code Boolean}, {@code byte[]}, {@code List}, {@code Map} with string keys, or
  * null. The input is untrusted, so the number of values and the nesting depth are limited. Declared lengths are checked

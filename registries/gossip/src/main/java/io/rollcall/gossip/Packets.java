@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.zip.CRC32;
 
 /**
- * Encodes and decodes UDP packets. From the outside in, the layers are encryption, CRC, compression and a compound of
- * several messages. Each layer is optional and occurs at most once.
+ * Encodes and decodes UDP packets. A packet has up to four nested layers: encryption (outermost), CRC, compression, and
+ * a compound message that bundles several messages. Each layer is optional and occurs at most once.
  *
  * <p>This class is thread-safe.
  */
 record Packets(Keyring keys) {
     /** The maximum packet size that memberlist sends, in bytes. */
     static final int MAX_LENGTH = 1_400;
-    /** The header size of a compound in bytes. Each message in the compound adds {@link #MESSAGE_HEAD} bytes. */
+    /** The header size of a compound message in bytes. Each bundled message adds {@link #MESSAGE_HEAD} bytes. */
     static final int COMPOUND_HEAD = 2;
 
     static final int MESSAGE_HEAD = 2;

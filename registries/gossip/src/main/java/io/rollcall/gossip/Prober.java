@@ -19,9 +19,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The SWIM failure detector. It pings each member once per round, one member at a time. If a member does not respond,
- * it is pinged indirectly through other members and over TCP. If those pings also fail, the member is suspected. This
- * class is not thread-safe.
+ * The SWIM failure detector. It pings the members one at a time, in repeated rounds. If a member does not respond, it
+ * is pinged indirectly through other members, and directly over TCP. If those pings also fail, the member is suspected.
+ * This class is not thread-safe.
  */
 final class Prober {
     private final Membership members;
@@ -108,12 +108,13 @@ final class Prober {
     private void probe(long number, Member target) {
         List<PacketMessage> messages = new ArrayList<>(List.of(ping(number, target.name())));
         if (isSeed.test(target.address())) {
-            // The seed may have restarted with an empty member list. Announce this member, so that new members can find
-            // it.
+            // The seed may have restarted with an empty member list. Announce this member to the seed, so that new
+            // processes that join through the seed learn about this member.
             messages.add(self().said());
         }
         if (target.status() == Status.SUSPECT && timing.lifeguard()) {
-            // Notify the suspect directly, so that it can refute immediately (Lifeguard's buddy system).
+            // Tell the suspected member directly, so that it can refute the suspicion immediately (Lifeguard's buddy
+            // system).
             messages.add(suspicionOf(target));
         }
         sender.accept(target.address(), messages);
@@ -163,7 +164,8 @@ final class Prober {
             awareness.improve();
             return;
         }
-        // If the helpers did not even send a nack, this member may have the network problem.
+        // If the members that were asked to ping the target sent neither an ack nor a nack, the network problem may be
+        // local.
         awareness.worsen(probe.missingNacks);
         members.accuse(suspicionOf(probe.target));
     }

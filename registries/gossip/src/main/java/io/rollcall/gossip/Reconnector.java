@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 
 /**
  * Periodically tries to reconnect to dead members, as Serf does. After a network partition, each side considers the
- * other side dead and evicts its members. Only these reconnect attempts merge the two sides again. This class is not
- * thread-safe.
+ * other side dead and evicts its members. Without reconnect attempts, the two sides would never merge again. This class
+ * is not thread-safe.
  */
 final class Reconnector {
     static final Duration PERIOD = Duration.ofSeconds(30);
@@ -40,8 +40,8 @@ final class Reconnector {
     }
 
     /**
-     * Tries to join one random dead member. The probability is the ratio of dead to live members, which limits the
-     * total number of attempts.
+     * Tries to reconnect to one random dead member. To limit the attempts across the cluster, a call makes an attempt
+     * only with probability {@code dead members / live members}.
      */
     void tryOne() {
         long now = wire.nanoTime();

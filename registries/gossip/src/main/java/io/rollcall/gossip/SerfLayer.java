@@ -22,9 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The part of the Serf protocol that Serf agents expect from every member. It tracks join and leave intents with a
- * Lamport clock, so that a graceful leave is not reported as a failure. It also applies key changes from {@code serf
- * keys}, and forwards other events and queries. This class is not thread-safe.
+ * The part of the Serf protocol that Serf agents expect from every member. This class tracks Serf's join and leave
+ * announcements (intents), so that a graceful leave is not reported as a failure. A Lamport clock orders the intents.
+ * This class also applies key changes from {@code serf keys}, and forwards other events and queries. This class is not
+ * thread-safe.
  */
 final class SerfLayer {
     private static final Logger LOG = LoggerFactory.getLogger(SerfLayer.class);
@@ -86,8 +87,8 @@ final class SerfLayer {
     }
 
     /**
-     * Records an intent, and returns whether it is new. An implausibly high time is ignored, because no later intent
-     * could supersede it.
+     * Records a join or leave intent, and returns whether it is new. An intent with an implausibly high Lamport time is
+     * ignored, because no later intent could supersede it.
      */
     private boolean note(String member, long time, boolean leaves) {
         Intent before = intents.get(member);

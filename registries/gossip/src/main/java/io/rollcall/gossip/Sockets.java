@@ -40,7 +40,10 @@ final class Sockets implements Wire, AutoCloseable {
     private static final int RECEIVE_BUFFER = 1 << 20;
     /** The maximum number of packets read per event loop iteration, so that a packet flood cannot starve the timers. */
     private static final int MAX_PACKETS_PER_ITERATION = 1_000;
-    /** The memory limit for all streams. It fits the largest state and one copy of it while the buffer grows. */
+    /**
+     * The memory limit for all TCP streams together. While a buffer grows, its content exists twice, so the limit
+     * allows for two messages of the maximum size.
+     */
     private static final long MAX_STREAM_BYTES =
             Math.min(2L * Streams.MAX_LENGTH, Runtime.getRuntime().maxMemory() / 8);
 

@@ -23,9 +23,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Manages the inbound and outbound request-response exchanges over TCP.
  *
- * <p>A message is encrypted as a whole, so its sender cannot be authenticated until it is complete. All streams
- * therefore share one limit on connections and one limit on memory. When a limit is reached, the oldest inbound stream
- * is closed. Legitimate exchanges take only milliseconds, so they are rarely affected.
+ * <p>A message is encrypted as a whole, so the sender cannot be authenticated until the whole message has arrived. To
+ * limit what unauthenticated senders can consume, all streams share one connection limit and one memory limit. When a
+ * limit is reached, the oldest inbound stream is closed. Legitimate exchanges take only milliseconds, so they are
+ * rarely affected.
  *
  * <p>This class is not thread-safe. It is confined to the {@link Sockets} thread.
  */

@@ -16,8 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes and decodes TCP messages. Each side sends one message, which may have no length prefix. The reader therefore
- * retries parsing whenever more data arrives.
+ * Encodes and decodes TCP messages. Each side of a connection sends one message. Not every message has a length prefix,
+ * so the receiver tries to parse the message again whenever more data arrives.
  *
  * <p>This class is thread-safe.
  */

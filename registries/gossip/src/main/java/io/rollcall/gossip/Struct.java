@@ -10,8 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A Go struct as memberlist and Serf encode it, which is a map of field names to values. Fields with a zero value may
- * be absent. A wrong type or an out-of-range value causes an {@link IllegalArgumentException}.
+ * A Go struct, which memberlist and Serf encode as a map of field names to values. Fields with a zero value may be
+ * absent. A wrong type or an out-of-range value causes an {@link IllegalArgumentException}.
  */
 record Struct(Map<?, ?> fields) {
     /** The default limit on values per struct. Only Serf's cluster state needs a higher limit. */

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes an instance as the tags of a Serf member, such as {@code service=orders port=8080 version=1.4.0}. Unknown
- * tags are instance metadata. If a process has several instances or one large instance, they are
- * {@linkplain DetailsFetcher fetched over TCP}. The tags then hold only the service names and a revision in the tag
- * {@code details}.
+ * tags are instance metadata. If a process has several instances or one large instance, other members {@linkplain
+ * DetailsFetcher fetch the instances over TCP}. In that case, the tags contain only the service names and a {@code
+ * details} tag with the revision of the instances.
  */
 final class Tags {
     static final String SERVICE = "service";
@@ -37,7 +37,8 @@ final class Tags {
             Set.of(SERVICE, DETAILS, PORT, ID, HOST, SECURE, STATUS, GENERATION, REGISTERED);
 
     /**
-     * The magic byte that precedes tags. Without this byte, the metadata is a role from Serf's first protocol version.
+     * The magic byte that precedes tags. Metadata without this byte is a role name, as used by Serf's first protocol
+     * version.
      */
     private static final int PREFIX = 255;
     /** The maximum number of metadata entries in tags. Larger instances are fetched through {@link DetailsFetcher}. */

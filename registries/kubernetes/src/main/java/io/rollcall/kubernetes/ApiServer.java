@@ -33,7 +33,10 @@ final class ApiServer extends EndpointClient {
     static final int MAX_SLICES = 20_000;
 
     private static final int PAGE = 100;
-    /** The grace period for the server to close a stream. After this period, the connection is considered dead. */
+    /**
+     * The extra time that the server gets to close a watch stream after the stream's timeout. If the stream is still
+     * open after that time, the connection is considered dead.
+     */
     private static final Duration CLOSE_GRACE_PERIOD = Duration.ofSeconds(10);
     /** The HTTP/2 ping interval. Pings detect connections that a load balancer dropped without closing them. */
     private static final Duration PING = Duration.ofSeconds(10);

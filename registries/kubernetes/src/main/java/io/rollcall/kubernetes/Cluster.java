@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 record Cluster(KubernetesUrl url, HttpUrl server, String namespace, String name, BackendContext context) {
 
     /**
-     * Finds the API server. The order of precedence is the host in {@code url}, the pod's service account, and the
-     * kubeconfig.
+     * Finds the API server. Uses the host in {@code url} if there is one, then the pod's service account, and finally
+     * the kubeconfig.
      *
      * @throws IllegalArgumentException if no API server is configured
      */

@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * A parsed EndpointSlice, which holds a subset of the endpoints of a service. This class is immutable.
  *
  * @param name the name of the slice
- * @param isPart whether the slice's Kubernetes Service is labeled as a part of another service, as a lane is
+ * @param isPart whether a label marks the slice's Kubernetes Service as a part of another service, such as a canary
  * @param refused the endpoints that are not valid instances
  */
 record EndpointSlice(
@@ -21,8 +21,8 @@ record EndpointSlice(
     private static final int MAX_REFUSED = 32;
 
     /**
-     * Prefers IPv4 to IPv6 before comparing the status, so that a status change does not change the address of an
-     * instance.
+     * Orders the entries of one pod by preference. IPv4 is preferred to IPv6 regardless of the status, so that a status
+     * change does not change the address of an instance.
      */
     private static final Comparator<ServiceInstance> PREFERENCE = Comparator.comparing(
                     (ServiceInstance instance) -> instance.host().contains(":"))
@@ -38,8 +38,9 @@ record EndpointSlice(
     }
 
     /**
-     * Merges the slices of a service into a view. A pod can appear in several slices, either once per address family or
-     * while it moves between slices. If a pod matches both the main Service and a part, the entry of the part is used.
+     * Merges the slices of a service into a view. A pod can appear in several slices, for example in an IPv4 slice and
+     * an IPv6 slice, or while Kubernetes reassigns it. If a pod is in both the main Service and a Service labeled as a
+     * part of it, the labeled Service takes precedence.
      */
     static ServiceView view(String service, Collection<EndpointSlice> slices, long revision) {
         Map<String, ServiceInstance> byId = byId(slices, false);

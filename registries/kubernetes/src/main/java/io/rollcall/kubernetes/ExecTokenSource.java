@@ -68,7 +68,8 @@ final class ExecTokenSource implements Supplier<String> {
         JsonNode exec = user.content().path("exec");
         String name = exec.path("command").asString("");
         List<String> command = new ArrayList<>();
-        // Like kubectl, resolve a path relative to the kubeconfig file, and look up a plain name in PATH.
+        // Like kubectl, resolve a command path relative to the kubeconfig file, and look up a plain command name in
+        // PATH.
         command.add(name.contains("/") ? user.folder().resolve(Path.of(name)).toString() : name);
         exec.path("args").forEach(argument -> command.add(argument.asString("")));
         ProcessBuilder process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);

@@ -12,8 +12,8 @@ import okhttp3.HttpUrl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection settings of one kubeconfig context. They include the API server, its CA certificate and the user's
- * credentials. This class is immutable.
+ * The connection settings of one kubeconfig context: the API server, its CA certificate and the user's credentials.
+ * This class is immutable.
  *
  * @param cluster the cluster entry
  * @param user the user entry
