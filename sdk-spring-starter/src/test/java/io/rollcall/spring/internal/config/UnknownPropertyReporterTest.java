@@ -105,7 +105,7 @@ class UnknownPropertyReporterTest {
         return new UnknownPropertyReporter(environment(key)).warnings();
     }
 
-    /** The build passes system properties with the prefix {@code rollcall} to the tests. */
+    /** Keeps system properties with the prefix {@code rollcall} from affecting the test. */
     private static StandardEnvironment withoutSystemProperties() {
         StandardEnvironment environment = new StandardEnvironment();
         environment.getPropertySources().remove(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
