@@ -23,7 +23,9 @@ record ProbeResponse(int status, ObjectNode json) {
         return new ProbeResponse(status, Json.newObject().put("error", error));
     }
 
-    /** Returns 200 if the process is ready for traffic, and otherwise 503 with the reason. */
+    /**
+     * Returns a 200 response if the process is ready for traffic, or a 503 response with the reason if it is not ready.
+     */
     static ProbeResponse readiness(ProcessRegistrations process) {
         return process.registers() ? readiness(process.registrations()) : readiness(process.health());
     }
@@ -37,8 +39,8 @@ record ProbeResponse(int status, ObjectNode json) {
     }
 
     /**
-     * Returns 200 if there is at least one registration and all registrations are up. Otherwise, the response lists the
-     * problems.
+     * Returns a 200 response if there is at least one registration and all registrations are up. A 503 response lists
+     * the problems.
      */
     private static ProbeResponse readiness(List<Registration> registered) {
         List<Registration> missing =

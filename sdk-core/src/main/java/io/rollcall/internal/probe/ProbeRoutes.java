@@ -64,8 +64,9 @@ record ProbeRoutes(ProcessRegistrations process, SchedulerLiveness pulse, Execut
     }
 
     /**
-     * Returns whether the request comes from loopback and not from a browser. Browsers send Origin with every POST, so
-     * this check stops web pages from draining a developer's service.
+     * Returns whether the request comes from loopback and not from a browser. Browsers are recognized by the Origin
+     * header, which they send with every POST. Rejecting browsers stops web pages from draining a service on a
+     * developer's machine.
      */
     private static boolean isFromThisHost(HttpExchange exchange) {
         return exchange.getRemoteAddress().getAddress().isLoopbackAddress()

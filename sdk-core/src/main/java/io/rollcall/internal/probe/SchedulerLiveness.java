@@ -8,14 +8,17 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Detects whether the scheduler, which triggers all lease renewals, is still running. A registry outage does not stop
- * the scheduler. A listener that blocks forever does stop it, and only a restart can fix that.
+ * the scheduler. A listener that blocks forever does stop the scheduler, and the process then has to be restarted.
  *
  * <p><b>Concurrency.</b> The scheduler thread writes one volatile field, which any thread may read.
  */
 final class SchedulerLiveness implements AutoCloseable {
     private static final long EVERY_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** This limit equals the typical lease TTL, after which callers no longer see the instance. */
+    /**
+     * The scheduler counts as stopped after this time. The value equals the typical lease TTL, after which callers no
+     * longer see the instance.
+     */
     private static final long MAX_SILENCE_NANOS = Duration.ofSeconds(30).toNanos();
 
     private final TimeSource time;

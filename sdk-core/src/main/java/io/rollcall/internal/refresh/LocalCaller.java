@@ -32,7 +32,7 @@ public final class LocalCaller implements AutoCloseable {
     private final UnaryOperator<LoadBalancer> freshBalancer;
 
     /**
-     * Creates a caller that is not open yet.
+     * Creates an object that receives no refreshes until {@link #open()} is called.
      *
      * @param urls the URL of each of the {@code sources}
      * @param freshBalancer replaces a balancer with a new balancer that has the same policy
@@ -54,13 +54,13 @@ public final class LocalCaller implements AutoCloseable {
     }
 
     /**
-     * Updates every open caller that uses the given registry for discovery. {@code MockRegistry} depends on this
-     * signature.
+     * Updates every open {@code Rollcall} that uses the given registry for discovery. {@code MockRegistry} depends on
+     * this signature.
      *
-     * @param registryUrls the URLs by which callers may refer to the registry
+     * @param registryUrls all URLs that refer to the registry
      * @param lists returns the body of {@code GET /services/{service}/instances}, or null to leave the service
      *     unchanged
-     * @param reset whether the callers also discard their call statistics
+     * @param reset whether each {@code Rollcall} also discards its call statistics
      */
     public static void refreshAll(Set<String> registryUrls, Function<String, byte @Nullable []> lists, boolean reset)
             throws UnreadableException {

@@ -1,5 +1,6 @@
 /**
- * Lets a mock registry update the callers in its JVM before a test continues. {@code LocalCaller} is the only class.
+ * Lets a mock registry update each {@code Rollcall} in the same JVM before a test continues. {@code LocalCaller} is the
+ * only class.
  */
 @NullMarked
 package io.rollcall.internal.refresh;

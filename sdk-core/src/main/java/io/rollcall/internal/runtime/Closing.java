@@ -7,12 +7,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a close action exactly once. Every caller blocks until the action completes or the caller is interrupted. This
- * keeps the JVM from exiting while another thread is still closing.
+ * Runs a close action exactly once. Every caller blocks until the action completes or the caller is interrupted.
+ * Blocking every caller keeps the JVM from exiting while another thread is still closing.
  *
  * <p><b>Concurrency.</b> The action runs on a separate non-daemon thread that is never interrupted. Callers wait with a
- * timeout, because the action may in turn be waiting for the caller. For example, that happens if a listener calls
- * {@code System.exit}.
+ * timeout, because the action may in turn be waiting for the caller. For example, such a deadlock occurs if a listener
+ * calls {@code System.exit}.
  */
 public final class Closing {
     private final AtomicReference<@Nullable Thread> closer = new AtomicReference<>();

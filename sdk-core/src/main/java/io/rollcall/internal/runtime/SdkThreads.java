@@ -21,21 +21,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread pools of one {@link io.rollcall.Rollcall}, whose sizes do not depend on the number of services. There is
- * one scheduler thread, plus pools for registry requests, health checks, instance probes, callbacks and disk access.
- * Idle pool threads exit. All threads are daemons, so they never keep the JVM alive, and their names start with
- * {@code rollcall-}.
+ * The thread pools of one {@link io.rollcall.Rollcall}. The pool sizes do not depend on the number of services. There
+ * is one scheduler thread, plus pools for registry requests, health checks, instance probes, callbacks and disk access.
+ * Idle pool threads exit. All threads are daemons, so they never keep the JVM alive. Thread names start with {@code
+ * rollcall-}.
  */
 public final class SdkThreads implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SdkThreads.class);
     /**
-     * Two threads can send 1,000 heartbeats every 10 s if the registry responds within 20 ms. The pool is small because
-     * OkHttp adds a connect thread for each calling thread.
+     * The number of threads for registry requests. Two threads can send 1,000 heartbeats every 10 s if the registry
+     * responds within 20 ms. The pool is kept small because OkHttp starts an extra connect thread for each of these
+     * threads.
      */
     private static final int IO_THREADS = 2;
 
     private static final int CALLBACK_THREADS = 2;
-    /** This many health checks can hang before other checks are delayed. */
+    /** The number of health checks that can hang before other checks are delayed. */
     private static final int HEALTH_THREADS = 32;
     /** Probing an unreachable host blocks a thread for two seconds. */
     private static final int PROBE_THREADS = 8;
@@ -57,7 +58,7 @@ public final class SdkThreads implements AutoCloseable {
         scheduler.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         io = pool(IO_THREADS, "rollcall-io");
         health = pool(HEALTH_THREADS, "rollcall-health");
-        health.setKeepAliveTime(1, TimeUnit.SECONDS); // Each run starts a new thread until the pool is full.
+        health.setKeepAliveTime(1, TimeUnit.SECONDS); // Let idle threads exit quickly, because the pool starts a new thread for each run until it is full.
         disk = pool(1, "rollcall-disk");
         callbacks = pool(CALLBACK_THREADS, "rollcall-listeners");
         callbacks.setRejectedExecutionHandler(SdkThreads::rejectedAfterShutdown);
@@ -106,7 +107,7 @@ public final class SdkThreads implements AutoCloseable {
         return disk;
     }
 
-    /** Compiles a load balancing plan in the background. The task is dropped after shutdown. */
+    /** Runs a task that recomputes a load balancer's routing in the background. After shutdown, the task is dropped. */
     public void compile(Runnable task) {
         try {
             io.execute(task);
@@ -147,8 +148,8 @@ public final class SdkThreads implements AutoCloseable {
     }
 
     /**
-     * Handles a task that was rejected after shutdown. Stage completions still run, because registrations and calls can
-     * finish during shutdown.
+     * Handles a task that was rejected after shutdown. Tasks that complete a {@code CompletableFuture} still run,
+     * because registrations and calls can finish during shutdown.
      */
     public static void rejectedAfterShutdown(Runnable task, ThreadPoolExecutor closed) {
         if (!(task instanceof CompletableFuture.AsynchronousCompletionTask)) {
@@ -157,7 +158,10 @@ public final class SdkThreads implements AutoCloseable {
         complete(List.of(task));
     }
 
-    /** Runs the dropped stage completions on a new thread, because application code may be waiting for them. */
+    /**
+     * Runs the dropped tasks that complete a {@code CompletableFuture}, because application code may be waiting for
+     * those futures. The tasks run on a new thread.
+     */
     private static void complete(List<Runnable> dropped) {
         List<Runnable> stages = dropped.stream()
                 .filter(CompletableFuture.AsynchronousCompletionTask.class::isInstance)

@@ -18,7 +18,8 @@ public record ShutdownHook(Thread thread) {
     }
 
     /**
-     * Removes the hook. Call this method only after closing has finished, because the hook is what makes the JVM wait.
+     * Removes the shutdown hook. Call this method only after closing has finished, because the JVM could exit during
+     * the close without the hook.
      */
     public void remove() {
         try {

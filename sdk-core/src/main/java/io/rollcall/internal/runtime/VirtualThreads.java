@@ -5,8 +5,8 @@ import java.util.concurrent.ThreadFactory;
 /** Creates virtual threads through reflection, because Rollcall is compiled for Java 17. This class is stateless. */
 public final class VirtualThreads {
     /**
-     * Whether Rollcall uses virtual threads. Before JDK 24 (JEP 491), waiting on OkHttp's monitors pins the carrier
-     * thread.
+     * Whether Rollcall uses virtual threads, which it does on JDK 24 and later. On older JDKs, waiting on OkHttp's
+     * monitors would pin the carrier thread (JEP 491).
      */
     public static final boolean ARE_USED = Runtime.version().feature() >= 24;
 

@@ -24,12 +24,13 @@ import org.jspecify.annotations.Nullable;
  * A socket to an instance that detects two connection states that OkHttp misses.
  *
  * <ul>
- *   <li>For HTTP/1.1, it detects that the server has closed an idle connection. This non-blocking check requires a
- *       {@link SocketChannel}. An interrupt closes the channel, which is acceptable because the connection serves only
- *       one call at a time.
- *   <li>For HTTP/2, it detects a half-open connection, for example after a firewall has dropped its state. OkHttp tests
- *       a connection after a read timeout but not after a cancellation, and Rollcall enforces timeouts by cancelling
- *       calls. HTTP/2 uses plain sockets, so that an interrupt does not close a shared connection.
+ *   <li>For HTTP/1.1, the socket detects that the server has closed an idle connection. This non-blocking check
+ *       requires a {@link SocketChannel}. An interrupt closes the channel, which is acceptable because the connection
+ *       serves only one call at a time.
+ *   <li>For HTTP/2, the socket detects a half-open connection, for example after a firewall has dropped its state.
+ *       OkHttp tests a connection after a read timeout, but not after a cancellation. Rollcall enforces its timeouts by
+ *       cancelling calls, so OkHttp's test would never run. HTTP/2 uses plain sockets, so that an interrupt does not
+ *       close a shared connection.
  * </ul>
  *
  * <p>OkHttp calls {@link #isClosed()} before it reuses a connection. An unresponsive socket reports itself as closed,
@@ -40,22 +41,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class InstanceSocket extends DelegatingSocket {
     /**
-     * How long a connection may receive nothing before it counts as unresponsive, unless a call times out first. OkHttp
-     * uses the same timeout for pings.
+     * A connection counts as unresponsive if a request stays unanswered and no data arrives for this long. If a call
+     * times out sooner, the connection counts as unresponsive immediately. OkHttp uses the same timeout for pings.
      */
     public static final Duration UNRESPONSIVE_TIMEOUT = Duration.ofSeconds(1);
 
     /**
-     * Requests that follow a response within this time skip the stale check. The check would slow back-to-back requests
-     * by 10%, and could not reliably detect such a recent close.
+     * A connection that was idle for less than this time is not checked for staleness. The check would slow
+     * back-to-back requests by 10%, and could not reliably detect such a recent close.
      */
     private static final long MIN_IDLE_NANOS = 50_000;
 
-    /** The maximum number of times that a request polls the reader thread, which takes about 100 ms. */
+    /** The maximum number of times that a request polls the reader thread. All polls together take about 100 ms. */
     private static final int MAX_POLLS = 1_000;
 
     /**
-     * After reading for this long, the reader thread has consumed the earlier data and is busy with other responses.
+     * A request stops waiting once the reader thread has been reading for this long. By then, the reader has consumed
+     * the earlier data and is busy with other responses.
      */
     private static final long BUSY_NANOS = Duration.ofMillis(1).toNanos();
 
@@ -101,7 +103,7 @@ public final class InstanceSocket extends DelegatingSocket {
             return (InstanceSocket) socket;
         }
         try {
-            return socket.getOption(Self.OPTION); // A TLS socket delegates this to the underlying socket.
+            return socket.getOption(Self.OPTION); // A TLS socket passes getOption on to the underlying socket.
         } catch (IOException | UnsupportedOperationException e) {
             return null;
         }
@@ -133,8 +135,8 @@ public final class InstanceSocket extends DelegatingSocket {
     }
 
     /**
-     * Sets whether part of an HTTP/1.1 response is still unread. The socket then reports itself as closed, because
-     * OkHttp might otherwise reuse the connection of a leaked response.
+     * Sets whether part of an HTTP/1.1 response is still unread. While data is unread, the socket reports itself as
+     * closed, so that OkHttp cannot reuse the connection of a leaked response.
      */
     public void unread(boolean now) {
         unread = now;
@@ -171,8 +173,8 @@ public final class InstanceSocket extends DelegatingSocket {
     /**
      * Records that a request got no response.
      *
-     * @param sentNanos a time no later than when the request was sent
-     * @param late whether the caller's time limit expired, in which case there is no grace period
+     * @param sentNanos the time at which the request was sent, or an earlier time
+     * @param late whether the caller's time limit expired. If true, the connection counts as unresponsive immediately.
      */
     public synchronized void unanswered(long sentNanos, boolean late) {
         UnansweredPeriod known = unansweredPeriod;
@@ -202,8 +204,8 @@ public final class InstanceSocket extends DelegatingSocket {
 
     /**
      * Checks without blocking whether the server has closed the connection or sent unsolicited data, such as a 408
-     * response. Also returns true if the state is unknown. Do not use the connection after a result of true, because
-     * the check consumes data.
+     * response. Also returns true if the state is unknown. If the result is true, do not use the connection again,
+     * because the check may have consumed data.
      */
     public boolean hasEnded() {
         if (channel == null) {

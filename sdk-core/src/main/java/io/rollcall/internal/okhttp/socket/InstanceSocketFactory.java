@@ -18,7 +18,10 @@ import okhttp3.Protocol;
  * of the resolved address, so one factory can serve all instances and other hosts. Immutable.
  */
 public final class InstanceSocketFactory extends UnconnectedSockets {
-    /** Host names never contain spaces. */
+    /**
+     * Separates the service name from the port in an encoded host name. The separator is unambiguous because real host
+     * names never contain spaces.
+     */
     private static final String PORT = " port ";
 
     private final TimeSource time;

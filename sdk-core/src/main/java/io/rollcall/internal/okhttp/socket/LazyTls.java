@@ -17,9 +17,10 @@ import okhttp3.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Defers OkHttp's default TLS setup until a call needs it. Loading the trusted certificates would otherwise take 25% of
- * the time of the first call. OkHttp indexes the certificates when a client is built, so this class builds a second
- * client on first use. The second client then makes all calls.
+ * Defers OkHttp's default TLS setup until a call needs it. Loading the trusted certificates eagerly would take 25% of
+ * the time of the first call. OkHttp indexes the certificates when a client is built. This class therefore builds the
+ * first client without certificates, and builds a second client when TLS is first needed. The second client then makes
+ * all calls.
  *
  * <p><em>Concurrency:</em> thread-safe. The second client is built once, under this object's monitor.
  */
@@ -42,8 +43,8 @@ public final class LazyTls implements X509TrustManager {
     }
 
     /**
-     * Returns the default context for code that uses the client's socket factory directly. Calls use the factory of
-     * {@link #secure} instead.
+     * Returns the default SSL context, for code that uses the client's socket factory directly. Ordinary calls use the
+     * socket factory of the {@link #secure} client instead.
      */
     private static SSLContext context() {
         try {
@@ -60,7 +61,10 @@ public final class LazyTls implements X509TrustManager {
         return client;
     }
 
-    /** Returns {@code chain} with TLS initialized, for a request that may need it. */
+    /**
+     * Initializes TLS, and returns {@code chain} with the real TLS settings. Call this method for any request that may
+     * use TLS.
+     */
     public static Interceptor.Chain preparedIn(Interceptor.Chain chain) {
         return chain.getX509TrustManagerOrNull() instanceof LazyTls late
                 ? chain.withSslSocketFactory(late.secure().sslSocketFactory(), late.trust())

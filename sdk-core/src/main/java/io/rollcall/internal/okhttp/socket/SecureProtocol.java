@@ -5,8 +5,8 @@ import okhttp3.Connection;
 
 /**
  * Remembers whether an instance uses HTTP/2 over TLS. The protocol is negotiated only after the socket is created. The
- * first connection therefore gets a socket for HTTP/2, and later connections get the kind that the previous connection
- * needed. This object is stored in the {@linkplain Selection#memory load balancer's state} for the instance.
+ * first connection therefore assumes HTTP/2. Each later connection assumes the protocol that the previous connection
+ * negotiated. This object is stored in the {@linkplain Selection#memory load balancer's state} for the instance.
  * Thread-safe.
  */
 public final class SecureProtocol {

@@ -13,11 +13,11 @@ import okhttp3.Interceptor;
 
 /**
  * Maintains one connection pool per service. OkHttp scans a pool on every call, so many small pools are cheaper than
- * one large pool. If the total number of idle connections is too high, the idle connections of the least recently
- * called services are closed.
+ * one large pool. If there are too many idle connections in total, this class closes the idle connections of the least
+ * recently called services.
  *
- * <p><em>Concurrency:</em> thread-safe. Finding an existing pool takes no lock. The total is checked on the executor
- * after every {@value #CALLS_PER_CHECK} calls.
+ * <p><em>Concurrency:</em> thread-safe. Finding an existing pool takes no lock. The number of idle connections is
+ * checked on the executor after every {@value #CALLS_PER_CHECK} calls.
  */
 public final class ServicePools {
     static final int MAX_IDLE_PER_SERVICE = 1_024;
@@ -48,7 +48,10 @@ public final class ServicePools {
         return new ConnectionPool(maxIdleConnections, keepAlive.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Returns the pool that clients are built with. It holds the connections to hosts that are not services. */
+    /**
+     * Returns the default connection pool of the clients. This pool holds the connections to hosts that are not
+     * services.
+     */
     public ConnectionPool shared() {
         return shared;
     }
@@ -80,7 +83,7 @@ public final class ServicePools {
         if (excess <= 0) {
             return;
         }
-        // Concurrent calls update lastCall, so the sort needs a copy of the values.
+        // Copy the lastCall values before sorting, because concurrent calls keep changing them.
         List<Map.Entry<Long, ConnectionPool>> oldestFirst = pools.values().stream()
                 .map(pool -> Map.entry(pool.lastCall, pool.connections))
                 .sorted(Comparator.comparingLong(Map.Entry::getKey))

@@ -11,7 +11,8 @@ import okhttp3.HttpUrl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A proxy selector that uses no proxy for services and delegates for all other hosts. Thread-safe if the delegate is.
+ * A proxy selector that uses no proxy for services and delegates for all other hosts. This class is thread-safe if the
+ * wrapped selector is thread-safe.
  *
  * <p>Selectors with the same delegate are equal, because OkHttp shares connections only between calls with equal
  * selectors.

@@ -15,7 +15,8 @@ public final class SocketTimeouts {
     private static final int OKHTTP_DEFAULT_MILLIS = 10_000;
 
     /**
-     * OkHttp's default plus one millisecond, which distinguishes the default from an explicit 10 s on a derived client.
+     * Marks a timeout as left at its default. The value is OkHttp's default plus one millisecond, so that it differs
+     * from an explicit 10 s timeout.
      */
     private static final int DEFAULT_MILLIS = OKHTTP_DEFAULT_MILLIS + 1;
 
@@ -26,7 +27,7 @@ public final class SocketTimeouts {
 
     private SocketTimeouts() {}
 
-    /** Marks each timeout that the unbalanced client {@code base} has left at OkHttp's default. */
+    /** Sets a marker value on {@code balanced} for each timeout that {@code base} has left at OkHttp's default. */
     public static void markDefaults(OkHttpClient base, OkHttpClient.Builder balanced) {
         if (base.readTimeoutMillis() == OKHTTP_DEFAULT_MILLIS) {
             balanced.readTimeout(Duration.ofMillis(DEFAULT_MILLIS));

@@ -14,13 +14,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A registry endpoint with a circuit breaker. The breaker opens when two of the last four calls have failed. It permits
- * a trial call after 1 s, and the delay doubles up to 8 s while trials fail. Jitter shortens each delay by up to 50%,
- * so that clients do not all return together.
+ * A registry endpoint with a circuit breaker. The breaker opens when two of the last four calls have failed. An open
+ * breaker permits a trial call after 1 s, and the delay doubles up to 8 s while trials fail. Jitter shortens each delay
+ * by up to 50%, so that clients do not all retry at the same time.
  *
  * <p>Only {@linkplain RegistryException.Kind#isTransient() transient} failures count, because an endpoint that rejects
- * a request is still healthy. An unreadable response for one service does not count either. If consecutive responses
- * for two different services are unreadable, the endpoint counts as failed.
+ * a request is still healthy. An unreadable response for a single service does not count as a failure. If consecutive
+ * responses for two different services are unreadable, the endpoint counts as failed.
  *
  * <p>This class is thread-safe. Its monitor guards {@code unreadable} and the creation of the breaker.
  */
@@ -34,7 +34,9 @@ final class GuardedEndpoint {
     private final Randomness randomness;
     /** The breaker is created on the first failure, because most processes never need it. */
     private volatile @Nullable CircuitBreaker breaker;
-    /** The service whose response was last unreadable, or an empty string after a readable response. */
+    /**
+     * The service whose response was unreadable most recently. A readable response resets the field to an empty string.
+     */
     private String unreadable = "";
 
     GuardedEndpoint(RegistryBackend backend, TimeSource time, Randomness randomness) {
@@ -43,7 +45,10 @@ final class GuardedEndpoint {
         this.randomness = randomness;
     }
 
-    /** Returns the breaker, creating it if necessary. A new breaker starts with a window of successful calls. */
+    /**
+     * Returns the circuit breaker, creating it if necessary. The sliding window of a new breaker is prefilled with
+     * successful calls.
+     */
     private synchronized CircuitBreaker createdBreaker() {
         CircuitBreaker created = breaker;
         if (created == null) {
@@ -73,7 +78,7 @@ final class GuardedEndpoint {
         return !(failure instanceof RegistryException e) || e.kind().isTransient();
     }
 
-    /** Returns whether a call is permitted now. If so, the caller must invoke {@link #call}. */
+    /** Returns whether a call is permitted now. If the result is true, the caller must invoke {@link #call}. */
     boolean acquire() {
         CircuitBreaker known = breaker;
         return known == null || known.tryAcquirePermission();
@@ -130,7 +135,7 @@ final class GuardedEndpoint {
         return only;
     }
 
-    /** Records a response from the endpoint. If the breaker is open, the response closes it. */
+    /** Records a response from the endpoint. A response closes an open circuit breaker. */
     void succeeded(long startedNanos) {
         CircuitBreaker known = breaker;
         if (known == null) {

@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A backend that fails over between the endpoints of one registry. Each process shuffles the endpoints once. A call
- * goes to the first endpoint whose circuit breaker permits it, and moves to the next endpoint after a transient
- * failure. A process therefore sticks to one endpoint while that endpoint is healthy. Reads also move on after a
- * rejection, because one relay may know a service that another relay does not.
+ * goes to the first endpoint whose circuit breaker permits it. After a transient failure, the call tries the next
+ * endpoint. A process therefore sticks to one endpoint while that endpoint is healthy. A read also tries the next
+ * endpoint after a rejection, because different relays may know different services.
  *
  * <p>Retries depend on the operation:
  *

@@ -29,7 +29,7 @@ public final class ReadRetry implements AutoCloseable {
         if (registry == null) {
             this.retry = Retry.of(NAME, transientOnly);
         } else {
-            registry.remove(NAME); // An existing retry may use the application's default configuration.
+            registry.remove(NAME); // Replace an existing Retry of this name, because it may use the application's default configuration.
             this.retry = registry.retry(NAME, transientOnly);
         }
     }
@@ -51,7 +51,10 @@ public final class ReadRetry implements AutoCloseable {
                 .build();
     }
 
-    /** Starts one read. The asynchronous context returns each delay, so the caller can wait on its own clock. */
+    /**
+     * Starts the retry context for one read. The asynchronous context returns each delay instead of sleeping, so the
+     * caller can wait on Rollcall's scheduler.
+     */
     <T> Retry.AsyncContext<T> start() {
         return retry.asyncContext();
     }

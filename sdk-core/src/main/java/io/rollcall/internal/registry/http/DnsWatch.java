@@ -21,9 +21,9 @@ import org.slf4j.LoggerFactory;
  * Detects when the registry's host name no longer resolves to the addresses that a watch is connected to. Without this
  * check, a stream would stay on the old address for as long as a server responds there.
  *
- * <p>The name is resolved every 30 s while the registry responds. The registry counts as moved when two consecutive
- * results lack a connected address. One result is not enough, because a DNS server may return only a subset of the
- * addresses. Failed lookups are ignored.
+ * <p>The name is resolved every 30 s while the registry responds. If a connected address is missing from two
+ * consecutive DNS results, the registry counts as moved. A single DNS result is not enough, because a DNS server may
+ * return only a subset of the addresses. Failed lookups are ignored.
  *
  * <p><b>Concurrency.</b> This class is thread-safe. Lookups may block, so they run on the executor, one at a time. Only
  * the running lookup accesses {@code mismatches}.

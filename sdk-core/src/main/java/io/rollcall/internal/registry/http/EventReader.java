@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventReader {
     private static final long MAX_EVENT = 32 << 20;
-    /** The stream fails if more than this many bytes of one event have to be skipped. */
+    /** The stream fails if the reader has to skip more than this many bytes of one oversized event. */
     private static final long MAX_REST = 4 * MAX_EVENT;
 
     static final String TOO_LARGE = "an event is larger than " + MAX_EVENT + " bytes";
@@ -102,7 +102,7 @@ final class EventReader {
     private boolean receive() throws IOException {
         events.caughtUp();
         boolean isEmpty = received.exhausted();
-        if (isEmpty) { // A dummy byte stops okio from allocating a new segment for each event.
+        if (isEmpty) { // Keep a dummy byte in the buffer, because okio would allocate a new segment whenever the buffer becomes empty.
             received.writeByte(0);
         }
         boolean more;

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * The client for one endpoint of a registry that uses Rollcall's native protocol.
  *
  * <p>A successful response with an empty, truncated or non-JSON body fails with {@link Kind#UNAVAILABLE}. Such a
- * response usually comes from a broken proxy, so a retry or another endpoint may help. It is never treated as an empty
- * instance list.
+ * response usually comes from a broken proxy, so a retry or another endpoint may help. A broken response is never
+ * treated as an empty instance list.
  *
  * <p>The HTTP client is created on the first request, which runs on a background thread. Creating the client is the
  * slowest part of Rollcall's startup, mostly because the JVM loads its trusted certificates.

@@ -22,7 +22,10 @@ import tools.jackson.databind.JsonNode;
  * Lists are sorted by id, as the protocol requires. This class is not thread-safe.
  */
 final class ListChanges {
-    /** A full list reports up to 32 removed instances, but incremental updates accumulate more. */
+    /**
+     * The maximum number of removed instances to remember. A full list reports up to 32 removed instances, but
+     * incremental updates accumulate more.
+     */
     private static final int MAX_DEPARTURES = 512;
 
     private static final Comparator<ServiceInstance> BY_ID = Comparator.comparing(ServiceInstance::id);
@@ -36,7 +39,7 @@ final class ListChanges {
     ListChanges(ServiceView before) {
         this.before = before;
         this.instances = new ArrayList<>(before.instances());
-        this.instances.sort(BY_ID); // A conforming registry has already sorted the list.
+        this.instances.sort(BY_ID); // Sort defensively. A conforming registry has already sorted the list.
         this.suspects = new HashSet<>(before.suspects());
         this.departures = new HashMap<>(before.departures().size() < MAX_DEPARTURES ? before.departures() : Map.of());
         this.refused = new ArrayList<>(before.refused());
@@ -54,7 +57,7 @@ final class ListChanges {
                 before.service(), changed, entry -> InstanceJson.read(before.service(), entry), ListChanges::id);
         read.legal().forEach(this::put);
         refused.addAll(read.refused());
-        // If an entry has become invalid, its previous version is outdated too.
+        // If an entry has become invalid, remove its previous version too, because that version is outdated.
         read.refused().forEach(entry -> remove(entry.id()));
         for (JsonNode entry : changed) {
             if (entry.path("suspect").booleanValue(false)) {

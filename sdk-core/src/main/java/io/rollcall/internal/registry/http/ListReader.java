@@ -31,7 +31,10 @@ final class ListReader {
             "expired", Departure.EXPIRED,
             "ended", Departure.DEREGISTERED);
 
-    /** Limits the number of remembered lists, because a registry may send lists that were not requested. */
+    /**
+     * The maximum number of instance lists to remember. The limit is needed because a registry may send lists that were
+     * not requested.
+     */
     private static final int MAX_REMEMBERED_LISTS = SnapshotStreams.SERVICES_PER_STREAM;
 
     private final RefusedEntries refusedEntries;
@@ -85,8 +88,8 @@ final class ListReader {
     }
 
     /**
-     * Computes the ETag of a pushed list, so that the next fetch can be conditional. A registry with another ETag
-     * format just sends the full list.
+     * Computes the ETag of a pushed instance list, so that the next fetch can be a conditional request. If the registry
+     * uses another ETag format, the next fetch simply returns the full list.
      */
     static @Nullable String validator(@Nullable String incarnation, long revision) {
         return incarnation == null ? null : "\"" + incarnation + "-" + revision + "\"";

@@ -21,12 +21,12 @@ import okhttp3.Route;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch that consists of one or more event streams. If one stream closes, the whole watch closes and does not
+ * Watches the registry through one or more event streams. If one stream closes, the whole watch closes and does not
  * reconnect. A new watch starts with full snapshots, so no change is missed. An invalid event affects only its own
  * service.
  *
  * <p><b>Concurrency.</b> Each stream is read by its own thread. The listener is called under this object's monitor, so
- * calls never overlap. The listener is notified once when the watch ends, and is never called after that.
+ * calls never overlap. The listener is notified once when the watch ends, and receives no further calls.
  */
 final class SnapshotStreams implements Watch {
     static final int SERVICES_PER_STREAM = 200;
@@ -40,8 +40,8 @@ final class SnapshotStreams implements Watch {
     private final Transport transport;
     private final WatchListener listener;
     /**
-     * Each watch has its own pool, so a new watch never reuses a connection to an old address. The pool keeps no idle
-     * connections, and the duration only sets its cleanup interval.
+     * Each watch has its own connection pool, so a new watch never reuses a connection to an old address. The pool
+     * keeps no idle connections. The keep-alive argument only sets how often the pool is cleaned up.
      */
     private final ConnectionPool connections = new ConnectionPool(0, 5, TimeUnit.MINUTES);
 

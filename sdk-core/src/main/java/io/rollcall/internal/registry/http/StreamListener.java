@@ -51,7 +51,8 @@ final class StreamListener implements Callback, EventReader.Events {
     }
 
     /**
-     * Reads the stream until it ends. Any throwable closes the watch, because a stuck watch would never be replaced.
+     * Reads the stream until it ends. Any exception or error closes the watch, because a watch that stayed open without
+     * a reader would never be replaced.
      */
     @Override
     public void onResponse(Call call, Response response) {
@@ -126,8 +127,8 @@ final class StreamListener implements Callback, EventReader.Events {
     }
 
     /**
-     * Groups the events by service, keeping each service's last snapshot and later changes. Events of unknown services
-     * form one group.
+     * Groups the events by service. For each service, only the last snapshot and the changes after it are kept. Events
+     * of unknown services form one group.
      */
     private List<List<Received>> newest() {
         Map<String, List<Received>> byService = new LinkedHashMap<>();

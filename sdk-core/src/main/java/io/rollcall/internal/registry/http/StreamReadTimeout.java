@@ -42,7 +42,10 @@ final class StreamReadTimeout implements AutoCloseable {
         }
     }
 
-    /** Returns a timeout exception if this object cancelled the call, and otherwise returns {@code cause}. */
+    /**
+     * Returns a timeout exception if this timeout cancelled the call. Returns {@code cause} if the call failed for
+     * another reason.
+     */
     IOException reason(IOException cause) {
         if (!exceeded) {
             return cause;

@@ -7,8 +7,8 @@ import java.nio.channels.SocketChannel;
 
 /**
  * Creates channel-based sockets for event streams. On newer JDKs (seen on 25), a plain socket stays non-blocking after
- * a connect with a timeout. Each read then needs three system calls, while a channel-based socket needs one. This class
- * is stateless.
+ * a connect with a timeout. Each read from such a socket needs three system calls, while a channel-based socket needs
+ * one. This class is stateless.
  */
 final class StreamSockets extends UnconnectedSockets {
     @Override

@@ -31,9 +31,9 @@ import okhttp3.RequestBody;
 import okhttp3.Response;
 
 /**
- * The HTTP client for one registry endpoint. It is separate from the application's clients, which depend on the
- * instances that this client fetches. The client limits response sizes, stays on the endpoint's origin, and converts
- * every failure to a {@link RegistryException}.
+ * The HTTP client for one registry endpoint. This client is separate from the application's load-balancing clients,
+ * because those clients need the instances that this client fetches. The client limits response sizes, follows no
+ * redirects to other origins, and converts every failure to a {@link RegistryException}.
  *
  * <p><b>Concurrency.</b> This class is thread-safe. The connection pool is replaced under this object's monitor.
  */
@@ -173,8 +173,8 @@ final class Transport implements AutoCloseable {
     }
 
     /**
-     * Replaces the connection pool, so that later requests resolve the registry's name again. Otherwise, heartbeats
-     * would keep a connection to an old address alive indefinitely. Requests in flight complete normally.
+     * Replaces the connection pool, so that later requests resolve the registry's name again. Without a new pool,
+     * heartbeats would keep a connection to an old address alive indefinitely. Requests in flight complete normally.
      */
     private synchronized void renewConnections() {
         renewedNanos = time.nanoTime();
@@ -185,8 +185,8 @@ final class Transport implements AutoCloseable {
     }
 
     /**
-     * Records that the registry's address has changed. Requests switch over as soon as a stream connects to the new
-     * address.
+     * Records that the registry's address has changed. Requests use the new address as soon as an event stream has
+     * connected to it.
      */
     void moved() {
         moved.set(true);
@@ -226,7 +226,8 @@ final class Transport implements AutoCloseable {
         Connection connection = chain.connection();
         if (listener != null && connection != null) {
             listener.connected(connection.route());
-            // StreamReadTimeout enforces the timeout. A socket timeout would cost three system calls per read.
+            // Disable the socket timeout, which would cost three system calls per read. StreamReadTimeout enforces the
+            // timeout instead.
             connection.socket().setSoTimeout(0);
         }
         return chain.proceed(chain.request());

@@ -92,7 +92,10 @@ public final class WireFormat {
         return refusedEntries.legalNames(names);
     }
 
-    /** Returns the {@code known} services whose incarnation and revision match the registry's service list. */
+    /**
+     * Returns the names of the {@code known} services that have not changed, according to the revisions in the
+     * registry's service list.
+     */
     Set<String> unchanged(JsonNode json, List<ServiceView> known) throws UnreadableException {
         String incarnation = json.path("incarnation").stringValue("");
         Map<String, Long> revisions = new HashMap<>();

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Reads a service list from a YAML or JSON file. The path is resolved for every read, which supports the symlinks that
- * Kubernetes swaps for a ConfigMap. New content is used only after it has been stable for 500 ms, to avoid half-written
+ * Reads a service list from a YAML or JSON file. The path is resolved again for every read, because Kubernetes updates
+ * a ConfigMap by swapping symlinks. New content is used only after it has been stable for 500 ms, to avoid half-written
  * files. If the file becomes unreadable, the previous list stays in use.
  *
  * <p><b>Concurrency.</b> This class is thread-safe, and reads the file under its monitor.
