@@ -536,7 +536,10 @@ public final class RollcallBuilder {
         return this;
     }
 
-    /** Modifies the policy for services that have no policy of their own. */
+    /**
+     * Modifies the policy for services that have no policy of their own. Call this method before {@link
+     * #service(String, Consumer)}, because a service that is already configured keeps the earlier defaults.
+     */
     public RollcallBuilder defaultPolicy(Consumer<ServicePolicy.Builder> change) {
         ServicePolicy.Builder builder = policies.defaultPolicy().toBuilder();
         change.accept(builder);
