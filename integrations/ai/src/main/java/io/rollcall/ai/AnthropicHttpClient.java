@@ -56,7 +56,7 @@ public final class AnthropicHttpClient implements HttpClient {
 
     /**
      * Returns an interceptor that replaces the transport of anthropic-java with {@link Models#httpClient}. Add this
-     * interceptor last, because interceptors that are added after it receive no requests.
+     * interceptor last, because any interceptor that is added later receives no requests.
      *
      * @throws IllegalStateException if {@code rollcall} is closed
      */

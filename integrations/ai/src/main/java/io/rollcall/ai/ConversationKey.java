@@ -13,23 +13,27 @@ import okio.Okio;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes a hash that identifies a conversation with a model. The hash covers the parts that stay constant as the
- * conversation grows: the model, the system prompt, the tools, and the messages up to the first user message. If the
- * request has OpenAI's {@code prompt_cache_key}, that key is hashed instead.
+ * Computes a hash that identifies a conversation with a model. Only the parts that stay constant as the conversation
+ * grows are hashed. These parts are the model, the system prompt, the tools, and the messages up to the first user
+ * message. If the request has OpenAI's {@code prompt_cache_key}, that key is hashed instead.
  *
- * <p>Only string values are hashed, and their nesting is ignored. The reason is that Anthropic's format changes the
- * structure of a message once it is no longer the newest. Strings are hashed as they stream by, because an embedded
- * image can be several megabytes long. Not thread-safe.
+ * <p>Only the JSON string values are hashed, without the JSON structure. The structure is not stable, because
+ * Anthropic's format restructures a message when a newer message follows. Strings are hashed incrementally, because an
+ * embedded image can be several megabytes long. Not thread-safe.
  */
 final class ConversationKey extends OutputStream {
     private static final int DIGITS = 16;
-    /** The maximum number of bytes kept of a string. Relevant field names and cache keys are shorter. */
+    /**
+     * Only this many bytes of each JSON string are buffered. All relevant field names and cache keys are shorter than
+     * this limit.
+     */
     private static final int MAX_STRING_BYTES = 1_024;
 
     private static final Set<String> CONSTANT = Set.of("model", "system", "instructions", "tools");
     private static final Set<String> MESSAGES = Set.of("messages", "input", "prompt");
     /**
-     * Fields that are not hashed. They occur in {@code cache_control}, which moves to the newest message on each turn.
+     * The JSON fields that are not hashed. These fields occur in {@code cache_control}, which clients move to the
+     * newest message on each turn.
      */
     private static final Set<String> LABELS = Set.of("type", "ttl");
 
@@ -37,7 +41,7 @@ final class ConversationKey extends OutputStream {
     private final BufferedSink texts = Okio.buffer(hash);
     /** The start of the current string. */
     private final Buffer word = new Buffer();
-    /** The nesting depths that hold an object rather than an array. */
+    /** For each nesting depth, whether the enclosing JSON value is an object (set) or an array (clear). */
     private final BitSet objects = new BitSet();
 
     private int depth;

@@ -26,8 +26,8 @@ record DelegatingInterceptor(Rollcall rollcall, OkHttpClient client) implements 
                 .writeTimeout(Duration.ofMillis(chain.writeTimeoutMillis()))
                 .build()
                 .newCall(chain.request());
-        // Copy the call timeout so that it also covers the body. OkHttp stops timing the original call when this
-        // interceptor returns.
+        // Copy the call timeout, so that it also applies while the response body is read. OkHttp stops timing the
+        // original call when this interceptor returns.
         balanced.timeout().timeout(chain.call().timeout().timeoutNanos(), TimeUnit.NANOSECONDS);
         chain.call().addEventListener(new EventListener() {
             @Override

@@ -24,13 +24,14 @@ import okio.BufferedSink;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prepares inference requests for load balancing. Each request gets the hash key of its conversation. It is also marked
- * as idempotent, because running an inference twice has no side effects. Other requests, such as uploads, are not
- * changed.
+ * Prepares inference requests for load balancing. Each request gets the hash key of its conversation. Each request is
+ * also marked as idempotent, because running an inference twice has no side effects. Other requests, such as uploads,
+ * are not changed.
  *
- * <p>The vendors' SDKs have their own retries, which would multiply with Rollcall's. A retry by an SDK is therefore not
- * marked as idempotent. After a 502 or 504 response, a header tells the SDK not to retry. After a 429 or 503 response,
- * the SDK may retry, unless a long {@code Retry-After} indicates an exhausted quota.
+ * <p>The vendors' SDKs also retry, so each of their attempts could cause several attempts by Rollcall. To limit the
+ * total, a request that an SDK retries is not marked as idempotent. After a 502 or 504 response, a header tells the SDK
+ * not to retry. After a 429 or 503 response, the SDK may retry, unless a long {@code Retry-After} indicates an
+ * exhausted quota.
  */
 record InferenceInterceptor(Rollcall rollcall, Map<ServiceInstance, LoadPoller> loads) implements Interceptor {
     /** The header in which the OpenAI and Anthropic SDKs send their retry count. */
@@ -38,7 +39,10 @@ record InferenceInterceptor(Rollcall rollcall, Map<ServiceInstance, LoadPoller> 
     /** The response header that tells the OpenAI and Anthropic SDKs whether to retry. */
     private static final String SHOULD_RETRY = "X-Should-Retry";
 
-    /** With a longer {@code Retry-After}, openai-java retries too early, and anthropic-java may sleep for hours. */
+    /**
+     * The longest {@code Retry-After} for which an SDK may retry. With a longer delay, openai-java retries too early,
+     * and anthropic-java may sleep for hours.
+     */
     private static final int MAX_RETRY_AFTER_SECONDS = 8;
 
     private static final int MAX_POLLED_SERVERS = 100;
@@ -81,8 +85,8 @@ record InferenceInterceptor(Rollcall rollcall, Map<ServiceInstance, LoadPoller> 
     }
 
     /**
-     * Waits for the first load reports of the servers, which are missing at startup and after a long idle period. The
-     * wait ends 300 ms after the first report, because an overloaded server may never respond.
+     * Waits until the servers have reported their load. The load is unknown at startup and after a long idle period.
+     * The wait ends at most 300 ms after the first report, because an overloaded server may never respond.
      *
      * @param end completes when this caller should stop waiting
      */

@@ -21,17 +21,20 @@ import okhttp3.Response;
 /**
  * Polls the load of one model server and reports it to the load balancer. Polling runs in the background until one
  * minute after the last inference request. vLLM and llama.cpp report their load at {@code /metrics}, and llama.cpp also
- * at {@code /slots}. Servers with neither endpoint are polled rarely. A server without a queue is reported as idle, so
- * that conversations return to it.
+ * at {@code /slots}. Servers with neither endpoint are polled rarely. A server with no queued requests is reported as
+ * idle, so that it gets its usual conversations back.
  *
- * <p>A poll carries the credentials of the latest inference request. It is therefore sent only to a server that could
- * receive that request, and it does not follow redirects.
+ * <p>A poll carries the credentials of the latest inference request. To protect the credentials, the poller follows no
+ * redirects and only polls a server that could receive that request.
  *
- * <p><em>Concurrency:</em> thread-safe. Rounds run one at a time, but their HTTP requests may overlap. The overlap
- * helps with llama.cpp, which starts a waiting request when the next request arrives.
+ * <p><em>Concurrency:</em> thread-safe. Polling rounds run one at a time, but their HTTP requests may overlap.
+ * Overlapping polls help with llama.cpp, which starts processing a waiting request when the next request arrives.
  */
 final class LoadPoller implements Runnable, Callback {
-    /** The load is reported in every round, because the load balancer discards a report after one second. */
+    /**
+     * The interval between reports to the load balancer. The load is reported more often than it is polled, because the
+     * load balancer discards a report after one second.
+     */
     private static final long ROUND_MILLIS = 250;
 
     private static final int ROUNDS = 240;
@@ -89,7 +92,7 @@ final class LoadPoller implements Runnable, Callback {
     }
 
     /**
-     * Records an inference request, whose credentials the following polls use. Starts polling if necessary.
+     * Records an inference request, and starts polling if necessary. Later polls use the credentials of this request.
      *
      * @param latest the request without its body
      * @return a future that completes when the first poll succeeds or fails
@@ -111,7 +114,7 @@ final class LoadPoller implements Runnable, Callback {
         CompletableFuture.delayedExecutor(
                         ROUND_MILLIS, TimeUnit.MILLISECONDS, client.dispatcher().executorService())
                 .execute(this);
-        if (load != UNKNOWN) { // Otherwise response headers may report the load.
+        if (load != UNKNOWN) { // Do not overwrite a load that response headers may have reported.
             report();
         }
         if (roundsUntilPoll.decrementAndGet() == 0) {
@@ -136,7 +139,10 @@ final class LoadPoller implements Runnable, Callback {
         call.enqueue(this);
     }
 
-    /** Builds the poll request. It closes its connection, because some servers keep a thread per connection. */
+    /**
+     * Builds the poll request. The request asks the server to close the connection, because some servers keep a thread
+     * per connection.
+     */
     private Request poll(Request inference) {
         String scheme = server.instance().secure() ? "https://" : "http://";
         return inference
@@ -178,11 +184,11 @@ final class LoadPoller implements Runnable, Callback {
     }
 
     /**
-     * Parses the load from a {@code /metrics} or {@code /slots} response. The load is 0 if the server has no queue.
+     * Parses the load from a {@code /metrics} or {@code /slots} response. The load is 0 if no requests are queued.
      *
-     * <p>Running requests count twice, so that bounded-load hashing skips a full server while another server has
-     * capacity. The {@code /slots} endpoint reports no queue length, so the estimate grows for as long as all slots
-     * stay busy.
+     * <p>Running requests are counted twice. The higher load makes bounded-load hashing skip a full server if another
+     * server has capacity. The {@code /slots} endpoint does not report the queue length. The load is then an estimate,
+     * which grows with each poll that finds all slots busy.
      */
     static int load(String page, int before) {
         List<String> slots =

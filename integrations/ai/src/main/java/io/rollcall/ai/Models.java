@@ -38,7 +38,7 @@ public final class Models {
     /** The request header that identifies a conversation for {@link #policy()}. */
     public static final String SESSION = "x-session-id";
 
-    /** The default read and write timeout, which matches that of the vendors' SDKs. */
+    /** The default read and write timeout. The vendors' SDKs have the same default. */
     private static final Duration SOCKET_TIMEOUT = Duration.ofMinutes(10);
 
     private static final double MAX_LOAD_FACTOR = 1.25;
@@ -49,19 +49,20 @@ public final class Models {
     /**
      * Returns the policy for a service of model servers.
      *
-     * <p>The policy uses {@code maglev} hashing with a bounded load of 1.25 times the average. The hash key is the
-     * {@value #SESSION} header. Without that header, the key is derived from the start of the conversation.
+     * <p>The policy uses {@code maglev} hashing, and limits each server's load to 1.25 times the average. The hash key
+     * is the {@value #SESSION} header. If a request has no such header, the key is derived from the start of the
+     * conversation.
      *
-     * <p>A request is tried on up to five servers. It is not retried after a timeout, because the first server may
-     * still be computing. A server that fails to respond to two consecutive requests is temporarily ejected.
+     * <p>A request is tried on up to five servers. A request that times out is not retried, because the first server
+     * may still be computing. A server that fails to respond to two consecutive requests is temporarily ejected.
      */
     public static ServicePolicy policy() {
         return policy(ServicePolicy.defaults());
     }
 
     /**
-     * Returns {@code stated} with the strategy, hash key and retry settings of {@link #policy()}. Any of those settings
-     * that {@code stated} has changed from its default is kept.
+     * Returns a copy of {@code stated} with the strategy, hash key and retry settings of {@link #policy()}. If {@code
+     * stated} already has a non-default value for one of these settings, that value is kept.
      */
     public static ServicePolicy policy(ServicePolicy stated) {
         ServicePolicy defaults = ServicePolicy.defaults();
@@ -97,9 +98,9 @@ public final class Models {
     }
 
     /**
-     * Returns an interceptor that sends calls to services through {@link #httpClient}, for libraries that accept only
-     * an interceptor. The calls keep the timeouts of the original client and can be cancelled as usual. Add this
-     * interceptor last, because later interceptors do not see these calls.
+     * Returns an interceptor that sends calls to services through {@link #httpClient}. Use this method for libraries
+     * that accept an interceptor but no OkHttp client. The calls keep the timeouts of the original client and can be
+     * cancelled as usual. Add this interceptor last, because later interceptors do not see calls to services.
      *
      * @throws IllegalStateException if {@code rollcall} is closed
      */

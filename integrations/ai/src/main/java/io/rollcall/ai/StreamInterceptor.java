@@ -15,11 +15,12 @@ import okio.ForwardingSource;
 import okio.Okio;
 
 /**
- * Delays a streaming response until its first byte arrives. Servers such as vLLM send the headers before they start
- * computing. If such a server dies before the first byte, the request can still be retried on another instance.
+ * Delays a streaming response until the first byte of its body arrives. Servers such as vLLM send the headers before
+ * they start computing. If such a server dies before the first byte, the request can still be retried on another
+ * instance.
  *
- * <p>An idle stream is cancelled if its server has left the registry, because llama.cpp often leaves streams open when
- * it stops. Streams of registered servers may stay idle for longer, because a model can take a long time to respond.
+ * <p>An idle stream is cancelled if its server has left the registry, because llama.cpp often stops without closing its
+ * streams. While the server is registered, an idle stream stays open, because a model can take a long time to respond.
  *
  * @param checkInterval the interval at which an idle stream checks whether its server is still registered
  */

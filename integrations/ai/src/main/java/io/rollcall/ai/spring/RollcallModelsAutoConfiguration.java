@@ -18,10 +18,10 @@ import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 
 /**
- * Load-balances the calls of Spring AI clients whose {@code base-url} is a service name. These services use the policy
- * for model servers, except for settings that the application's properties override.
+ * Load-balances the calls of Spring AI clients whose {@code base-url} is a service name. These services use Rollcall's
+ * policy for model servers. The application's properties can override individual settings of that policy.
  */
-// The class is referenced by name, because an application may use Spring AI without Rollcall's starter.
+// RollcallAutoConfiguration is referenced by name, because an application may use Spring AI without Rollcall's starter.
 @AutoConfiguration(afterName = "io.rollcall.spring.autoconfigure.RollcallAutoConfiguration")
 @ConditionalOnClass(RollcallBuilderCustomizer.class)
 final class RollcallModelsAutoConfiguration {

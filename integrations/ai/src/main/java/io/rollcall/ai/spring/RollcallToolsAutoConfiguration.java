@@ -28,8 +28,8 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
 /**
- * Load-balances the calls of Spring AI's MCP client to servers whose {@code url} is a service name. The tools of each
- * server are listed independently.
+ * Load-balances the calls of Spring AI's MCP client to servers whose {@code url} is a service name. Each server's tool
+ * list is fetched separately, so one failing server does not affect the tools of other servers.
  */
 @AutoConfiguration(
         afterName = "io.rollcall.spring.autoconfigure.RollcallAutoConfiguration",

@@ -24,19 +24,23 @@ import org.springframework.core.NestedExceptionUtils;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
- * Provides the most recently listed tools of all MCP servers. Each server is queried independently, so an unavailable
- * or faulty server does not delay the others.
+ * Provides the latest known tools of all MCP servers. Each server is queried independently, so an unavailable or faulty
+ * server does not delay other servers.
  *
- * <p><em>Concurrency:</em> thread-safe. The pool has one thread per server, and queries to a server never overlap.
+ * <p><em>Concurrency:</em> thread-safe. The thread pool has one thread per server, and queries to a server never
+ * overlap.
  */
 class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceTools.class);
 
-    /** Shorter than the one-second drain of a stopping server, because the session must be closed within that time. */
+    /**
+     * A stopping server drains for one second, and its session must be closed within that time. The refresh interval
+     * must therefore be shorter.
+     */
     private static final long REFRESH_INTERVAL_MILLIS = 500;
     /**
-     * The maximum time that requests wait for the first tool lists at startup. Once a server has responded, they wait
-     * one more second at most.
+     * The maximum time that requests wait for the first tool lists at startup. After the first server has responded,
+     * requests wait at most one more second.
      */
     private static final long STARTUP_TIMEOUT_SECONDS = 10;
 
@@ -142,7 +146,7 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
         }
 
         private List<ToolCallback> listed() {
-            Map<String, ToolCallback> listed = new LinkedHashMap<>(); // Duplicate names would fail the request.
+            Map<String, ToolCallback> listed = new LinkedHashMap<>(); // Duplicate tool names fail a request.
             int characters = 0;
             String next = null;
             for (int pages = 0; pages == 0 || (next != null && !next.isEmpty()); pages++) {

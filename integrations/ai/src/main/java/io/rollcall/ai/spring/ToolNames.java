@@ -6,9 +6,9 @@ import org.springframework.ai.mcp.McpConnectionInfo;
 import org.springframework.ai.mcp.McpToolNamePrefixGenerator;
 
 /**
- * Builds a tool's name from its connection name and its own name, as in {@code inventory_book}. Models accept names of
- * up to 64 letters, digits, {@code _} and {@code -}. If a part is too long or has other characters, it is sanitized and
- * gets a hash suffix. The connection part never contains {@code _}, so one server cannot claim the tool names of
+ * Combines the connection name and the tool name, as in {@code inventory_book}. Models accept names of up to 64
+ * letters, digits, {@code _} and {@code -}. If either part is too long or has other characters, that part is sanitized
+ * and gets a hash suffix. The connection part never contains {@code _}, so one server cannot claim the tool names of
  * another server.
  */
 class ToolNames implements McpToolNamePrefixGenerator {

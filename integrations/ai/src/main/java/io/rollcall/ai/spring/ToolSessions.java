@@ -43,7 +43,7 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
 
     private static final int NOT_FOUND = 404;
     private static final int NOT_ALLOWED = 405;
-    /** This timeout is long because the MCP client has its own timeout for each request. */
+    /** The read timeout can be long, because the MCP client applies its own timeout to each request. */
     private static final int READ_TIMEOUT_SECONDS = 600;
 
     /**
@@ -111,20 +111,19 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
             }
             Response response = timed.proceed(session.at(request.newBuilder()));
             if (response.code() != NOT_FOUND) {
-                return response.newBuilder().removeHeader(ID).build(); // The client keeps its original ID.
+                return response.newBuilder().removeHeader(ID).build(); // Clients keep their original session ID.
             }
-            response.close(); // If the session's instance is gone, the 404 came from another instance, so move the
-            // session and retry.
+            response.close(); // If the instance has left, another instance sent the 404. Move the session and retry.
             return ends || !leaves(session.instance()) ? unknown(name, session, request) : intercept(chain);
         } catch (IOException e) {
             if (e instanceof InterruptedIOException || chain.call().isCanceled()) {
                 throw e;
             }
-            return unknown(name, session, request); // Otherwise the next call would fail too.
+            return unknown(name, session, request); // Drop the session, or the next call would fail too.
         }
     }
 
-    /** Returns whether the instance is no longer UP while other instances are. */
+    /** Returns true if this instance is no longer UP and at least one other instance is UP. */
     private boolean leaves(ServiceInstance instance) {
         List<String> up = rollcall.service(instance.service()).instances().stream()
                 .filter(other -> other.status() == InstanceStatus.UP)
@@ -139,7 +138,7 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
             if (next != last) {
                 return next;
             }
-            end(last, chain.request()); // Close first, because the notification stream delays the instance's shutdown.
+            end(last, chain.request()); // Close first: the open notification stream would delay the shutdown.
             Request.Builder begin = last.begin().newBuilder();
             chain.request().headers("Authorization").forEach(latest -> begin.header("Authorization", latest));
             try (Response response = chain.proceed(begin.build())) {
@@ -155,8 +154,8 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
     }
 
     /**
-     * Closes a session on its instance after its running calls have completed. Servers built with the Python SDK would
-     * otherwise abort those calls.
+     * Closes a session on its instance after the session's running calls have completed. Servers built with the Python
+     * SDK abort running calls when their session is closed.
      */
     private void end(Session last, Request latest) {
         if (!last.calls().stream().allMatch(this::isOver)) {
@@ -180,8 +179,8 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
 
     /**
      * Reports a lost session to the MCP client. On every 404 response, the client starts a new session and aborts the
-     * calls of the old session. Only the first POST for the current session therefore gets a 404. The notification
-     * stream gets a 405, which the client tolerates.
+     * calls of the old session. To avoid repeated restarts, only the first POST of a lost session gets a 404. The
+     * notification stream gets a 405, which the client tolerates.
      */
     private Response unknown(String name, @Nullable Session session, Request request) throws IOException {
         if (request.method().equals("POST")) {

@@ -15,7 +15,7 @@ public final class BoundListener<Q> extends SimpleForwardingServerCallListener<Q
         this.binding = binding;
     }
 
-    /** Starts serving a call. {@code binding} is invoked on each thread that runs the handler. */
+    /** Starts handling an incoming call. Each thread that runs the handler first invokes {@code binding}. */
     public static <Q, R> ServerCall.Listener<Q> serve(
             Supplier<Scope> binding, ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         try (Scope scope = binding.get()) {

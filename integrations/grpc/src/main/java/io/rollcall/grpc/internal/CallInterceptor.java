@@ -17,17 +17,20 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prepares each outgoing call for load balancing. It attaches the state that the picker needs, applies the policy's
- * timeout, and propagates the deadline and metadata of the incoming request. Thread-safe.
+ * Prepares each outgoing call for load balancing. The interceptor attaches the state that the picker needs, and applies
+ * the policy's timeout. It also propagates the deadline and metadata of the incoming request. Thread-safe.
  */
 public final class CallInterceptor implements ClientInterceptor {
-    /** The name resolver argument through which the resolver passes the service name to the channel's interceptor. */
+    /**
+     * The key of the name resolver argument that holds the channel's interceptor. The resolver passes the service name
+     * to that interceptor.
+     */
     public static final NameResolver.Args.Key<CallInterceptor> KEY =
             NameResolver.Args.Key.create("rollcall-interceptor");
 
     /**
-     * If the propagated deadline is shorter than this, a timeout does not count against the instance. HTTP calls use
-     * the same rule.
+     * If a call's propagated deadline is shorter than this value, a timeout is not counted as a failure of the
+     * instance. HTTP calls use the same rule.
      */
     private static final long MIN_DEADLINE_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -55,8 +58,8 @@ public final class CallInterceptor implements ClientInterceptor {
     }
 
     /**
-     * Shortens the deadline to the policy's timeout. This applies only to unary calls, because a deadline would cut off
-     * a stream.
+     * Shortens the deadline to the policy's timeout. Only unary calls get this timeout, because a deadline would cut
+     * off a long-running stream.
      */
     private CallOptions withTimeout(CallOptions options) {
         Duration timeout;
@@ -64,7 +67,7 @@ public final class CallInterceptor implements ClientInterceptor {
             timeout =
                     service == null ? null : rollcall.service(service).policy().timeout();
         } catch (IllegalStateException closed) {
-            return options; // The channel reports this as a status.
+            return options; // The channel fails the call with an error status.
         }
         if (timeout == null) {
             return options;

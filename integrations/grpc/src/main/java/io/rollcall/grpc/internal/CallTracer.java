@@ -11,12 +11,12 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports one attempt to Rollcall. The latency is reported when the response headers arrive, and the outcome when the
- * stream closes. Outcomes follow the HTTP status mapping in {@code google.rpc.Code}, as listed in
+ * Reports one attempt to Rollcall. The tracer reports the latency when the response headers arrive, and reports the
+ * outcome when the stream closes. Outcomes follow the HTTP status mapping in {@code google.rpc.Code}, as listed in
  * docs/integrations/grpc.md.
  *
- * <p><em>Concurrency:</em> gRPC calls the tracer on its transport thread, except when it closes an attempt that was
- * never sent.
+ * <p><em>Concurrency:</em> gRPC calls the tracer on its transport thread. The exception is an attempt that was never
+ * sent, which gRPC may close on another thread.
  */
 final class CallTracer extends ClientStreamTracer {
     /** The trailer in which a server requests a delay before a retry, like HTTP's {@code Retry-After}. */
@@ -100,8 +100,8 @@ final class CallTracer extends ClientStreamTracer {
     }
 
     /**
-     * Returns the outcome of an attempt that received no final status from the instance. gRPC may report CANCELLED for
-     * an expired deadline, for a cancellation by the caller, and for a server shutdown.
+     * Returns the outcome of an attempt that received no final status from the instance. The status CANCELLED is
+     * ambiguous. It can mean an expired deadline, a cancellation by the caller, or a server shutdown.
      */
     private Outcome unanswered(Status.Code code) {
         if (!sent) {
@@ -116,8 +116,8 @@ final class CallTracer extends ClientStreamTracer {
     }
 
     /**
-     * Returns the outcome for an expired deadline. A stream that has already responded may legitimately run until its
-     * deadline.
+     * Returns the outcome for an expired deadline. If the instance has already responded, the expiry is not a failure,
+     * because a stream may run until its deadline.
      */
     private Outcome tooLate() {
         return responded || call.hasShortDeadline() ? Outcome.CANCELLED : Outcome.TIMEOUT;

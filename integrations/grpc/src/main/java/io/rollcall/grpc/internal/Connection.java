@@ -24,32 +24,33 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A channel's connection to one instance, which is opened when a call first needs it. After a failure, the connection
- * uses a new subchannel. The old subchannel would back off for up to two minutes, whereas Rollcall detects a recovered
- * instance within seconds.
+ * A channel's connection to one instance. The connection is opened when a call first needs it. After a failure, this
+ * class creates a new gRPC subchannel. The old subchannel would wait up to two minutes before reconnecting, whereas
+ * Rollcall detects a recovered instance within seconds.
  *
  * <p><em>Concurrency:</em> the state changes only in the channel's synchronization context. Any thread may read the
  * volatile fields.
  */
 final class Connection extends ClientStreamTracer.Factory {
     /**
-     * The delay before reconnecting after a failure. Without it, calls would retry unreachable instances in a tight
-     * loop.
+     * The delay before reconnecting after a failure. Without a delay, calls would retry unreachable instances in a
+     * tight loop.
      */
     private static final long RECONNECT_DELAY_MILLIS = 1_000;
     /**
-     * How long the call that opens a connection waits for it before picking again. The wait ensures that a rarely
-     * chosen new instance gets that call. The route's fallbacks are used only after one second.
+     * When a call opens a connection, the call waits up to this long before it picks another instance. Without the
+     * wait, a new instance that is rarely chosen would lose that call. The call uses its route's fallbacks only after
+     * one second.
      */
     private static final long CONNECT_WAIT_MILLIS = 100;
     /**
-     * How long a connection may receive nothing before it counts as unresponsive, unless a call exceeds its deadline
-     * first.
+     * A connection is considered unresponsive if it receives no data for this long after a call was sent. A call that
+     * exceeds its deadline ends this wait early.
      */
     private static final long UNRESPONSIVE_NANOS = TimeUnit.SECONDS.toNanos(1);
     /**
      * For this long after a reconnect, a single timeout does not cause another reconnect, because the server may just
-     * be slow. Two consecutive timeouts do, provided that the new connection has received data before.
+     * be slow. If the new connection has received data before, two consecutive timeouts still cause a reconnect.
      */
     private static final long MIN_RECONNECT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -68,7 +69,10 @@ final class Connection extends ClientStreamTracer.Factory {
     private volatile Status failure = Status.UNAVAILABLE;
     private volatile @Nullable PickResult ready;
     private volatile boolean late;
-    /** The start of the current period without a response, or 0 if no call has been sent since data last arrived. */
+    /**
+     * The time since which a call has been waiting for data. The value is 0 if no call was sent after data last
+     * arrived.
+     */
     private volatile long unansweredSinceNanos;
 
     Connection(
@@ -82,7 +86,7 @@ final class Connection extends ClientStreamTracer.Factory {
         this.service = service;
         this.instance = instance;
         this.address = address;
-        // Report unknown hosts immediately. Otherwise calls would wait for each of them in turn.
+        // Report an unresolvable host immediately, so that calls do not wait for one such host after another.
         if (address.getAddresses().get(0) instanceof InetSocketAddress host && host.isUnresolved()) {
             report(new UnknownHostException(host.getHostString()));
         }
@@ -180,7 +184,7 @@ final class Connection extends ClientStreamTracer.Factory {
             if (hasFailed || failure.getCause() != null) {
                 fail();
             }
-            hasFailed = true; // Without a cause, the server is probably connected but not serving.
+            hasFailed = true; // A failure without a cause probably means "not serving".
         }
         balancer.publish();
     }
@@ -199,8 +203,8 @@ final class Connection extends ClientStreamTracer.Factory {
     }
 
     /**
-     * Reports a failure to connect, so that Rollcall stops choosing the instance. A null cause is ignored, because it
-     * means that the server closed the connection or reported that it is not serving.
+     * Reports a failure to connect, so that Rollcall stops choosing the instance. Does nothing if the cause is null. A
+     * null cause means that the server closed the connection or reported that it is not serving.
      */
     private void report(@Nullable Throwable cause) {
         if (cause == null) {
@@ -212,8 +216,8 @@ final class Connection extends ClientStreamTracer.Factory {
     }
 
     /**
-     * Records that a call was sent, and returns the start of the current period without a response. Any thread may call
-     * this method.
+     * Records that a call was sent, and returns the time since which the connection has been waiting for data. Any
+     * thread may call this method.
      */
     long sent() {
         long since = unansweredSinceNanos;
@@ -230,12 +234,13 @@ final class Connection extends ClientStreamTracer.Factory {
     }
 
     /**
-     * Records that the client ended a call that had no response. If nothing has arrived since the call was sent, the
+     * Records that the client ended a call that had no response. If no data has arrived since the call was sent, the
      * connection may be half-open. New calls then use a new connection, while running calls continue on the old
      * connection. Any thread may call this method.
      *
      * @param since the result of {@link #sent}
-     * @param late whether the call exceeded its deadline, in which case there is no grace period
+     * @param late whether the call exceeded its deadline. If true, the connection is considered unresponsive even after
+     *     less than one second.
      */
     void unanswered(long since, boolean late) {
         helper.getSynchronizationContext().execute(() -> {

@@ -14,14 +14,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The routing attributes of one gRPC call and the instances that it has tried. The interceptor stores this object in
- * the call options, because gRPC gives a picker no information about earlier attempts. Picks therefore need no
- * allocation.
+ * The routing attributes of one gRPC call, and the instances that the call has tried. The interceptor stores this
+ * object in the call options, because gRPC gives a picker no information about earlier attempts. The picker reuses this
+ * object, so a pick allocates nothing.
  *
- * <p><em>Concurrency:</em> thread-safe. Attempts may run concurrently if gRPC hedges.
+ * <p><em>Concurrency:</em> thread-safe. With gRPC's hedging, attempts may run concurrently.
  */
 public final class GrpcCall implements RequestContext {
-    /** The call option for the hash key and routing attributes that the caller provides in addition to the metadata. */
+    /**
+     * The call option in which the caller sets a hash key and routing attributes. These attributes supplement the
+     * call's metadata.
+     */
     public static final CallOptions.Key<RequestContext> CONTEXT = CallOptions.Key.create("rollcall-context");
 
     static final CallOptions.Key<GrpcCall> KEY = CallOptions.Key.create("rollcall-call");
@@ -47,7 +50,7 @@ public final class GrpcCall implements RequestContext {
     /**
      * Creates the state of a call.
      *
-     * @param shortDeadline whether the deadline is too short to blame a timeout on the instance
+     * @param shortDeadline whether the deadline is so short that a timeout is not counted as a failure of the instance
      */
     GrpcCall(MethodDescriptor<?, ?> method, CallOptions options, boolean shortDeadline) {
         this.method = method;
@@ -82,7 +85,7 @@ public final class GrpcCall implements RequestContext {
     }
 
     /**
-     * Notifies {@code observer} of the instance of each attempt. Does nothing if the call is not balanced by Rollcall.
+     * Passes the instance of each attempt to {@code observer}. Does nothing if the call is not balanced by Rollcall.
      */
     public static void observe(CallOptions options, Consumer<ServiceInstance> observer) {
         GrpcCall call = options.getOption(KEY);
@@ -131,7 +134,7 @@ public final class GrpcCall implements RequestContext {
         cancelled = true;
     }
 
-    /** Records that {@code attempt} got a response, after which gRPC cancels the other attempts. */
+    /** Records that {@code attempt} got a response. gRPC then cancels the call's other attempts. */
     void answered(CallTracer attempt) {
         if (answered == null) {
             answered = attempt;
@@ -139,8 +142,8 @@ public final class GrpcCall implements RequestContext {
     }
 
     /**
-     * Returns whether the client cancelled the attempt. Any other cancellation comes from a server that is shutting
-     * down.
+     * Returns whether the client cancelled the attempt. If the client did not, a CANCELLED status means that the server
+     * is shutting down.
      */
     boolean hasDropped(CallTracer attempt) {
         CallTracer first = answered;

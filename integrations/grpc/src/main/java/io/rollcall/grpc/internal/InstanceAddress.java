@@ -15,7 +15,7 @@ final class InstanceAddress {
     static final Attributes.Key<ServiceInstance> INSTANCE = Attributes.Key.create("rollcall-instance");
 
     private static final String GRPC = "grpc";
-    /** The metadata key under which other gRPC starters register the port in Consul, Eureka and Nacos. */
+    /** The metadata key that third-party gRPC starters use for the gRPC port in Consul, Eureka and Nacos. */
     private static final String THIRD_PARTY_PORT = "gRPC_port";
 
     private static final String TLS_NAME = "tls.name";
@@ -28,8 +28,8 @@ final class InstanceAddress {
     }
 
     /**
-     * Returns the address group of the instance. An unknown host yields an unresolved address, so that the instance is
-     * reported as unreachable.
+     * Returns the address group of the instance. If the host could not be resolved, the group contains an unresolved
+     * address. The connection then reports the instance as unreachable.
      */
     static EquivalentAddressGroup of(ServiceInstance instance, List<InetAddress> known) {
         Integer stated = declaredPort(instance);

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 final class InstanceBalancer extends LoadBalancer {
     private static final long REPICK_DELAY_MILLIS = 1_000;
     /**
-     * The number of hash buckets per connection. A sparse table avoids collisions, which cause branch mispredictions in
-     * picks.
+     * The number of hash buckets per connection. A sparse hash table has few collisions. Collisions would slow down
+     * picks through branch mispredictions.
      */
     private static final int SLOTS = 8;
 
@@ -49,15 +49,19 @@ final class InstanceBalancer extends LoadBalancer {
     /**
      * Creates the load balancer of one channel.
      *
-     * @param channel receives the pickers directly, because a health-checking helper would copy every pick result
-     * @param helper creates the subchannels
+     * @param channel the helper that receives new pickers. Pickers bypass the health-checking helper, which would copy
+     *     every pick result.
+     * @param helper the helper that creates the subchannels
      */
     InstanceBalancer(Helper channel, Helper helper) {
         this.channel = channel;
         this.helper = helper;
     }
 
-    /** Accepts empty address lists, so that calls fail with Rollcall's explanation of why there is no instance. */
+    /**
+     * Accepts an empty address list. Calls then fail with Rollcall's message, which explains why no instance is
+     * available.
+     */
     @Override
     public boolean canHandleEmptyAddressListFromNameResolution() {
         return true;
@@ -96,7 +100,10 @@ final class InstanceBalancer extends LoadBalancer {
         return Status.OK;
     }
 
-    /** Fails calls only if no instances have been resolved yet. Otherwise the last known instances stay in use. */
+    /**
+     * Makes calls fail if no instances have been resolved yet. If instances are already known, calls continue to use
+     * them.
+     */
     @Override
     public void handleNameResolutionError(Status error) {
         if (service == null) {
@@ -104,7 +111,10 @@ final class InstanceBalancer extends LoadBalancer {
         }
     }
 
-    /** Connects before the first call. If the instances are not known yet, connects as soon as they are. */
+    /**
+     * Connects to an instance before the first call. If no instances are known yet, connects after they have been
+     * resolved.
+     */
     @Override
     public void requestConnection() {
         connectsSoon = connections.isEmpty();
@@ -144,9 +154,9 @@ final class InstanceBalancer extends LoadBalancer {
     }
 
     /**
-     * Reports a call that failed because its connection was closed. The failure does not count against the instance if
-     * the application closed the channel. The report is deferred by one step, because gRPC may fail calls before it
-     * shuts down this balancer. Any thread may call this method.
+     * Reports a call that failed because its connection was closed. If the application closed the channel, the failure
+     * is not counted against the instance. gRPC may fail the calls just before it shuts down this balancer, so the
+     * report is queued behind a pending shutdown. Any thread may call this method.
      */
     void broken(Selection call) {
         SynchronizationContext context = helper.getSynchronizationContext();
@@ -155,8 +165,8 @@ final class InstanceBalancer extends LoadBalancer {
     }
 
     /**
-     * Publishes a new picker after one second. This wakes waiting calls even if no change occurs. Any thread may call
-     * this method.
+     * Publishes a new picker after one second, so that waiting calls pick again even if nothing has changed. Any thread
+     * may call this method.
      */
     void publishLater() {
         helper.getSynchronizationContext().execute(() -> {

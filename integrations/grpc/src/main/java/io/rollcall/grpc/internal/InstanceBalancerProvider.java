@@ -29,7 +29,10 @@ public final class InstanceBalancerProvider extends LoadBalancerProvider {
         return POLICY;
     }
 
-    /** Creates a load balancer. If grpc-services is on the class path, it supports gRPC's client-side health checks. */
+    /**
+     * Creates a load balancer. If grpc-services is on the class path, the load balancer supports gRPC's client-side
+     * health checks.
+     */
     @Override
     public LoadBalancer newLoadBalancer(LoadBalancer.Helper channel) {
         LoadBalancer.Factory balancers = new LoadBalancer.Factory() {

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Picks an instance for each attempt of a call. If the chosen instance is connected, the pick takes no lock and
- * allocates nothing. Otherwise the first call opens the connection and waits briefly for it. Other calls choose again,
- * and they wait only if no eligible instance is connected.
+ * allocates nothing. If the chosen instance is not connected, the first call opens the connection and waits briefly.
+ * Meanwhile, other calls choose a different instance. Those calls wait only if no eligible instance is connected.
  *
- * <p>The picker never throws. It never blocks either, because it is created only after the instances are known.
- * Thread-safe.
+ * <p>The picker never throws an exception. The picker never blocks, because the instances are already known when the
+ * picker is created. Thread-safe.
  */
 final class InstancePicker extends SubchannelPicker {
     /** The maximum number of times that one pick asks the load balancing strategy. */
@@ -33,7 +33,8 @@ final class InstancePicker extends SubchannelPicker {
     /**
      * Creates a picker.
      *
-     * @param connections the connections by instance ID; an unchanging HashMap, which is faster than {@code Map.copyOf}
+     * @param connections the connections by instance ID, which must not change afterwards. The map is a HashMap,
+     *     because its lookups are faster than with {@code Map.copyOf}.
      */
     InstancePicker(InstanceBalancer balancer, DiscoveredService service, Map<String, Connection> connections) {
         this.balancer = balancer;
@@ -88,7 +89,10 @@ final class InstancePicker extends SubchannelPicker {
         return isFirst;
     }
 
-    /** Searches all eligible instances, because some strategies always choose the same instance. */
+    /**
+     * Searches all eligible instances for a usable connection. Asking the strategy again is not enough, because some
+     * strategies always choose the same instance.
+     */
     private PickResult search(GrpcCall call) {
         PickResult untried = search(call, connection -> !connection.isTriedBy(call));
         PickResult found = untried == null ? search(call, connection -> true) : untried;
@@ -105,7 +109,8 @@ final class InstancePicker extends SubchannelPicker {
     }
 
     /**
-     * Returns whether an eligible instance serves gRPC. Such an instance joins the channel once its host is resolved.
+     * Returns whether an eligible instance serves gRPC. The channel can connect to such an instance after its host has
+     * been resolved.
      */
     private boolean speaksGrpc(GrpcCall call) {
         return service.instances().stream().noneMatch(InstanceAddress::declaresPort)
@@ -113,7 +118,10 @@ final class InstancePicker extends SubchannelPicker {
                         .isPresent();
     }
 
-    /** Picks among the matching connections. Returns null if none of them is ready or about to be ready. */
+    /**
+     * Picks one of the connections that match {@code among}. Returns null if no matching connection is ready or about
+     * to be ready.
+     */
     private @Nullable PickResult search(GrpcCall call, Predicate<Connection> among) {
         Connection connected = find(call, among.and(connection -> connection.ready() != null));
         PickResult ready = connected == null ? null : connected.ready();
@@ -142,8 +150,8 @@ final class InstancePicker extends SubchannelPicker {
     }
 
     /**
-     * Returns an UNAVAILABLE status. The cause is attached only if it is unexpected, because gRPC prints its stack
-     * trace in messages.
+     * Returns an UNAVAILABLE status. Only an unexpected cause is attached, because gRPC includes the cause's stack
+     * trace in its messages.
      */
     static Status unavailable(@Nullable String reason, Throwable cause) {
         Status status = Status.UNAVAILABLE.withDescription(reason);

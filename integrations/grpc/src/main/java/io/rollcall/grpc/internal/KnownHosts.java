@@ -63,8 +63,8 @@ class KnownHosts {
     }
 
     /**
-     * Resolves the given hosts and evicts all other hosts. New hosts are resolved first, and previously unknown hosts
-     * last.
+     * Resolves the given hosts and evicts all other hosts from the cache. New hosts are resolved first. Hosts whose
+     * lookups have always failed are resolved last.
      */
     void lookUp(Set<String> hosts) {
         known.keySet().retainAll(hosts);
@@ -81,8 +81,8 @@ class KnownHosts {
     }
 
     /**
-     * Starts the waiting lookups. Previously unknown hosts may use only 50% of the slots, because their lookups can be
-     * slow.
+     * Starts the waiting lookups. A host whose lookups have always failed can be slow to resolve. Such a lookup starts
+     * only if fewer than 50% of the allowed lookups are running.
      */
     private void begin() {
         while (!waiting.isEmpty() && running.size() < (isUnknown(waiting.element()) ? MAX_LOOKUPS / 2 : MAX_LOOKUPS)) {

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 public final class MetadataValues {
     private static final Pattern NAME = Pattern.compile("[0-9a-z_.-]+");
 
-    /** A cache of metadata keys. It stays small, because the names come only from policies and from Rollcall itself. */
+    /**
+     * A cache of metadata keys. The cache stays small, because the key names come only from policies and from Rollcall
+     * itself.
+     */
     private static final Map<String, Metadata.Key<String>> KEYS = new ConcurrentHashMap<>();
 
     private MetadataValues() {}

@@ -51,7 +51,7 @@ public final class PropagatedMetadata implements ServerInterceptor {
         return serve(served, call, headers, next);
     }
 
-    /** Starts serving a call, and propagates {@code values} to the handler's outgoing calls. */
+    /** Starts handling an incoming call, and propagates {@code values} to the handler's outgoing calls. */
     public static <Q, R> ServerCall.Listener<Q> serve(
             Map<String, String> values, ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         return values.isEmpty()

@@ -20,13 +20,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides a channel with the instances of a service, initially and after each change. The resolver provides no service
- * config, because that would replace the user's config.
+ * Provides a channel with the instances of a service, initially and after each change. The resolver provides no gRPC
+ * service config, because a resolver's config would replace the user's config.
  *
- * <p>If no instance declares a gRPC port, the resolver uses the instances of the service {@code grpc-NAME} if there are
- * any. A gRPC starter for Consul registers servers under that name.
+ * <p>A third-party gRPC starter for Consul registers servers under the name {@code grpc-NAME}. If no instance of the
+ * requested service declares a gRPC port, the resolver therefore prefers the instances of {@code grpc-NAME}.
  *
- * <p>An update waits up to 100 ms for DNS lookups. Hosts that are still unresolved follow in a later update.
+ * <p>An update waits up to 100 ms for DNS lookups. Hosts that take longer to resolve are added in a later update.
  *
  * <p><em>Concurrency:</em> the channel's synchronization context guards the fields.
  */
@@ -91,7 +91,7 @@ final class ServiceResolver extends NameResolver {
         List<ServiceInstance> stating =
                 all.stream().filter(InstanceAddress::declaresPort).toList();
         if (!stating.isEmpty()) {
-            lookUp(service, stating); // The other instances do not serve gRPC.
+            lookUp(service, stating); // Instances without a gRPC port do not serve gRPC.
         } else if (second == null) {
             watchSecond();
         } else if (ofSecond.isEmpty()) {
@@ -168,8 +168,8 @@ final class ServiceResolver extends NameResolver {
     }
 
     /**
-     * Runs {@code step} in the synchronization context unless the resolver is shut down. Exceptions are caught, because
-     * they would permanently break the channel.
+     * Runs {@code step} in the synchronization context unless the resolver is shut down. Catches exceptions, because an
+     * uncaught exception would permanently break the channel.
      */
     private void inContext(Runnable step) {
         args.getSynchronizationContext().execute(() -> {

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves targets such as {@code rollcall:///greeter}. grpc-java finds this provider through {@code ServiceLoader}.
- * Each channel passes its {@link Rollcall} as an argument, so a process can use several of them. Stateless.
+ * Each channel passes its {@link Rollcall} as an argument, so different channels can use different {@code Rollcall}
+ * objects. Stateless.
  */
 public final class ServiceResolverProvider extends NameResolverProvider {
     /** The URI scheme of channel targets. */

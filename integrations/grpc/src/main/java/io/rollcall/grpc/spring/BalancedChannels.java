@@ -12,8 +12,8 @@ import org.springframework.grpc.client.GrpcChannelBuilderCustomizer;
 import org.springframework.grpc.client.interceptor.DefaultDeadlineSetupClientInterceptor;
 
 /**
- * Configures Spring Boot's channels with a {@code rollcall:} target to use Rollcall. The service config from the
- * properties is kept, including its retries and any load balancing policy. Thread-safe.
+ * Makes Spring Boot's gRPC channels use Rollcall if their target starts with {@code rollcall:}. The service config from
+ * the properties is kept, including its retries and any load balancing policy. Thread-safe.
  */
 class BalancedChannels<B extends ManagedChannelBuilder<B>> implements GrpcChannelBuilderCustomizer<B> {
     private final Rollcall rollcall;
@@ -41,8 +41,8 @@ class BalancedChannels<B extends ManagedChannelBuilder<B>> implements GrpcChanne
             Channel settings = channel == null ? channels.getOrDefault("default", new Channel()) : channel;
             Duration deadline = settings.getDefault().getDeadline();
             if (deadline != null && deadline.toMillis() > 0) {
-                // Spring Boot's own interceptor runs too late, after the deadline of the incoming request has been
-                // applied.
+                // Set the default deadline here, because Spring Boot's own interceptor runs too late. By then, Rollcall
+                // has already applied the deadline of the incoming request.
                 builder.intercept(new DefaultDeadlineSetupClientInterceptor(deadline));
             }
         }

@@ -47,7 +47,8 @@ final class GrpcServerPort implements ListeningPorts {
     }
 
     /**
-     * Drains and deregisters the instance before Spring Boot stops the gRPC server, which it stops before other beans.
+     * Drains and deregisters the instance just before the gRPC server stops. This listener is needed because Spring
+     * Boot stops the gRPC server before other beans.
      */
     @EventListener
     void stopping(GrpcServerShutdownEvent event) {

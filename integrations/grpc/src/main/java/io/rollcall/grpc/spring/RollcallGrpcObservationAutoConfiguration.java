@@ -36,7 +36,10 @@ final class RollcallGrpcObservationAutoConfiguration {
         return new RpcServerConvention();
     }
 
-    /** Runs inside Spring Boot's observation interceptor, which is defined earlier. */
+    /**
+     * Spring Boot's observation interceptor is defined earlier, so its observation is already open when this
+     * interceptor runs.
+     */
     @Bean
     @GlobalClientInterceptor
     ClientInterceptor rollcallObservedInstance(ObservationRegistry observations) {

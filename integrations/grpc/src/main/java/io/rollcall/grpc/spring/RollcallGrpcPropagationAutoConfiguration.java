@@ -14,8 +14,8 @@ import org.springframework.core.annotation.Order;
 import org.springframework.grpc.server.GlobalServerInterceptor;
 
 /**
- * Propagates the deadline and the configured headers from incoming gRPC calls to outgoing balanced calls. This applies
- * to all of Spring Boot's gRPC servers, including one that runs inside the web server.
+ * Propagates the deadline and the configured headers from incoming gRPC calls to outgoing balanced calls. Propagation
+ * works in all of Spring Boot's gRPC servers, including a gRPC server that runs inside the web server.
  */
 @AutoConfiguration(after = RollcallPropagationAutoConfiguration.class)
 @ConditionalOnClass({GrpcServerProperties.class, RollcallPropagationAutoConfiguration.class})

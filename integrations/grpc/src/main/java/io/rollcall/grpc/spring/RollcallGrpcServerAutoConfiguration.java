@@ -38,8 +38,8 @@ final class RollcallGrpcServerAutoConfiguration {
     }
 
     /**
-     * Makes the registration depend on the gRPC server. Spring Boot would start the server last, but the registration
-     * needs its port.
+     * Makes the registration start after the gRPC server, because the registration needs the server's port. By default,
+     * Spring Boot starts the gRPC server last.
      */
     private static final class RegistrationAfterServer extends AbstractDependsOnBeanFactoryPostProcessor {
         RegistrationAfterServer() {
