@@ -15,14 +15,17 @@ public interface RegistrationListener {
     /**
      * Called before this application registers, after its ports are known.
      *
-     * @param instance the instance to register, which has no host yet if the host is auto-detected
+     * @param instance the instance to register. If the host is auto-detected, the instance has no host yet.
      * @return the instance to register, either unchanged or modified
      */
     default ServiceInstance beforeStart(ServiceInstance instance) {
         return instance;
     }
 
-    /** Called when this application has started to register. The registry may not have acknowledged it yet. */
+    /**
+     * Called when this application has started to register. The registry may not have acknowledged the registration
+     * yet.
+     */
     default void afterStart(Registration registration) {}
 
     /** Called before this application drains and deregisters. */

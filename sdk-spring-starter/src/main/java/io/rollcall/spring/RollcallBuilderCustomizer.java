@@ -3,10 +3,10 @@ package io.rollcall.spring;
 import io.rollcall.RollcallBuilder;
 
 /**
- * A callback for customizing the auto-configured {@link io.rollcall.Rollcall}. Use it for settings that have no
- * property. Customizer beans run in bean order, after the {@code rollcall.*} properties have been applied.
- * {@link RollcallBuilder#service(String, java.util.function.Consumer)} modifies the service policy that the properties
- * define.
+ * A callback for customizing the auto-configured {@link io.rollcall.Rollcall}. Use a customizer for settings that have
+ * no property. Customizer beans run in bean order, after the {@code rollcall.*} properties have been applied. {@link
+ * RollcallBuilder#service(String, java.util.function.Consumer)} starts from the service policy that the properties
+ * define, and modifies that policy.
  *
  * @since 0.1
  */

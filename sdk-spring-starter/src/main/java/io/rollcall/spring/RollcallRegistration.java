@@ -6,8 +6,9 @@ import java.util.Optional;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Manages the registration of this application. The application registers after the web server has started. It drains
- * and deregisters before the web server stops, so clients are notified while their requests still succeed.
+ * Manages the registration of this application. The application registers after the web server has started. The
+ * application drains and deregisters before the web server stops. Clients therefore learn of the shutdown while their
+ * requests still succeed.
  *
  * <p>Inject this bean to update the registered instance at runtime:
  *

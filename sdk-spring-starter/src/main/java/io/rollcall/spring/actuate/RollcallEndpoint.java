@@ -18,7 +18,7 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
  * registrations, the watched services and the state of the rule file. {@code /actuator/rollcall/explain/{service}}
  * shows which instance would receive a request, and why other instances are excluded.
  *
- * <p>The endpoint waits for the registry only on the first lookup of a service. It never exposes credentials.
+ * <p>The endpoint waits for the registry only on the first lookup of a service. The endpoint never exposes credentials.
  *
  * @since 0.1
  */

@@ -22,7 +22,10 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnClass(ConditionalOnAvailableEndpoint.class)
 @ConditionalOnSingleCandidate(Rollcall.class)
 final class RollcallEndpointAutoConfiguration {
-    /** Matches {@code key=value} if the key is a credential, or if the value is a URL with user info or a token. */
+    /**
+     * Matches a {@code key=value} string that contains a secret. Either the key names a credential, or the value is a
+     * URL with user info or a token.
+     */
     private static final Pattern SECRETS =
             Pattern.compile("(?is)^rollcall[._](token=|password=|[^=]*=.*(//[^/]*@|[?&]token=))");
 

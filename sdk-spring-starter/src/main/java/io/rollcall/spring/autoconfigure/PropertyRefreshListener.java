@@ -24,8 +24,8 @@ import org.springframework.core.env.ConfigurableEnvironment;
  * without a restart. The instance stays registered while its metadata is updated. Credentials need no handling here,
  * because they are read for each request.
  *
- * <p>Changes to other properties require a restart, so this class only logs their names. If a new value is invalid, the
- * error is logged and the previous values remain active.
+ * <p>Changes to other properties require a restart, so this class only logs the names of those properties. If a new
+ * value is invalid, the error is logged and the previous values remain active.
  *
  * <p><b>Concurrency.</b> This class is thread-safe. Refreshes run one at a time.
  */
@@ -106,7 +106,8 @@ public class PropertyRefreshListener implements ApplicationListener<EnvironmentC
     }
 
     /**
-     * Returns whether the change replaces an existing credential, which takes effect with the next registry request.
+     * Returns whether the change replaces an existing credential. A replaced credential needs no restart, because it is
+     * used in the next registry request.
      */
     private boolean isRenewed(String name, RollcallProperties now) {
         return name.equals("rollcall.token")

@@ -38,7 +38,7 @@ import org.springframework.core.io.ResourceLoader;
  * by the {@code rollcall.*} properties and by {@link RollcallBuilderCustomizer} beans.
  *
  * <p>Spring closes the bean after the web server has stopped, so in-flight requests can still call other services. The
- * bean has no JVM shutdown hook, because a hook would not wait for the web server.
+ * bean has no JVM shutdown hook, because a hook could close the bean while the web server is still running.
  *
  * <p>A {@link RollcallConnectionDetails} bean takes precedence over the registry connection properties.
  *

@@ -120,7 +120,8 @@ public final class RollcallRegistrationAutoConfiguration {
     }
 
     /**
-     * Makes the application watch its own service, because zone-aware routing needs the number of clients in each zone.
+     * Makes the application watch its own service. Zone-aware routing needs to know how many instances of this
+     * application run in each zone.
      */
     @Bean
     @ConditionalOnBean(PolicyManager.class)

@@ -13,8 +13,8 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Publishes a {@link HeartbeatEvent} whenever the {@link CloudCatalog} changes. Spring Cloud Gateway's discovery routes
- * and Spring Boot Admin depend on this event. The registry pushes instance changes, but the list of services must be
- * polled.
+ * and Spring Boot Admin depend on this event. The list of services is polled, because the registry only pushes changes
+ * to instances.
  *
  * <p><b>Concurrency.</b> A dedicated thread polls the registry and publishes the events. A listener that blocks
  * therefore does not delay any SDK thread.

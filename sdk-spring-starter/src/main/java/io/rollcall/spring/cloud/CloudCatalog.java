@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * Provides service names and available instances to the Spring Cloud discovery clients. The version number increases
- * whenever the names or the instances change.
+ * Provides service names and available instances to the Spring Cloud discovery clients. The catalog's version number
+ * increases whenever the names or the instances change.
  *
  * <p>If the registry is unreachable, the catalog returns the last known data or an empty list instead of throwing. A
  * registry outage therefore does not affect the application's health status or other discovery clients.
@@ -65,8 +65,8 @@ final class CloudCatalog {
     }
 
     /**
-     * Fetches the names of all services, blocking until the registry responds. After a failed request, this method
-     * returns the cached names until {@link #publish()} reaches the registry again.
+     * Fetches the names of all services, blocking until the registry responds. After a request has failed, this method
+     * returns the cached names instead. Requests resume when {@link #publish()} reaches the registry again.
      */
     List<String> names() {
         if (responding || !watched) {
@@ -135,8 +135,8 @@ final class CloudCatalog {
     }
 
     /**
-     * Records a change to the instances. Ignores the first snapshot, because the thread that requested it is already
-     * waiting for it.
+     * Records a change to the instances. The first snapshot of a service is not reported as a change, because the
+     * requesting thread receives that snapshot directly.
      */
     private void instancesChanged(ServiceChangedEvent event) {
         boolean first = event.before().source() == Source.NONE;

@@ -8,7 +8,8 @@ import org.springframework.web.bind.annotation.ResponseStatus;
 
 /**
  * Thrown if a request to {@code /actuator/serviceregistry} contains an unknown status. The exception results in HTTP
- * 400. Spring needs either the annotation or the interface, depending on which port serves Actuator.
+ * 400. This class has {@code @ResponseStatus} and also implements {@code ErrorResponse}. Which of the two Spring uses
+ * depends on the port that serves Actuator.
  */
 @ResponseStatus(HttpStatus.BAD_REQUEST)
 final class IllegalStatusException extends IllegalArgumentException implements ErrorResponse {
@@ -16,7 +17,10 @@ final class IllegalStatusException extends IllegalArgumentException implements E
         super(message, cause);
     }
 
-    /** Creates the exception. The return type is the superclass, so that calling code also loads without spring-web. */
+    /**
+     * Creates the exception. The declared return type is the superclass, so that the calling class can be loaded
+     * without spring-web.
+     */
     static IllegalArgumentException of(String message, Throwable cause) {
         return new IllegalStatusException(message, cause);
     }

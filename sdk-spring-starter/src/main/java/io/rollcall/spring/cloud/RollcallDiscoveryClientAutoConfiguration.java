@@ -32,7 +32,7 @@ import reactor.core.publisher.Flux;
 
 /**
  * Auto-configuration for a {@link DiscoveryClient} and a {@link ReactiveDiscoveryClient} that are backed by Rollcall.
- * It applies if Spring Cloud Commons is on the class path.
+ * This auto-configuration applies if Spring Cloud Commons is on the class path.
  *
  * @since 0.1
  */
@@ -90,7 +90,10 @@ public final class RollcallDiscoveryClientAutoConfiguration {
                     catalog, properties.discovery().order());
         }
 
-        /** Adds a reactive health indicator, because Spring Cloud only adds one for blocking clients. */
+        /**
+         * Adds a health indicator for the reactive client, because Spring Cloud adds an indicator only for blocking
+         * clients.
+         */
         @Configuration(proxyBeanMethods = false)
         @ConditionalOnClass(ReactiveHealthIndicator.class)
         @ConditionalOnDiscoveryHealthIndicatorEnabled

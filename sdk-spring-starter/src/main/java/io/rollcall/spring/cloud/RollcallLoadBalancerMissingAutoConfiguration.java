@@ -16,7 +16,7 @@ import org.springframework.context.annotation.Bean;
 
 /**
  * Logs a warning at startup if Spring Cloud is on the class path but Spring Cloud LoadBalancer is not. Without the load
- * balancer, Spring Cloud clients treat a service name as a host name and fail to resolve it.
+ * balancer, Spring Cloud clients treat a service name as a host name, and the DNS lookup fails.
  */
 @AutoConfiguration(after = RollcallAutoConfiguration.class)
 @ConditionalOnClass(DiscoveryClient.class)

@@ -7,7 +7,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * A reactive Spring Cloud discovery client that is backed by Rollcall. It is thread-safe and never blocks a
+ * A reactive Spring Cloud discovery client that is backed by Rollcall. This class is thread-safe and never blocks a
  * subscriber's thread.
  */
 class RollcallReactiveDiscoveryClient implements ReactiveDiscoveryClient {

@@ -15,9 +15,9 @@ import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.util.ClassUtils;
 
 /**
- * A Spring Cloud service registry that is backed by Rollcall. It delegates this application's registration to
- * {@link RollcallRegistration}. Valid statuses are the {@link InstanceStatus} names and OUT_OF_SERVICE, which is an
- * alias for DRAINING. This class is thread-safe.
+ * A Spring Cloud service registry that is backed by Rollcall. {@link RollcallRegistration} handles the registration of
+ * this application. Valid statuses are the {@link InstanceStatus} names and OUT_OF_SERVICE, which is an alias for
+ * DRAINING. This class is thread-safe.
  */
 class RollcallServiceRegistry implements ServiceRegistry<Registration> {
     private static final String OUT_OF_SERVICE = "OUT_OF_SERVICE";

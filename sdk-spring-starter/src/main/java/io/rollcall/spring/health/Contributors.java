@@ -13,7 +13,7 @@ import org.springframework.boot.health.registry.ReactiveHealthContributorRegistr
 
 /**
  * Lists health contributors by name. This class isolates the health APIs that differ between Spring Boot versions. The
- * Spring Boot 3 starter replaces it.
+ * Spring Boot 3 starter has its own version of this class.
  */
 final class Contributors {
     private Contributors() {}

@@ -22,7 +22,10 @@ import org.springframework.boot.health.contributor.Status;
  */
 final class IndicatorChecks implements RegistrationOptionsCustomizer {
     private static final String PROPERTY = "rollcall.registration.health-indicators";
-    /** Rollcall's indicator cannot be used as a check, because it depends on the registration. */
+    /**
+     * The name of Rollcall's own health indicator. That indicator cannot be used as a health check, because its status
+     * depends on the registration.
+     */
     private static final String OWN = "rollcall";
 
     private final List<String> names;

@@ -14,7 +14,8 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 
 /**
- * Configures the {@code rollcall} health indicator. Set {@code management.health.rollcall.enabled=false} to disable it.
+ * Configures the {@code rollcall} health indicator. Set {@code management.health.rollcall.enabled=false} to disable the
+ * indicator.
  */
 @AutoConfiguration(after = {RollcallAutoConfiguration.class, RollcallRegistrationAutoConfiguration.class})
 @ConditionalOnClass(HealthIndicator.class)

@@ -12,11 +12,11 @@ import org.springframework.boot.health.contributor.Status;
 
 /**
  * Reports whether this application is registered and whether the registry is reachable. The status is UNKNOWN until the
- * first registration succeeds. A registry outage appears only in the details, because the application can still serve
- * requests and call cached instances.
+ * first registration succeeds. A registry outage appears in the details but does not change the status. During an
+ * outage, the application can still serve requests and call cached instances.
  *
- * <p>If the application is registered, the indicator uses the result of the last heartbeat and sends no request.
- * Otherwise, each health check fetches the list of services.
+ * <p>If the application is registered, the indicator uses the result of the last heartbeat and sends no request. If the
+ * application is not registered, each health check fetches the list of services.
  */
 class RollcallHealthIndicator extends AbstractHealthIndicator {
     private final Rollcall rollcall;

@@ -6,8 +6,9 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 
 /**
- * A callback for changing the request headers of each attempt. Declare an implementation as a bean. It applies to
- * {@link RollcallBalanced} RestClients and WebClients, and to HTTP service groups if Spring Cloud is not used.
+ * A callback for changing the request headers of each attempt. Declare an implementation as a bean. The callback
+ * applies to {@link RollcallBalanced} RestClients and WebClients. If Spring Cloud is not used, the callback also
+ * applies to HTTP service groups.
  *
  * <p>Use this callback for a header that depends on the instance or must differ between attempts, such as a signature
  * or a nonce. Interceptors and filters cannot set such a header, because they run only once per call.

@@ -20,8 +20,8 @@ import org.springframework.core.annotation.MergedAnnotations;
 class BalancedInjection {
 
     /**
-     * Exposes the current injection point. Spring passes the injection point only to a bean that it creates for that
-     * injection.
+     * Exposes the current injection point as a prototype bean. Spring reveals an injection point only to a bean that is
+     * created for that injection.
      */
     @Bean(autowireCandidate = false)
     @Scope(ConfigurableBeanFactory.SCOPE_PROTOTYPE)
@@ -37,12 +37,16 @@ class BalancedInjection {
     static void add(ConfigurableListableBeanFactory beans, Class<?> type, Supplier<Object> client) {
         beans.registerResolvableDependency(type, (ObjectFactory<Object>) () -> {
             InjectionPoint here = beans.getBean("rollcallInjectionPoint", InjectionPoint.class);
-            // Spring ignores a resolved value that is not an instance of the requested type.
+            // If the annotation is missing, return an object of the wrong type. Spring ignores that object and looks
+            // for a regular bean.
             return isBalanced(here) ? client.get() : here;
         });
     }
 
-    /** Looks for the annotation directly, as a meta-annotation, or on a setter, as Spring does for qualifiers. */
+    /**
+     * Returns whether the injection point has {@link RollcallBalanced}. As with Spring's qualifiers, the annotation may
+     * also be a meta-annotation or be on a setter.
+     */
     private static boolean isBalanced(InjectionPoint here) {
         return MergedAnnotations.from(here.getAnnotations()).isPresent(RollcallBalanced.class)
                 || (here.getMember() instanceof Method setter

@@ -21,7 +21,7 @@ import org.springframework.web.client.RestClient;
 
 /**
  * Balances the calls of a RestClient that has a custom request factory. This wrapper runs after all interceptors and
- * does not make Spring buffer request bodies. It is thread-safe.
+ * does not make Spring buffer request bodies. The wrapper is thread-safe.
  *
  * @param balanced tests whether a URL may refer to a service
  */

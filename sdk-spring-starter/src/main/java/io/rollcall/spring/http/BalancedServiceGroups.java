@@ -35,9 +35,12 @@ import org.springframework.web.service.registry.HttpServiceGroupConfigurer.Group
 @ConditionalOnMissingClass("org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory")
 class BalancedServiceGroups {
     private static final Logger LOG = LoggerFactory.getLogger(BalancedServiceGroups.class);
-    /** Runs before Spring Boot's configurers, some of which have the same order value. */
+    /**
+     * The order of the configurers that must run before Spring Boot's configurers. Some of Spring Boot's configurers
+     * have the same order value.
+     */
     private static final int FIRST = Ordered.HIGHEST_PRECEDENCE;
-    /** Runs before customizers and before the application's configurers. */
+    /** The order of the configurers that must run before customizers and before the application's configurers. */
     private static final int AFTER_PROPERTIES = -1;
 
     private static final String BALANCED = "lb://";
@@ -74,7 +77,8 @@ class BalancedServiceGroups {
     }
 
     /**
-     * Supplies the client builder of each group. This must happen before any other configurer accesses the builders.
+     * Supplies the client builder of each group. This method must run before any other configurer accesses the
+     * builders.
      */
     private static <B> void init(Groups<B> groups, Supplier<B> builder) {
         try {

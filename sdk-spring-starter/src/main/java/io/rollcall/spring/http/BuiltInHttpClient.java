@@ -21,7 +21,8 @@ final class BuiltInHttpClient {
 
     static HttpClient of(BalancedCalls calls) {
         OkHttpClient client = calls.rollcall().httpClient();
-        // Prefer the original client, because a derived client initializes TLS even for http:// URLs.
+        // Use Rollcall's OkHttp client unchanged if possible. Building a copy would initialize TLS, even for http://
+        // URLs.
         return calls.hasCustomizers()
                 ? of(calls, client.newBuilder())
                 : BalancedHttpClient.over(client).blocking();

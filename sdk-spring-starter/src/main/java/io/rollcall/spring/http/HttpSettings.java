@@ -6,8 +6,8 @@ import org.springframework.boot.http.client.HttpClientSettings;
 import org.springframework.http.client.ClientHttpRequestFactory;
 
 /**
- * Reads the {@code spring.http.clients.*} settings. The Spring Boot 3 starter replaces this class, because Spring Boot
- * 3 stores the settings in a different type.
+ * Reads the {@code spring.http.clients.*} settings. The Spring Boot 3 starter has its own version of this class,
+ * because Spring Boot 3 stores the settings in a different type.
  */
 final class HttpSettings {
     private HttpSettings() {}

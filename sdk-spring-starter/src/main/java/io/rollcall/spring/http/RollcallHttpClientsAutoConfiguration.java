@@ -29,7 +29,8 @@ final class RollcallHttpClientsAutoConfiguration {
 
     @AutoConfiguration(
             after = RollcallAutoConfiguration.class,
-            // Use class names, because Spring logs a warning if a referenced class is missing.
+            // Refer to these classes by name, because Spring logs a warning if a class literal refers to a missing
+            // class.
             beforeName = {
                 "org.springframework.boot.restclient.autoconfigure.service.HttpServiceClientAutoConfiguration",
                 "org.springframework.boot.webclient.autoconfigure.service.ReactiveHttpServiceClientAutoConfiguration"

@@ -15,8 +15,8 @@ import org.springframework.web.filter.OncePerRequestFilter;
  * Reports the number of in-flight requests to clients in the {@value io.rollcall.http.RequestsInFlight#HEADER} response
  * header.
  *
- * <p>A load shedder without a limit does the counting. The shedder expires an asynchronous request after one minute if
- * the container never reports its completion. This class is thread-safe.
+ * <p>The requests are counted by a load shedder that has no limit. If the container never reports that an asynchronous
+ * request has completed, the shedder stops counting that request after one minute. This class is thread-safe.
  */
 final class RequestsInFlightFilter extends OncePerRequestFilter {
     private final LoadShedder inFlight;

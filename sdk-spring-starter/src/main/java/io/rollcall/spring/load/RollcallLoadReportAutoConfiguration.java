@@ -12,7 +12,8 @@ import org.springframework.core.Ordered;
 
 /**
  * Auto-configuration that makes a servlet application report its number of in-flight requests in a response header. Set
- * {@code rollcall.report-load=true} to enable it. It is disabled by default, because every client can read the header.
+ * {@code rollcall.report-load=true} to enable load reporting. Load reporting is disabled by default, because every
+ * client can read the header.
  *
  * @since 0.1
  */

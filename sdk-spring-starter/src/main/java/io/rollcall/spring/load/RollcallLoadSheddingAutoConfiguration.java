@@ -23,9 +23,9 @@ import org.springframework.core.env.Environment;
 import org.springframework.web.server.WebFilter;
 
 /**
- * Auto-configuration for load shedding in web applications. Set {@code rollcall.server.shed-load=true} to enable it.
- * The application then adapts its concurrency limit automatically and rejects requests above the limit. Overload does
- * not change the registered status.
+ * Auto-configuration for load shedding in web applications. Set {@code rollcall.server.shed-load=true} to enable load
+ * shedding. The application then adapts its concurrency limit automatically and rejects requests above the limit.
+ * Overload does not change the registered status.
  *
  * @since 0.1
  */

@@ -46,8 +46,8 @@ final class RollcallMetricsAutoConfiguration {
     }
 
     /**
-     * Registers the observations. Set {@code management.observations.enable.rollcall.client.calls=false} to disable
-     * them.
+     * Registers the observations. Set {@code management.observations.enable.rollcall.client.calls=false} to disable the
+     * observations.
      */
     @AutoConfiguration(
             before = RollcallAutoConfiguration.class,

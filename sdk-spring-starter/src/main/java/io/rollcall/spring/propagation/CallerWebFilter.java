@@ -68,8 +68,8 @@ class CallerWebFilter implements WebFilter, Ordered {
     }
 
     /**
-     * Emits a cancellation signal unless the response is committed. A client may keep reading a committed response
-     * after the deadline.
+     * Emits a cancellation signal unless the response is committed. A committed response is not cancelled, because the
+     * client may keep reading it after the deadline.
      */
     private static Mono<Boolean> cancelUnlessCommitted(ServerHttpResponse response) {
         return response.isCommitted() ? Mono.never() : Mono.just(false);

@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
  * The header names from {@code rollcall.propagation.headers}. This record is immutable.
  *
  * <p>Header values are validated, because they come from clients and reach every downstream service. A value that is
- * too long or contains illegal characters is dropped. Truncating the value could change its meaning.
+ * too long or contains illegal characters is dropped. Values are not truncated, because truncation could change their
+ * meaning.
  */
 record PropagatedNames(List<String> names) implements PropagatedHeaders.Names {
     static final String PROPERTY = "rollcall.propagation.headers";

@@ -13,7 +13,10 @@ import org.springframework.boot.actuate.health.NamedContributors;
 import org.springframework.boot.actuate.health.ReactiveHealthContributorRegistry;
 import org.springframework.boot.actuate.health.ReactiveHealthIndicator;
 
-/** Lists health contributors by name. This class replaces the Spring Boot 4 version in the Spring Boot 3 starter. */
+/**
+ * Lists health contributors by name. The Spring Boot 3 starter uses this class instead of its Spring Boot 4
+ * counterpart.
+ */
 final class Contributors {
     private Contributors() {}
 

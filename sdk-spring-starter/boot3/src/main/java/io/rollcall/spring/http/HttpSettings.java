@@ -7,7 +7,9 @@ import org.springframework.boot.http.client.HttpClientSettings;
 import org.springframework.boot.http.client.HttpRedirects;
 import org.springframework.http.client.ClientHttpRequestFactory;
 
-/** Reads the HTTP client settings. This class replaces the Spring Boot 4 version in the Spring Boot 3 starter. */
+/**
+ * Reads the HTTP client settings. The Spring Boot 3 starter uses this class instead of its Spring Boot 4 counterpart.
+ */
 final class HttpSettings {
     private HttpSettings() {}
 

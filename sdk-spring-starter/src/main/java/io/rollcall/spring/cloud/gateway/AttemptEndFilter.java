@@ -8,8 +8,8 @@ import org.springframework.web.server.ServerWebExchange;
 import reactor.core.publisher.Mono;
 
 /**
- * Closes the last attempt of an exchange after the response has been written. This filter is stateless and wraps the
- * filter that writes the response.
+ * Closes the last attempt of a gateway exchange after the response has been written. This filter runs around Gateway's
+ * response-writing filter, and is stateless.
  */
 class AttemptEndFilter implements GlobalFilter, Ordered {
     private static final String ATTRIBUTE = SpringAttempt.class.getName();

@@ -35,8 +35,8 @@ import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
 /**
- * A load-balanced gateway request. An attempt completes when the response headers arrive. An outer filter writes the
- * response afterward, so a retry is still possible at that point.
+ * A load-balanced gateway request. An attempt completes when the response headers arrive. At that point a retry is
+ * still possible, because an outer filter writes the response only later.
  *
  * @param scheme the scheme after {@code lb:} in the route URI, or null if there is none
  */
@@ -86,8 +86,8 @@ record GatewayExchange(
     }
 
     /**
-     * Discards the response of a failed attempt. Restores the gateway's headers afterward, because the reset removes
-     * them if the instance sent headers with the same names.
+     * Discards the response of a failed attempt, and restores the response headers that the gateway itself had set.
+     * Gateway's reset removes those headers if the instance sent headers with the same names.
      */
     private void discardResponse(HttpHeaders ownHeaders) {
         ServerWebExchangeUtils.reset(exchange);
@@ -95,8 +95,8 @@ record GatewayExchange(
     }
 
     /**
-     * Returns whether the request can be retried. A request body can only be read once, and a filter may already have
-     * committed the response.
+     * Returns whether the request can be retried. A request with a body cannot be retried, because the body can be read
+     * only once. A retry is also impossible if a filter has already committed the response.
      */
     private boolean isReplayable() {
         HttpHeaders headers = exchange.getRequest().getHeaders();
@@ -122,7 +122,8 @@ record GatewayExchange(
     }
 
     /**
-     * Notifies {@code attempt} when the request body is read. Reactor Netty reads the body only after it has connected.
+     * Notifies {@code attempt} when the request body is read. An unread body shows that nothing was sent, because
+     * Reactor Netty reads the body only after connecting.
      */
     private static ServerWebExchange tracked(ServerWebExchange sent, SpringAttempt attempt) {
         if (HttpMethod.GET.equals(sent.getRequest().getMethod())) {
@@ -133,7 +134,8 @@ record GatewayExchange(
                 .request(new ServerHttpRequestDecorator(sent.getRequest()) {
                     @Override
                     public Flux<DataBuffer> getBody() {
-                        // The state is not WRITTEN, because a later filter may read a cached body before connecting.
+                        // Reading the body does not prove that it was sent, because a later filter may read a cached
+                        // body before connecting.
                         return super.getBody().doOnSubscribe(started -> attempt.body(SpringAttempt.Body.UNKNOWN));
                     }
                 })

@@ -16,8 +16,9 @@ import org.springframework.web.server.ServerWebExchange;
 import reactor.core.publisher.Mono;
 
 /**
- * Balances gateway routes to the services that Rollcall manages. Later filters run once per attempt, as they do after
- * Gateway's {@code Retry} filter. Routes to other services are not affected. This class is thread-safe.
+ * Balances gateway routes to the services that Rollcall manages. The filters after this filter run once per attempt,
+ * just like the filters after Gateway's {@code Retry} filter. Routes to other services are not affected. This class is
+ * thread-safe.
  */
 class RollcallLoadBalancerClientFilter extends ReactiveLoadBalancerClientFilter {
     private static final String BALANCED = "lb";

@@ -10,9 +10,9 @@ import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import reactor.core.publisher.Flux;
 
 /**
- * Supplies the available instances of a service to custom load balancers. Each list comes from the current snapshot,
- * whereas Spring Cloud's cached list can be 35 seconds old. This class is thread-safe and never blocks a subscriber's
- * thread.
+ * Supplies the available instances of a service to custom load balancers. Each list comes from Rollcall's current
+ * snapshot. In contrast, Spring Cloud's cached list can be 35 seconds old. This class is thread-safe and never blocks a
+ * subscriber's thread.
  */
 class InstanceListSupplier implements ServiceInstanceListSupplier {
     private final Rollcall rollcall;

@@ -32,9 +32,9 @@ import org.springframework.web.server.ResponseStatusException;
 import reactor.core.publisher.Mono;
 
 /**
- * Selects instances of a service for code that sends the request itself, such as users of Spring's
- * {@code LoadBalancerClient}. A call counts as in flight only after its start is reported to
- * {@link SelectionLifecycle}. This class is thread-safe and never blocks a subscriber's thread.
+ * Selects instances of a service without sending requests. For example, Spring's {@code LoadBalancerClient} uses this
+ * class. A call counts as in flight only after its start is reported to {@link SelectionLifecycle}. This class is
+ * thread-safe and never blocks a subscriber's thread.
  */
 class RollcallLoadBalancer implements ReactorServiceInstanceLoadBalancer, BalancedByRollcall {
     private static final Logger LOG = LoggerFactory.getLogger(RollcallLoadBalancer.class);
@@ -107,8 +107,8 @@ class RollcallLoadBalancer implements ReactorServiceInstanceLoadBalancer, Balanc
     }
 
     /**
-     * Handles a failed selection. A gateway request fails with 503, because Spring Cloud Gateway would otherwise
-     * respond with 500 and log a stack trace.
+     * Handles the case that no instance could be selected. A gateway request fails with an explicit 503. Without that
+     * status, Spring Cloud Gateway would respond with 500 and log a stack trace.
      */
     private Mono<Response<ServiceInstance>> none(Throwable e, @Nullable Object context) {
         LOG.warn("No instance of {} was chosen: {}", service, e.getMessage());

@@ -26,7 +26,7 @@ import org.springframework.core.env.Environment;
 
 /**
  * Auto-configuration that makes Spring Cloud LoadBalancer use Rollcall's strategies, routes and instance snapshots. Set
- * {@code rollcall.loadbalancer.enabled=false} to disable it.
+ * {@code rollcall.loadbalancer.enabled=false} to disable this auto-configuration.
  *
  * @since 0.1
  */

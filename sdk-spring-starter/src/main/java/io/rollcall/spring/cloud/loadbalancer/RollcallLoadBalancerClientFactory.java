@@ -10,8 +10,8 @@ import org.springframework.context.support.GenericApplicationContext;
 
 /**
  * Creates the child context of each service, including in AOT-compiled applications. In AOT mode, Spring Cloud
- * generates contexts only for the services named in {@code @LoadBalancerClient}. Rollcall generates two template
- * contexts and uses them for all other services.
+ * generates contexts only for the services named in {@code @LoadBalancerClient}. For all other services, Rollcall
+ * creates the context from one of two generated templates.
  */
 class RollcallLoadBalancerClientFactory extends LoadBalancerClientFactory {
     /** The name of the template context for services that Rollcall balances. */

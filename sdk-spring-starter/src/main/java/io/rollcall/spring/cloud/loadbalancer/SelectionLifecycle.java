@@ -17,8 +17,8 @@ import org.springframework.cloud.client.loadbalancer.ResponseData;
 import org.springframework.http.HttpHeaders;
 
 /**
- * Tracks in-flight calls to the instances that {@link RollcallLoadBalancer} selected, and reports their outcomes.
- * Clients for which Rollcall runs the retry loop do not use this class. This class is stateless.
+ * Tracks in-flight calls to the instances that {@link RollcallLoadBalancer} selected, and reports their outcomes. This
+ * class is not used if Rollcall itself sends and retries a client's calls. This class is stateless.
  */
 class SelectionLifecycle implements LoadBalancerLifecycle<Object, Object, ServiceInstance>, BalancedByRollcall {
 

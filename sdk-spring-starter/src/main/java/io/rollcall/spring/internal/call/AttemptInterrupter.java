@@ -14,8 +14,8 @@ import org.springframework.core.NestedExceptionUtils;
 import org.springframework.http.client.ClientHttpResponse;
 
 /**
- * Enforces the attempt timeout on a blocking HTTP library by interrupting the calling thread. This is necessary because
- * Spring has no per-request timeout. The interrupt flag is cleared before control returns to the application.
+ * Enforces the attempt timeout on a blocking HTTP library by interrupting the calling thread. Interrupting is necessary
+ * because Spring has no per-request timeout. The interrupt flag is cleared before control returns to the application.
  *
  * <p><em>Concurrency:</em> this object's monitor ensures that the timer interrupts the thread only while the HTTP
  * library is running.
@@ -23,7 +23,10 @@ import org.springframework.http.client.ClientHttpResponse;
 public final class AttemptInterrupter {
     private static final Logger LOG = LoggerFactory.getLogger(AttemptInterrupter.class);
 
-    /** If the HTTP library takes longer than this to return, it is assumed to have ignored the interrupt. */
+    /**
+     * If the HTTP library has not returned within this time after an interrupt, the library is assumed to ignore
+     * interrupts.
+     */
     private static final Duration GRACE = Duration.ofMillis(100);
 
     private static final Set<String> WARNED_SERVICES = ConcurrentHashMap.newKeySet();
@@ -51,8 +54,8 @@ public final class AttemptInterrupter {
     }
 
     /**
-     * Runs the exchange like {@link #run} and also waits for the status code. HttpURLConnection reads the status lazily
-     * after an upload.
+     * Runs the exchange like {@link #run}, and also reads the status code within the timeout. After an upload,
+     * HttpURLConnection waits for the response only when the status is read.
      */
     public static ClientHttpResponse send(SpringAttempt attempt, Exchange<ClientHttpResponse> exchange)
             throws IOException {
@@ -97,8 +100,8 @@ public final class AttemptInterrupter {
     }
 
     /**
-     * Disables the timer and clears the interrupt flag if the timer set it. Returns whether the timer interrupted the
-     * thread.
+     * Disables the timer, and returns whether the timer has interrupted the thread. In that case, this method also
+     * clears the interrupt flag.
      */
     private synchronized boolean finish() {
         if (!finished && interrupted) {

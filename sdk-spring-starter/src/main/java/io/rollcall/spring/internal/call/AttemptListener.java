@@ -4,7 +4,10 @@ import io.rollcall.model.ServiceInstance;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 
-/** A listener for the attempts of a call. It is used to invoke Spring Cloud's load balancer lifecycle beans. */
+/**
+ * A listener for the attempts of a call. Rollcall uses this listener to invoke Spring Cloud's load balancer lifecycle
+ * beans.
+ */
 public interface AttemptListener {
     /** A listener that does nothing. */
     AttemptListener NONE = new AttemptListener() {};

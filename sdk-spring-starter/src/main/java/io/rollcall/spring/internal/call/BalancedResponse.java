@@ -8,7 +8,7 @@ import org.springframework.http.HttpStatusCode;
 import org.springframework.http.client.ClientHttpResponse;
 
 /**
- * A response that keeps its attempt in flight until the response is closed. A failure while reading the body counts as
+ * A response whose attempt counts as in flight until the response is closed. A failure while reading the body counts as
  * a failure of the instance.
  */
 final class BalancedResponse implements ClientHttpResponse {
@@ -22,8 +22,8 @@ final class BalancedResponse implements ClientHttpResponse {
     }
 
     /**
-     * Lowers the Retry-After header if another instance asked for a shorter delay. Copies the headers first, because
-     * they may be read-only.
+     * Lowers the Retry-After header if another instance asked for a shorter delay. The change is made on a copy of the
+     * headers, because the original headers may be read-only.
      */
     void shortenRetryAfter() {
         attempt.shortenRetryAfter((name, value) -> {

@@ -45,8 +45,9 @@ public record BalancedService(DiscoveredService service, AttemptListener listene
     }
 
     /**
-     * Waits for the first snapshot, like {@link DiscoveredService#ready()}. Cancelling the result does not affect other
-     * subscribers. The wait is limited by the policy's timeout and by the deadline of the incoming request.
+     * Waits until the service's instances are known, like {@link DiscoveredService#ready()}. Cancelling the result does
+     * not affect other subscribers. The wait is limited by the policy's timeout and by the deadline of the incoming
+     * request.
      */
     public static Mono<ServiceSnapshot> ready(DiscoveredService service) {
         return Mono.deferContextual(context -> {

@@ -16,8 +16,8 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.util.LinkedMultiValueMap;
 
 /**
- * Decides which Spring Cloud LoadBalancer services Rollcall balances. Rollcall balances a service unless the service is
- * excluded or has a custom load balancer or instance supplier. This class is thread-safe.
+ * Decides whether Rollcall or Spring Cloud LoadBalancer balances a service. Rollcall balances all services except
+ * excluded services and services with a custom load balancer or instance supplier. This class is thread-safe.
  */
 public final class BalancedServices {
     private static final Logger LOG = LoggerFactory.getLogger(BalancedServices.class);
@@ -50,8 +50,8 @@ public final class BalancedServices {
     }
 
     /**
-     * Returns the cached beans of a service. Avoids computeIfAbsent, because the first lookup creates a whole child
-     * context.
+     * Returns the cached beans of a service. The cache does not use computeIfAbsent, because that method would hold a
+     * lock while a whole child context is created.
      */
     private Optional<LifecycleNotifier> beans(String name) {
         Optional<LifecycleNotifier> beans = known.get(name);

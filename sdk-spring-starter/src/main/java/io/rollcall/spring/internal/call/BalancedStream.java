@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * A response body that keeps its attempt in flight until the stream is closed. A read failure counts as a failure of
+ * A response body whose attempt counts as in flight until the stream is closed. A read failure counts as a failure of
  * the instance.
  */
 public final class BalancedStream extends FilterInputStream {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Wraps a {@code RestClient.Builder} or {@code WebClient.Builder} so that load balancing always runs after the
- * application's interceptors and filters. Spring's builders offer no hook for this. Builders returned by
+ * application's interceptors and filters. Spring's builders offer no way to enforce that order. Builders returned by
  * {@code clone()} and {@code mutate()} are wrapped as well.
  *
  * <p>This class uses a JDK proxy, because the builder interfaces differ between Spring Framework 6 and 7.

@@ -4,8 +4,8 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.RequestData;
 
 /**
- * Starts calls for a gateway that selects an instance through Spring's load balancer and sends the request in a later
- * step. A request attribute links the two steps. Implementations are thread-safe.
+ * Starts calls for a gateway that works in two steps. The gateway first selects an instance through Spring's load
+ * balancer, and sends the request later. A request attribute links the two steps. Implementations are thread-safe.
  */
 public interface GatewayCallStarter {
 

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 
 /**
- * Reads HTTP headers. The Spring Boot 3 starter replaces this class, because {@code HttpHeaders.get} has a different
- * signature in Spring Framework 6.
+ * Reads HTTP headers. The Spring Boot 3 starter has its own version of this class, because {@code HttpHeaders.get} has
+ * a different signature in Spring Framework 6.
  */
 public final class HeaderValues {
     private HeaderValues() {}

@@ -5,7 +5,10 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 
-/** Replaces the {@code @LoadBalanced} beans of one type, after Spring Cloud has added its interceptor or filter. */
+/**
+ * Replaces each {@code @LoadBalanced} bean of a given type with a customized version. This post-processor runs after
+ * Spring Cloud has added its interceptor or filter.
+ */
 public class LoadBalancedBeans<T> implements BeanPostProcessor {
     private final Class<T> type;
     private final ListableBeanFactory beans;

@@ -37,8 +37,8 @@ public final class RequestContent {
     }
 
     /**
-     * Wraps a streaming body. The body is buffered immediately if it is small. A body of unknown length is buffered
-     * only if it is repeatable, because it may overflow the buffer.
+     * Wraps a streaming body, and buffers it immediately if it is small. A body of unknown length is buffered only if
+     * it is repeatable. Such a body may overflow the buffer, and must then be written again.
      */
     static RequestContent of(Body body, HttpHeaders headers) throws IOException {
         long length = headers.getContentLength();

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 
 /**
- * One attempt of a call. Its events are reported to Rollcall and to the application's lifecycle beans. Close the
- * attempt after reading the response.
+ * One attempt of a call. The attempt's events are reported to Rollcall and to the application's lifecycle beans. Close
+ * the attempt after reading the response.
  *
  * <p><em>Concurrency:</em> this class is thread-safe. Only the first reported outcome is recorded.
  */
@@ -28,7 +28,7 @@ public final class SpringAttempt implements AutoCloseable {
     private volatile Body body = Body.UNKNOWN;
 
     /**
-     * Describes how far the HTTP library got with the request body. After a connection failure, this state shows
+     * Describes how much of the request body the HTTP library has read. After a connection failure, this state shows
      * whether the request may have been sent.
      */
     public enum Body {
@@ -38,7 +38,7 @@ public final class SpringAttempt implements AutoCloseable {
         /** The library has not asked for the body, so no instance can have processed the request. */
         UNTOUCHED,
 
-        /** The HTTP library has read at least part of the body, which means that it had a connection. */
+        /** The HTTP library has read at least part of the body, so the library was connected to the instance. */
         WRITTEN
     }
 
@@ -52,7 +52,10 @@ public final class SpringAttempt implements AutoCloseable {
         return attempt.instance();
     }
 
-    /** Returns {@code url} with the scheme and address of this attempt's instance, and everything else unchanged. */
+    /**
+     * Returns a copy of {@code url} that has the scheme and address of this attempt's instance. The rest of the URL is
+     * unchanged.
+     */
     public URI url(URI url) {
         return url(instance().secure() ? "https" : "http", url);
     }
@@ -115,8 +118,8 @@ public final class SpringAttempt implements AutoCloseable {
     }
 
     /**
-     * Reports an exception from the HTTP client. If the body state does not show whether the request was sent, the SDK
-     * classifies the exception.
+     * Reports an exception from the HTTP client. The state of the request body may show whether the request was sent.
+     * If the state is unknown, the SDK decides based on the exception.
      */
     void failed(Throwable cause) {
         if (body != Body.UNKNOWN

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exposes a Spring request to Rollcall's routing and retry logic. An attribute is first looked up in the attached
- * {@link RequestContext}, if there is one. Otherwise, it comes from the method, path, query parameters or headers.
+ * Exposes a Spring request to Rollcall's routing and retry logic. Attributes in an attached {@link RequestContext} take
+ * precedence. All other attributes come from the request's method, path, query parameters or headers.
  *
  * <p>Multiple values of a header are joined with commas, as in Envoy. A query parameter without a value is an empty
  * string. If the request has no hint header, the configured Spring Cloud hint is used as the value of that header.

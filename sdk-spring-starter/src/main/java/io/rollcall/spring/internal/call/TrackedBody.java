@@ -13,9 +13,9 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Tracks whether a WebClient request body can be replayed. A body that consists of a single buffer is copied, because
- * its source may only emit once and the HTTP client releases the buffer. A streaming body can be replayed only until it
- * has been read.
+ * Tracks whether a WebClient request body can be replayed. A body that consists of a single buffer is copied for
+ * retries. The copy is needed because the body's source may emit only once, and the HTTP client releases the original
+ * buffer. A streaming body can be replayed only until it has been read.
  *
  * <p><em>Concurrency:</em> attempts run sequentially. The mutable fields are volatile.
  */

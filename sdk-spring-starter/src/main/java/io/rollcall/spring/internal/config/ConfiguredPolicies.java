@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 
 /**
- * The service policies from {@code rollcall.defaults} and {@code rollcall.services}, before the rule file is applied.
- * The policy of a service overrides the defaults. This record is immutable.
+ * The service policies from {@code rollcall.defaults} and {@code rollcall.services}, before the rule file is applied. A
+ * service-specific policy overrides the defaults. This record is immutable.
  *
  * @param caller the identity of this client, which the rule parser needs
  * @param rules the location of the rule file, or null if none is configured

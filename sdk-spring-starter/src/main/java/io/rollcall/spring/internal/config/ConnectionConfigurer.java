@@ -48,7 +48,7 @@ public final class ConnectionConfigurer {
         tls(from.tls(), bundles, to);
     }
 
-    /** Rejoins the list, because Spring splits the value at every comma, even inside a URL. */
+    /** Joins the parts into one string again. Spring splits a list property at every comma, even inside a URL. */
     private static void urls(String property, @Nullable List<String> parts, Consumer<String> to) {
         if (parts != null && !parts.isEmpty()) {
             PropertyApplier.apply(property, String.join(",", parts), to);
@@ -73,8 +73,8 @@ public final class ConnectionConfigurer {
     }
 
     /**
-     * Returns a supplier of a credential's current value, which a secret store may rotate. If the property is
-     * temporarily missing, the supplier returns the previous value.
+     * Returns a supplier that reads a credential's current value, because a secret store may rotate the credential. If
+     * the property is temporarily missing, the supplier returns the previous value.
      */
     private static Supplier<String> present(PropertyResolver source, String name, String first) {
         AtomicReference<String> last = new AtomicReference<>(first);

@@ -60,8 +60,9 @@ record KnownProperty(ConfigurationPropertyName name, Type type) {
     }
 
     /**
-     * Suggests a valid property for a misspelled {@code key} that starts with this prefix. Prefers a similar name
-     * directly under this prefix. Otherwise, looks for a property elsewhere with the same last element.
+     * Suggests a valid property for a misspelled {@code key} that starts with this prefix. A similar name directly
+     * under this prefix is preferred. If there is no such name, this method looks for any property whose name ends with
+     * the same element.
      */
     Optional<ConfigurationPropertyName> nearest(ConfigurationPropertyName key) {
         Map<String, KnownProperty> siblings =

@@ -24,10 +24,10 @@ import org.springframework.core.io.ResourceLoader;
  * rule file overrides the properties, and {@link RollcallBuilderCustomizer} beans override the rule file.
  *
  * <p>The policies are updated when the rule file changes or the environment is refreshed. If a change is invalid,
- * Rollcall logs it and keeps the previous policies.
+ * Rollcall logs the problem and keeps the previous policies.
  *
- * <p><b>Concurrency.</b> This class is thread-safe. Its monitor guards all mutable fields except the last error
- * message.
+ * <p><b>Concurrency.</b> This class is thread-safe. The object's monitor guards all mutable fields except the last
+ * error message.
  */
 public final class PolicyManager implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PolicyManager.class);
@@ -72,7 +72,7 @@ public final class PolicyManager implements AutoCloseable {
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     }
 
-    /** Starts applying policy changes to {@code built}. */
+    /** Starts applying later policy changes to the given {@link Rollcall}. */
     public synchronized void follow(Rollcall built) {
         rollcall = built;
         watch();

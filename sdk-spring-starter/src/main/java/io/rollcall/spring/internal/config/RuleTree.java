@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts {@link ServiceProperties} to the tree structure of a rule file. The record components have the same names as
- * the keys in a rule file, so a single parser validates both.
+ * the keys in a rule file, so the rule file parser can validate the properties too.
  */
 final class RuleTree {
     static final String AUTO = "auto";

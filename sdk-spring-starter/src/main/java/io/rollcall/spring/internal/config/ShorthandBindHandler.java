@@ -18,8 +18,8 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
 import org.springframework.core.convert.ConverterNotFoundException;
 
 /**
- * Adds support for the shorthand values of rule files to Spring Boot's binder. Examples are {@code retry: off},
- * {@code locality: auto}, {@code slow-start: 30s}, {@code strategy: maglev} and an empty map. Only {@code rollcall.*}
+ * Lets Spring Boot's binder accept the same shorthand values as a rule file. Examples are {@code retry: off}, {@code
+ * locality: auto}, {@code slow-start: 30s}, {@code strategy: maglev} and an empty map. Only {@code rollcall.*}
  * properties are affected.
  *
  * <p>A converter would not work here, because Spring Boot ignores converter beans if the application has a bean named
@@ -42,8 +42,8 @@ public final class ShorthandBindHandler extends AbstractBindHandler {
     }
 
     /**
-     * Gives a shorthand value precedence over nested properties, so that a profile can disable a feature that the
-     * default configuration customizes.
+     * Gives a shorthand value precedence over nested properties. For example, a profile can set {@code retry: off} even
+     * if the default configuration sets {@code retry.attempts}.
      */
     @Override
     public @Nullable Object onSuccess(

@@ -16,10 +16,10 @@ public interface DevRegistry {
     URI start();
 
     /**
-     * Starts the development registry and points the builder to it, if the properties ask for that. By default, the
-     * development registry starts only if no other registry is configured.
+     * Starts the development registry if it is needed, and sets its URL on the builder. By default, the development
+     * registry starts only if no other registry is configured.
      *
-     * <p>A bean condition would not work here, because AOT processing evaluates conditions at build time.
+     * <p>This decision cannot be a bean condition, because AOT processing evaluates conditions at build time.
      *
      * @param enabled the value of {@code rollcall.dev-registry.enabled}, or null if the property is not set
      * @param available the development registry, or null if its library is missing

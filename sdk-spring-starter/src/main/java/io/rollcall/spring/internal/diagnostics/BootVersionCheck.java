@@ -2,7 +2,7 @@ package io.rollcall.spring.internal.diagnostics;
 
 import io.rollcall.spring.InvalidSettingException;
 
-/** Checks that the application runs on Spring Boot 4. The Spring Boot 3 starter replaces this class. */
+/** Checks that the application runs on Spring Boot 4. The Spring Boot 3 starter has its own version of this class. */
 public final class BootVersionCheck {
     private BootVersionCheck() {}
 
@@ -10,8 +10,8 @@ public final class BootVersionCheck {
      * Checks the major version of Spring Boot.
      *
      * @param found the version of Spring Boot on the class path
-     * @throws InvalidSettingException if the major version is not 4, because most auto-configurations would silently be
-     *     skipped
+     * @throws InvalidSettingException if the major version is not 4. With another major version, most
+     *     auto-configurations would be skipped silently.
      */
     public static void check(String found) {
         if (!found.startsWith("4.")) {

@@ -15,7 +15,7 @@ import org.springframework.core.env.Environment;
 
 /**
  * Explains an {@link InvalidSettingException}, including the file and line that set the property. The report also lists
- * unknown properties, because a missing property may only be misspelled.
+ * unknown properties, because one of them may be a misspelling of a missing property.
  */
 public final class InvalidSettingFailureAnalyzer extends AbstractFailureAnalyzer<InvalidSettingException> {
     private final Environment environment;

@@ -16,10 +16,13 @@ public abstract class OldClient {
     enum Treatment {
         APPLIED,
         /**
-         * The property is ignored. Ignoring it does not affect the registered address, instance selection or security.
+         * The property is ignored, because it does not affect the registered address, instance selection or security.
          */
         HARMLESS,
-        /** Startup fails if the key has a value that had an effect on the old client. */
+        /**
+         * Rollcall does not support the property. Startup fails if the property's value changed the old client's
+         * behavior.
+         */
         UNSUPPORTED,
         UNKNOWN
     }
@@ -112,7 +115,8 @@ public abstract class OldClient {
         return Stream.of(urls.split(","))
                 .map(String::strip)
                 .filter(url -> !url.isEmpty())
-                // Add the default HTTP port explicitly, because the backend has a different default port.
+                // If a URL has no port, add port 80 or 443 explicitly, because Rollcall's backend has a different
+                // default port.
                 .map(url -> url.replaceFirst("^(http://(?:.*@)?[^/:]+)(?=/|$)", "$1:80")
                                 .replaceFirst("^(https://(?:.*@)?[^/:]+)(?=/|$)", "$1:443")
                                 .replaceFirst("^(?:http(s?)://)?", scheme() + "$1://")

@@ -18,7 +18,10 @@ final class OldConsulClient extends OldClient {
                 enabled hostname instance-group instance-zone ip-address lifecycle.enabled metadata.* order port
                 prefer-ip-address register scheme service-name tags.*
             """);
-    /** Includes {@code instance-id}, because that ID is only unique per Consul agent and all instances may share it. */
+    /**
+     * The properties that Rollcall ignores. {@code instance-id} is ignored because it only has to be unique per Consul
+     * agent, so all instances may have the same ID.
+     */
     private static final List<String> HARMLESS = table("""
             spring.cloud.consul: retry.enabled retry.initial-interval retry.max-attempts retry.max-interval
                 retry.multiplier ribbon.enabled tls.certificate-password tls.key-store-instance-type

@@ -23,7 +23,8 @@ final class OldEurekaClient extends OldClient {
                 secure-port secure-port-enabled virtual-host-name
             """);
     /**
-     * Includes the TLS, proxy and DNS details, which have no effect unless an unsupported property enables the feature.
+     * The properties that Rollcall ignores. The list includes the TLS, proxy and DNS settings. Those settings only take
+     * effect if their feature is enabled, and the enabling properties are unsupported.
      */
     private static final List<String> HARMLESS = table("""
             eureka.client: allow-redirects cache-refresh-executor-exponential-back-off-bound
@@ -63,8 +64,8 @@ final class OldEurekaClient extends OldClient {
     }
 
     /**
-     * Returns specific prefixes instead of {@code eureka}, because Kubernetes sets EUREKA_PORT for a service named
-     * eureka.
+     * Returns specific prefixes instead of just {@code eureka}. That prefix would also match EUREKA_PORT, which
+     * Kubernetes sets if a service is named eureka.
      */
     @Override
     List<String> prefixes() {
@@ -160,8 +161,8 @@ final class OldEurekaClient extends OldClient {
     }
 
     /**
-     * Converts a Eureka instance ID to a valid Rollcall ID. If characters are replaced, an appended hash keeps IDs such
-     * as {@code a:b} and {@code a/b} distinct.
+     * Converts a Eureka instance ID to a valid Rollcall ID. If characters must be replaced, a hash is appended so that
+     * IDs such as {@code a:b} and {@code a/b} stay distinct.
      */
     private static String validId(String id) {
         if (id.matches("(?!\\.{1,2}$)[\\w.-]{1,128}")) {

@@ -41,8 +41,8 @@ public record OldSettings(Binder binder) {
     }
 
     /**
-     * Returns the properties nested under {@code key}. A value of the key itself, such as an empty YAML map, is
-     * ignored.
+     * Returns the properties nested under {@code key}. If {@code key} itself has a value, such as an empty YAML map,
+     * that value is ignored.
      */
     Map<String, String> map(String key) {
         return binder.bind(key, Bindable.mapOf(String.class, String.class), new IgnoreErrorsBindHandler())

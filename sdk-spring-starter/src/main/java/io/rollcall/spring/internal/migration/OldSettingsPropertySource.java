@@ -18,7 +18,7 @@ import org.springframework.core.env.PropertySource;
 
 /**
  * Exposes a {@link PropertyTranslation} as the property source with the lowest precedence. The source is added before
- * Spring evaluates conditions. It is rebuilt before the properties are bound and after each refresh.
+ * Spring evaluates conditions. The source is rebuilt before the properties are bound and after each refresh.
  *
  * <p>Credentials are stored as placeholders that refer to the old keys, so each registry request uses the current
  * value. This class is immutable.
@@ -40,7 +40,7 @@ public final class OldSettingsPropertySource extends MapPropertySource implement
      * Translates the old settings again. This step is needed because {@code @PropertySource} and some configuration
      * clients add property sources during the context refresh.
      *
-     * @throws InvalidSettingException if a late property source disables a feature that Spring has already enabled
+     * @throws InvalidSettingException if such a property source disables a feature that Spring has already enabled
      */
     public static void beforeBinding(ConfigurableEnvironment environment) {
         if (in(environment) == null) {
@@ -61,8 +61,8 @@ public final class OldSettingsPropertySource extends MapPropertySource implement
     }
 
     /**
-     * Translates the old settings again after a refresh. Keeps the instance ID, because the ID usually contains
-     * {@code ${random.value}}.
+     * Translates the old settings again after a refresh. The instance ID is kept, because it usually contains {@code
+     * ${random.value}} and would change on each refresh.
      */
     public static void afterRefresh(ConfigurableEnvironment environment) {
         OldSettingsPropertySource before = in(environment);
@@ -120,8 +120,8 @@ public final class OldSettingsPropertySource extends MapPropertySource implement
     }
 
     /**
-     * Adds the property source after the context initializers have run, because Spring Cloud's bootstrap fetches remote
-     * configuration in an initializer.
+     * Adds the property source after the context initializers have run. Remote configuration is not available earlier,
+     * because Spring Cloud's bootstrap fetches it in an initializer.
      */
     static final class Installer implements ApplicationListener<ApplicationPreparedEvent> {
 

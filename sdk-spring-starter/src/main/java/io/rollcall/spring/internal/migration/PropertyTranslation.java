@@ -18,14 +18,14 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 
 /**
- * Translates the settings of an {@link OldClient} to {@code rollcall.*} properties. This lets an application migrate by
- * changing only its dependencies.
+ * Translates the settings of an {@link OldClient} to {@code rollcall.*} properties. With this translation, an
+ * application can migrate by changing only its dependencies.
  *
  * <p>The translation applies if {@code rollcall.registry} is not set and the registry's backend is on the class path.
  * If the old starter is still on the class path, the old starter registers the application and Rollcall only makes
  * calls.
  *
- * <p>An instance is not modified after {@link #of} returns.
+ * <p>A translation is not modified after {@link #of} returns.
  */
 public final class PropertyTranslation {
     static final String REGISTRY = "rollcall.registry";
@@ -52,7 +52,8 @@ public final class PropertyTranslation {
     /**
      * Translates the settings of the configured client, if there is one.
      *
-     * @param binder a binder for the application's properties that does not see any earlier translation
+     * @param binder a binder for the application's properties. The binder must not include the result of an earlier
+     *     translation.
      */
     public static PropertyTranslation of(Binder binder) {
         PropertyTranslation translation = new PropertyTranslation(new OldSettings(binder));
@@ -75,7 +76,8 @@ public final class PropertyTranslation {
         } else if (enabled.isEmpty()) {
             put("rollcall.enabled", "false", configured.get(0).prefixes().get(0));
         } else {
-            // If only an address is set, it may be intended for Consul Config or Nacos Config.
+            // Prefer a client with discovery properties. A server address alone may be meant for Consul Config or Nacos
+            // Config.
             List<OldClient> discovering = enabled.stream()
                     .filter(client -> client.hasDiscoveryKeys(settings))
                     .toList();
@@ -179,7 +181,10 @@ public final class PropertyTranslation {
         }
     }
 
-    /** Marks {@code oldKey} as an unsupported way of locating the registry, which fails startup. */
+    /**
+     * Marks {@code oldKey} as unsupported, which fails startup. Use this method for properties that locate the registry
+     * in a way that Rollcall does not support.
+     */
     void rejectLookup(String oldKey) {
         reject(
                 oldKey,
@@ -251,7 +256,7 @@ public final class PropertyTranslation {
         }
     }
 
-    /** Returns whether {@code key} equals one of the entries or is nested under one. */
+    /** Returns whether {@code key} equals an entry or is nested under an entry. */
     private static boolean isListed(String key, List<String> entries) {
         return entries.stream()
                 .map(OldSettings::plain)

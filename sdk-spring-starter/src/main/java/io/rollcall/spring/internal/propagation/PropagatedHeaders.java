@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * The headers that are copied from an incoming request to outgoing load-balanced calls. The headers are stored in a
  * thread-local variable or in a reactive context.
  *
- * <p>Child threads do not inherit the headers, because a pooled thread would keep the headers of the request that
- * created it. Micrometer Context Propagation can transfer them through {@link PropagatedHeadersAccessor}. This record
- * is immutable.
+ * <p>Child threads do not inherit the headers, because a pooled thread would keep them long after their request has
+ * completed. Micrometer Context Propagation can transfer the headers to other threads through {@link
+ * PropagatedHeadersAccessor}. This record is immutable.
  *
  * @param values the header values by name
  */

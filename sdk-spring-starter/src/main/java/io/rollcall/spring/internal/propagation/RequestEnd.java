@@ -33,8 +33,8 @@ public record RequestEnd(HttpServletResponse response, IntConsumer ended) implem
     }
 
     /**
-     * Invokes the callback, also after an error or a timeout. Some servlet containers occasionally skip this method, so
-     * counters must not depend on it.
+     * Invokes the callback. The container also calls this method after an error or a timeout. Some containers
+     * occasionally fail to call it, so request counters must not rely on the callback alone.
      */
     @Override
     public void onComplete(AsyncEvent event) {

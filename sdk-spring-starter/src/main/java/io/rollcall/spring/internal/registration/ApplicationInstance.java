@@ -72,7 +72,8 @@ public final class ApplicationInstance {
     }
 
     /**
-     * Returns the log level for reporting a missing port. A WAR deployment gets a warning, because it expects requests.
+     * Returns the log level for the message that the application has no port. The level is WARN for a WAR deployment,
+     * because such an application expects to receive requests.
      */
     Level missingPortLogLevel() {
         return ports.isExternalContainer() ? Level.WARN : Level.INFO;

@@ -23,7 +23,10 @@ import org.springframework.boot.web.server.context.WebServerApplicationContext;
  * changes while the registration is starting, the new status is applied afterward.
  */
 public class DefaultRollcallRegistration implements RollcallRegistration {
-    /** The lifecycle phase, which starts after the web server and stops before it. */
+    /**
+     * The lifecycle phase. With this phase, the registration starts after the web server and stops before the web
+     * server.
+     */
     private static final int PHASE = WebServerApplicationContext.GRACEFUL_SHUTDOWN_PHASE + 512;
 
     private static final Logger LOG = LoggerFactory.getLogger(RollcallRegistration.class);
@@ -156,8 +159,8 @@ public class DefaultRollcallRegistration implements RollcallRegistration {
     }
 
     /**
-     * Changes the status from {@code before} to {@code now}. Keeps any other status, because the application has set it
-     * explicitly.
+     * Changes the status to {@code now} if the current status is {@code before}. Any other status was set explicitly by
+     * the application, and is kept.
      */
     private static void replace(Registration current, InstanceStatus before, InstanceStatus now) {
         if (before != now) {

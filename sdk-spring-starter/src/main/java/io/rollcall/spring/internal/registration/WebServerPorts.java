@@ -22,7 +22,7 @@ import org.springframework.web.context.WebApplicationContext;
 public class WebServerPorts implements ListeningPorts, ApplicationListener<WebServerInitializedEvent> {
     private static final String MANAGEMENT = "management";
     private static final String ACTUATOR = "/actuator";
-    /** The properties whose values precede the Actuator path if Actuator shares the main port. */
+    /** The properties that add a prefix to the Actuator path if Actuator uses the main port. */
     private static final List<String> PATHS =
             List.of("server.servlet.context-path", "spring.webflux.base-path", "spring.mvc.servlet.path");
 
@@ -62,8 +62,8 @@ public class WebServerPorts implements ListeningPorts, ApplicationListener<WebSe
     }
 
     /**
-     * Returns the bound address, or null for a wildcard, loopback or link-local address. An application that listens on
-     * loopback receives remote calls through a proxy on the same host.
+     * Returns the bound address, or null for a wildcard, loopback or link-local address. A loopback address is not
+     * registered, because remote calls then arrive through a proxy on the same host.
      */
     @Override
     public @Nullable String host() {

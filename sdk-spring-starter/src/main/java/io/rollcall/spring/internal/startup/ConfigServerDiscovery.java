@@ -32,8 +32,8 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.util.ClassUtils;
 
 /**
- * Finds the Spring Cloud Config server in the registry if {@code spring.cloud.config.discovery.enabled} is set. No
- * beans exist at that point, so the lookup uses a temporary Rollcall instance.
+ * Finds the Spring Cloud Config server in the registry if {@code spring.cloud.config.discovery.enabled} is set. The
+ * lookup runs before any bean exists, so it uses a temporary {@code Rollcall} object.
  *
  * <p>If Rollcall finds no config server, the lookup falls back to another discovery client on the class path. This
  * post-processor must therefore run after the other discovery clients have registered their lookup functions.
@@ -61,7 +61,8 @@ final class ConfigServerDiscovery implements EnvironmentPostProcessor, Ordered {
     }
 
     /**
-     * The lookup function. It is a separate class because the Spring Cloud Config client may not be on the class path.
+     * The function that looks up the config server. The function is a separate class because the Spring Cloud Config
+     * client may not be on the class path.
      */
     private record InRegistry(
             ConfigurableEnvironment environment, ConfigServerInstanceProvider.@Nullable Function other)
@@ -93,8 +94,8 @@ final class ConfigServerDiscovery implements EnvironmentPostProcessor, Ordered {
                 failure = e;
             }
             if (found.isEmpty() && other != null) {
-                // Rollcall may fail here because its registry URL comes from the config server, or because SSL bundles
-                // are not available yet.
+                // Fall back to the other discovery client. Rollcall's lookup can fail if its registry URL comes from
+                // the config server, or if it needs an SSL bundle that is not available yet.
                 found = other.apply(service, binder, handler, log);
             }
             if (found.isEmpty() && failure != null) {

@@ -29,8 +29,8 @@ import org.springframework.test.context.TestPropertySource;
  * }</pre>
  *
  * <p>Tests that share a cached context also share the registry. After each test, the registry removes everything except
- * the application's registrations. The application also discards its load balancing state, such as ejections. Add the
- * instances that a test needs in the test itself or in {@code @BeforeEach}.
+ * the application's registrations. The application also discards its load balancing state, such as ejections. Each test
+ * must therefore add the instances that it needs, either in the test method or in {@code @BeforeEach}.
  *
  * <p>To customize the registry, define an {@link io.rollcall.mock.MockRegistry} bean in the test configuration.
  *

@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 
-/** Reads HTTP headers. This class replaces the Spring Boot 4 version in the Spring Boot 3 starter. */
+/** Reads HTTP headers. The Spring Boot 3 starter uses this class instead of its Spring Boot 4 counterpart. */
 public final class HeaderValues {
     private HeaderValues() {}
 

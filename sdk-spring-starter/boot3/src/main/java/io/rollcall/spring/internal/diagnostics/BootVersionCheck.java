@@ -10,8 +10,8 @@ public final class BootVersionCheck {
      * Checks the major version of Spring Boot.
      *
      * @param found the version of Spring Boot on the class path
-     * @throws InvalidSettingException if the major version is not 3, because most auto-configurations would silently be
-     *     skipped
+     * @throws InvalidSettingException if the major version is not 3. With another major version, most
+     *     auto-configurations would be skipped silently.
      */
     public static void check(String found) {
         if (!found.startsWith("3.")) {

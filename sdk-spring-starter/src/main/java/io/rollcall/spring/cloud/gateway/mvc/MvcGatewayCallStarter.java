@@ -11,8 +11,9 @@ import org.springframework.cloud.client.loadbalancer.RequestData;
 import org.springframework.cloud.gateway.server.mvc.common.MvcUtils;
 
 /**
- * Starts a call when Gateway's {@code lb} filter asks for an instance. The filter is a static method and cannot be
- * replaced, so Rollcall's load balancer invokes this class instead. This class is stateless.
+ * Starts a call when Gateway's {@code lb} filter asks for an instance. The {@code lb} filter cannot be replaced,
+ * because it is a static method. Instead, Rollcall's load balancer invokes this class when the filter calls the load
+ * balancer. This class is stateless.
  */
 final class MvcGatewayCallStarter implements GatewayCallStarter {
 

@@ -15,8 +15,8 @@ import org.springframework.web.context.request.RequestContextHolder;
 
 /**
  * Wraps a gateway request to track its body and its load-balanced call. The body can only be read once, so the request
- * can be retried only while the body is unread. The wrapper is stored as a request attribute, so copies made by
- * Gateway's filters share it.
+ * can be retried only while the body is unread. The wrapper is stored as a request attribute, so it remains available
+ * when Gateway's filters copy the request.
  *
  * <p><em>Concurrency:</em> only one thread uses the wrapper at a time. The fields are volatile.
  */

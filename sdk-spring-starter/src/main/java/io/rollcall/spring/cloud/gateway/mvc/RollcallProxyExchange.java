@@ -18,8 +18,8 @@ import org.springframework.web.servlet.function.ServerRequest;
 import org.springframework.web.servlet.function.ServerResponse;
 
 /**
- * Adds retries on other instances to the gateway routes that Rollcall balances. The application's ProxyExchange sends
- * each attempt and handles all other routes. This class is thread-safe.
+ * Adds retries on other instances to the gateway routes that Rollcall balances. Each attempt is sent through the
+ * application's ProxyExchange, which also handles the routes that Rollcall does not balance. This class is thread-safe.
  */
 class RollcallProxyExchange implements ProxyExchange {
     private final ProxyExchange exchange;
@@ -102,7 +102,7 @@ class RollcallProxyExchange implements ProxyExchange {
         }
     }
 
-    /** The result of an attempt. Closing it releases the upstream response before a retry. */
+    /** The result of an attempt. Before a retry, this result is closed to release the upstream response. */
     private record Sent(ServerResponse response, @Nullable ClientHttpResponse received, SpringAttempt attempt)
             implements AutoCloseable {
 

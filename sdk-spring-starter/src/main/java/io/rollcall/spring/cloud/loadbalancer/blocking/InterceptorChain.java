@@ -14,11 +14,11 @@ import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.web.client.RestClient;
 
 /**
- * Runs the interceptors of a {@code @LoadBalanced} RestClient with the load balancing interceptor last. The
- * application's interceptors therefore run once per call, not once per attempt.
+ * Runs the interceptors of a {@code @LoadBalanced} RestClient, and ensures that the load balancing interceptor runs
+ * last. The application's interceptors therefore run once per call, not once per attempt.
  *
- * <p>Sorting the interceptors is not enough. In Spring Framework 6, an interceptor that executes a request twice, for
- * example with a new token, skips all later interceptors the second time. This class is thread-safe.
+ * <p>Sorting the interceptors is not enough. An interceptor may execute a request twice, for example to send a new
+ * token. In Spring Framework 6, the second execution would skip all later interceptors. This class is thread-safe.
  */
 record InterceptorChain(List<ClientHttpRequestInterceptor> interceptors) implements ClientHttpRequestInterceptor {
 
@@ -39,7 +39,8 @@ record InterceptorChain(List<ClientHttpRequestInterceptor> interceptors) impleme
 
     /** Installs an interceptor chain if {@code builder} has a load balancing interceptor. */
     static void applyTo(RestClient.Builder builder) {
-        // Inspect a copy, because even an empty interceptor list makes Spring buffer every request body.
+        // Inspect a copy of the builder, because accessing the interceptors creates an interceptor list. Even an empty
+        // list makes Spring buffer every request body.
         AtomicBoolean balanced = new AtomicBoolean();
         builder.clone().requestInterceptors(all -> balanced.set(all.stream().anyMatch(InterceptorChain::balances)));
         if (balanced.get()) {

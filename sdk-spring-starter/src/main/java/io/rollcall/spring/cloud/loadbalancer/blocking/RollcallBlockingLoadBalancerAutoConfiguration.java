@@ -39,8 +39,8 @@ import org.springframework.web.client.support.RestClientHttpServiceGroupConfigur
 final class RollcallBlockingLoadBalancerAutoConfiguration {
 
     /**
-     * Creates the interceptor, unless the application defines one. The bean is primary because Spring Cloud always adds
-     * its interceptor as well.
+     * Creates the load balancing interceptor, unless the application defines its own. The bean is primary because
+     * Spring Cloud always adds its own interceptor bean as well.
      */
     @Bean
     @Primary

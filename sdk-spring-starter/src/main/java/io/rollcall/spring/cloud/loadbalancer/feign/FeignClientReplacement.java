@@ -20,7 +20,8 @@ class FeignClientReplacement implements BeanPostProcessor {
     /**
      * Creates the post-processor.
      *
-     * @param beans used to look up dependencies lazily, because post-processors are created before other beans
+     * @param beans the bean factory. Dependencies are looked up lazily, because post-processors are created before
+     *     other beans.
      */
     FeignClientReplacement(BeanFactory beans) {
         this.beans = beans;

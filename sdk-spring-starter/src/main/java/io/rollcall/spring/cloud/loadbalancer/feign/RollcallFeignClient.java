@@ -120,7 +120,8 @@ final class RollcallFeignClient extends FeignBlockingLoadBalancerClient {
         if (left == null) {
             return options;
         }
-        // Use a fixed value, because Feign creates a new JDK client for each distinct connect timeout.
+        // Limit the connect timeout by the configured timeout, not by the remaining time. Feign creates a new JDK
+        // client for each distinct connect timeout.
         Duration configured = policy.attemptTimeout() == null ? policy.timeout() : policy.attemptTimeout();
         return new Request.Options(
                 shorter(options.connectTimeoutMillis(), configured),

@@ -12,8 +12,8 @@ import org.springframework.util.StringUtils;
 import org.springframework.web.reactive.function.client.ClientRequest;
 
 /**
- * Prepares the request for each attempt as Spring Cloud does. It adds the sticky session cookie and applies the
- * application's request transformers. This record is immutable.
+ * Prepares the request for each attempt as Spring Cloud does. This record adds the sticky session cookie and applies
+ * the application's request transformers. This record is immutable.
  */
 record AttemptRequests(
         ReactiveLoadBalancer.Factory<ServiceInstance> factory, List<LoadBalancerClientRequestTransformer> transformers)

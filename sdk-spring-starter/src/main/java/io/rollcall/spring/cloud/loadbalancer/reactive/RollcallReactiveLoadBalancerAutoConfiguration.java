@@ -37,8 +37,8 @@ import org.springframework.web.reactive.function.client.support.WebClientHttpSer
 final class RollcallReactiveLoadBalancerAutoConfiguration {
 
     /**
-     * Creates the filter, unless the application defines one. Spring Cloud's retrying filter remains available for
-     * excluded services.
+     * Creates the load balancing filter, unless the application defines its own. Spring Cloud's retrying filter remains
+     * available for excluded services.
      */
     @Bean
     @Primary
