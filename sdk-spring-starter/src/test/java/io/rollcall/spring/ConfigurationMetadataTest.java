@@ -92,7 +92,7 @@ class ConfigurationMetadataTest {
     }
 
     @Test
-    void everyPropertyStatesItsDefaultOrWhatItsValuesAre() {
+    void everyPropertyDocumentsItsDefaultOrAllowedValues() {
         Set<String> hinted = new TreeSet<>();
         metadata.path("hints").forEach(hint -> hinted.add(name(hint)));
 
@@ -105,7 +105,7 @@ class ConfigurationMetadataTest {
     }
 
     @Test
-    void hintsAreOfPropertiesThatExist() {
+    void hintsReferToExistingProperties() {
         List<String> names =
                 properties().stream().map(ConfigurationMetadataTest::name).toList();
 

@@ -123,7 +123,7 @@ class ConnectionSettingsTest {
 
     /** As {@code @DynamicPropertySource} sets it; Spring Cloud's refresh compares all values. */
     @Test
-    void aFileMayBeSetAsAPath(@TempDir Path folder) throws IOException {
+    void acceptsPathObjectAsFileProperty(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("token"), "secret");
         connected
                 .withConfiguration(AutoConfigurations.of(RollcallRefreshAutoConfiguration.class))
@@ -142,7 +142,7 @@ class ConnectionSettingsTest {
     }
 
     @Test
-    void anSslBundleIsTheTlsOfTheRegistry() {
+    void usesSslBundleForRegistryTls() {
         connected
                 .withPropertyValues(
                         "rollcall.tls.bundle=registry",
@@ -166,7 +166,7 @@ class ConnectionSettingsTest {
 
     /** What Boot does when it finds changed files, for bundles with {@code reload-on-update}. */
     @Test
-    void aReloadedBundleIsTheTlsOfTheNextConnection(@TempDir Path folder) throws Exception {
+    void usesReloadedSslBundleForNextConnection(@TempDir Path folder) throws Exception {
         Certificate renewed = Certificate.of("127.0.0.1");
         Path expired = stored(Certificate.of("127.0.0.1").own(), folder.resolve("expired.p12"));
         Path store = stored(renewed.own(), folder.resolve("own.p12"));
@@ -229,7 +229,7 @@ class ConnectionSettingsTest {
 
     /** Credentials of two kinds would be refused. */
     @Test
-    void aBeanWithConnectionDetailsStandsInForTheProperties() {
+    void connectionDetailsBeanOverridesProperties() {
         try (MockRegistry registry = Fleet.registry()) {
             connected
                     .withPropertyValues("rollcall.username=shop", "rollcall.password=very-secret")
@@ -252,7 +252,7 @@ class ConnectionSettingsTest {
     }
 
     @Test
-    void aCircuitBreakerOpensAsItsPropertiesSay() {
+    void opensCircuitBreakerAsConfigured() {
         try (MockRegistry registry = Fleet.registry();
                 Fleet users = Fleet.start(registry, "user-service")) {
             users.add("1.0.0", exchange -> HttpInstance.answer(exchange, 500, "broken"));
@@ -292,7 +292,7 @@ class ConnectionSettingsTest {
             rollcall.health-checks.interval=0 | rollcall.health-checks.interval: PT0S (expected: > 0)
             rollcall.discovery.own-service=a b | rollcall.discovery.own-service: "a b" (expected:
             """)
-    void aWrongSettingIsReportedByNameValueAndRule(String property, String message) {
+    void reportsInvalidSettingWithNameValueAndRule(String property, String message) {
         connected
                 .withPropertyValues(property, "spring.ssl.bundle.pem.broken.truststore.certificate=/no/such.pem")
                 .run(context -> assertThat(context)

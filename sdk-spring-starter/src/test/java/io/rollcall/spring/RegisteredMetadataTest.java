@@ -43,7 +43,7 @@ class RegisteredMetadataTest {
     }
 
     @Test
-    void thereIsNoneWithoutABuildInfo() {
+    void omitsBuildMetadataWithoutBuildInfo() {
         app.run(context -> assertThat(registered(context.getBean(RollcallRegistration.class)))
                 .isEmpty());
     }
@@ -63,7 +63,7 @@ class RegisteredMetadataTest {
     }
 
     @Test
-    void healthIndicatorsThatDoNotExistAreReportedWithThoseThatDo() {
+    void reportsUnknownHealthIndicatorsAndListsAvailableOnes() {
         app.withConfiguration(AutoConfigurations.of(
                         io.rollcall.spring.health.RollcallHealthChecksAutoConfiguration.class,
                         org.springframework.boot.health.autoconfigure.registry

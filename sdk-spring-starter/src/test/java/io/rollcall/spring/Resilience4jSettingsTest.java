@@ -41,7 +41,7 @@ class Resilience4jSettingsTest {
             .withPropertyValues(PREFIX + "circuit-breaker-configs.users=strict");
 
     @Test
-    void leavesTheApplicationsRegistriesAloneByDefault() {
+    void ignoresApplicationRegistriesByDefault() {
         app.run(context -> {
             callUsers(context);
 
@@ -51,7 +51,7 @@ class Resilience4jSettingsTest {
     }
 
     @Test
-    void usesTheApplicationsRegistriesIfAsked() {
+    void usesApplicationRegistriesIfEnabled() {
         app.withPropertyValues(PREFIX + "use-application-registries=true", PREFIX + "registry-retry.max-attempts=4")
                 .run(context -> {
                     callUsers(context);
@@ -98,7 +98,7 @@ class Resilience4jSettingsTest {
         "registry-retry.max-attempts, 0",
         "registry-retry.wait-duration, 0s"
     })
-    void namesAPropertyThatCannotApply(String key, String value) {
+    void reportsInapplicableProperty(String key, String value) {
         withoutBeans
                 .withPropertyValues(PREFIX + key + "=" + value)
                 .run(context ->

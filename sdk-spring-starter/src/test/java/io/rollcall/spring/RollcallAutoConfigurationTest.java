@@ -61,7 +61,7 @@ class RollcallAutoConfigurationTest {
     }
 
     @Test
-    void keepsTheApplicationsOwnRollcall() {
+    void backsOffForCustomRollcallBean() {
         Rollcall own = Rollcall.connect("http://localhost:9");
 
         app.withBean("mine", Rollcall.class, () -> own)
@@ -97,7 +97,7 @@ class RollcallAutoConfigurationTest {
             rollcall.defaults.locality=auto             | rollcall.instance.zone=              |
             rollcall.defaults.locality=off              | rollcall.instance.zone=eu-1a         |
             """)
-    void anApplicationThatKeepsZonesFollowsItsOwnService(String locality, String zone, @Nullable String followed) {
+    void watchesLocalServiceWithZoneAwareRouting(String locality, String zone, @Nullable String followed) {
         connected
                 .withPropertyValues(locality, zone)
                 .run(context -> assertThat(context.getBean(Rollcall.class).followed())
@@ -105,7 +105,7 @@ class RollcallAutoConfigurationTest {
     }
 
     @Test
-    void theOwnServiceThatIsNamedIsFollowedInsteadOfTheApplicationsName() {
+    void watchesConfiguredLocalServiceInsteadOfApplicationName() {
         connected
                 .withPropertyValues(
                         "rollcall.defaults.locality=auto",
@@ -116,7 +116,7 @@ class RollcallAutoConfigurationTest {
     }
 
     @Test
-    void theTokenIsSentToTheRegistryAlone() throws Exception {
+    void sendsTokenOnlyToRegistry() throws Exception {
         List<String> authorizations = new CopyOnWriteArrayList<>();
         HttpServer registry = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         registry.createContext("/", exchange -> {
@@ -155,7 +155,7 @@ class RollcallAutoConfigurationTest {
     }
 
     @Test
-    void aCustomizerAddsToWhatPropertiesSayOfAService() {
+    void customizerExtendsServicePolicyFromProperties() {
         connected
                 .withPropertyValues(
                         "rollcall.services.user-service.strategy=random",
@@ -178,7 +178,7 @@ class RollcallAutoConfigurationTest {
     }
 
     @Test
-    void aCustomizerMayNameTheRegistry() {
+    void customizerCanSetRegistry() {
         app.withBean(RollcallBuilderCustomizer.class, () -> builder -> builder.registry("http://localhost:9"))
                 .run(context -> assertThat(context).hasSingleBean(Rollcall.class));
     }
@@ -198,7 +198,7 @@ class RollcallAutoConfigurationTest {
             rollcall.drain-delay=30s | rollcall.drain-delay: PT30S (expected: less than spring.lifecycle.timeout-per-shutdown-phase, which is PT30S)
             rollcall.registry=ftp://here | rollcall.registry: "ftp://here" (expected: a URL that begins with one of [
             """)
-    void aWrongPropertyIsReportedByNameValueAndRule(String property, String message) {
+    void reportsInvalidPropertyWithNameValueAndRule(String property, String message) {
         connected
                 .withPropertyValues(property)
                 .run(context -> assertThat(context)
@@ -215,7 +215,7 @@ class RollcallAutoConfigurationTest {
                 "rollcall.loadbalancer.enabled",
                 "rollcall.report-load"
             })
-    void aSwitchThatIsNeitherOnNorOffEndsTheStart(String property) {
+    void failsStartupOnInvalidBooleanProperty(String property) {
         app.withPropertyValues(property + "=ture")
                 .run(context -> assertThat(context)
                         .getFailure()
@@ -244,7 +244,7 @@ class RollcallAutoConfigurationTest {
     }
 
     @Test
-    void aWrongPropertyIsReportedWithTheFileThatSetsIt() {
+    void reportsInvalidPropertyWithItsSourceFile() {
         MapPropertySource file = new OriginTrackedMapPropertySource(
                 "application.yaml",
                 Map.of("rollcall.heartbeat", OriginTrackedValue.of("0s", new NamedOrigin("application.yaml:7"))));
@@ -264,7 +264,7 @@ class RollcallAutoConfigurationTest {
                 "spring.cloud.service-registry.enabled=false",
                 "spring.cloud.service-registry.auto-registration.enabled=false"
             })
-    void theApplicationCanBeLeftOutOfTheRegistry(String property) {
+    void registrationCanBeDisabled(String property) {
         connected
                 .withPropertyValues(property)
                 .run(context ->
@@ -272,7 +272,7 @@ class RollcallAutoConfigurationTest {
     }
 
     @Test
-    void theStarterForAnotherSpringBootSaysWhichOneToTake() {
+    void namesCorrectStarterOnSpringBootVersionMismatch() {
         FailureAnalysis analysis = analysis(catchThrowable(() -> BootVersionCheck.check("3.5.16")));
 
         assertThat(analysis.getDescription()).contains("Spring Boot 3.5.16");

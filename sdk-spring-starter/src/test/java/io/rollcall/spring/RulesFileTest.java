@@ -43,7 +43,7 @@ class RulesFileTest {
     }
 
     @Test
-    void rulesChangeWhatThePropertiesState() {
+    void rulesOverrideProperties() {
         ruled.run(context -> {
             assertThat(policy(context, "users").strategy().name()).isEqualTo("round-robin");
             assertThat(policy(context, "users").retry().attempts()).isEqualTo(5);
@@ -52,7 +52,7 @@ class RulesFileTest {
     }
 
     @Test
-    void customizersChangeWhatTheRulesState() {
+    void customizersOverrideRules() {
         ruled.withBean(
                         RollcallBuilderCustomizer.class,
                         () -> builder -> builder.service("users", policy -> policy.drainingAsLastResort(false)))
@@ -63,7 +63,7 @@ class RulesFileTest {
     }
 
     @Test
-    void aPathIsAFileAndOtherResourcesAreReadToo() {
+    void readsRulesFromFilePathOrOtherResource() {
         app.withPropertyValues("rollcall.rules=" + file)
                 .run(context ->
                         assertThat(policy(context, "users").strategy().name()).isEqualTo("round-robin"));
@@ -73,7 +73,7 @@ class RulesFileTest {
     }
 
     @Test
-    void aChangedFileIsTakenOverAndCustomizersStillApply() {
+    void reloadsChangedFileAndReappliesCustomizers() {
         ruled.withBean(
                         RollcallBuilderCustomizer.class,
                         () -> builder -> builder.service("users", policy -> policy.drainingAsLastResort(false)))
@@ -89,7 +89,7 @@ class RulesFileTest {
     }
 
     @Test
-    void aChangedFileThatIsRefusedChangesNothing() {
+    void keepsRulesIfChangedFileIsInvalid() {
         ruled.run(context -> {
             PolicyManager policies = context.getBean(PolicyManager.class);
             Files.writeString(file, "services: {users: {strategy: fastest}}");
@@ -104,7 +104,7 @@ class RulesFileTest {
     }
 
     @Test
-    void aFileThatIsMissingOrRefusedFailsTheStart() throws IOException {
+    void failsStartupIfFileIsMissingOrInvalid() throws IOException {
         Files.writeString(file, "services: {users: {strategy: fastest}}");
         ruled.run(context -> assertThat(context)
                 .getFailure()

@@ -100,7 +100,7 @@ class DeadInstancesTest {
     @Test
     @EnabledOnOs(OS.LINUX) // which ignores connections that nobody will accept soon
     @DisplayName("F55 hosts that are gone without refusing cost seconds, but no call, and are then left alone")
-    void hostsThatAreGoneCostNoCall() throws Exception {
+    void noCallFailsIfHostsAreUnreachable() throws Exception {
         String sockets = silentHost() + "," + silentHost() + ","
                 + instances.get(0).instance().build().authority();
         OkHttpClient http = client("static:orders=" + sockets, 3, "round-robin");
@@ -115,7 +115,7 @@ class DeadInstancesTest {
 
     @Test
     @DisplayName("F55 an instance returns whose host only the client's own Dns knows")
-    void returnsByTheClientsOwnDns() {
+    void restoresInstanceResolvedByCustomDns() {
         AtomicReference<String> address = new AtomicReference<>("127.0.0.2"); // where nothing listens
         Dns dns = host -> List.of(InetAddress.getByName(address.get()));
 
@@ -124,7 +124,7 @@ class DeadInstancesTest {
 
     @Test
     @DisplayName("F55 an instance returns though the process has a SOCKS proxy, which no balanced call uses")
-    void returnsBesideASocksProxy() {
+    void restoresInstanceDespiteSocksProxy() {
         AtomicReference<String> address = new AtomicReference<>("127.0.0.2");
         Dns dns = host -> List.of(InetAddress.getByName(address.get()));
         ProxySelector usual = ProxySelector.getDefault();

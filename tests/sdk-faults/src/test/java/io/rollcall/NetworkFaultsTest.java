@@ -64,7 +64,7 @@ class NetworkFaultsTest {
 
     @Test
     @DisplayName("F21 this process's address is found while all requests to the registry hang")
-    void hangingRequestsDoNotDelayTheLookUpOfTheAddress() {
+    void resolvesLocalAddressWhileRegistryRequestsHang() {
         TcpProxy silent = opened(TcpProxy.to(registry.uri()));
         silent.stall();
         Rollcall rollcall = opened(Rollcall.connect(silent.uri()));
@@ -132,7 +132,7 @@ class NetworkFaultsTest {
     @Test
     @DisplayName(
             "F08 an instance that was cut off for longer than its lease is missing until it is reached again, once")
-    void anInstanceThatWasCutOffComesBackByItself() {
+    void registersAgainAfterNetworkPartition() {
         TcpProxy link = opened(TcpProxy.to(registry.uri()));
         Rollcall provider = opened(Rollcall.builder()
                 .registry(link.uri().toString())
@@ -159,7 +159,7 @@ class NetworkFaultsTest {
 
     @Test
     @DisplayName("F01 a removal that is stalled on its way does not remove the replacement")
-    void aStalledRemovalHarmsNoReplacement() {
+    void delayedDeregistrationDoesNotRemoveReplacement() {
         TcpProxy link = opened(TcpProxy.to(registry.uri()));
         Rollcall old = opened(Rollcall.builder()
                 .registry(link.uri().toString())

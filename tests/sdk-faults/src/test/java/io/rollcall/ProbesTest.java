@@ -66,7 +66,7 @@ class ProbesTest {
     }
 
     @Test
-    void readyOnlyWhileRegisteredAndHealthyElseWithTheReason() {
+    void isReadyOnlyWhileRegisteredAndHealthyAndReportsReason() {
         assertThat(get("/healthz/ready"))
                 .isEqualTo("503 {\"ready\":false,\"registrations\":0," + "\"reason\":\"nothing is registered\"}");
         rollcall.register(orders()).awaitUp(SOON);
@@ -86,7 +86,7 @@ class ProbesTest {
     }
 
     @Test
-    void liveThoughTheRegistryAndTheDatabaseAreDown() {
+    void staysLiveWhileRegistryAndDatabaseAreDown() {
         registry.stop();
         rollcall.register(orders());
         db = Result.down("refused");
@@ -109,7 +109,7 @@ class ProbesTest {
     }
 
     @Test
-    void drainIsForThisHostOnlyAndNotForWebPages() {
+    void allowsDrainOnlyFromLocalhostAndNotFromBrowsers() {
         rollcall.register(orders()).awaitUp(SOON);
 
         assertThat(get("/drain")).startsWith("405");
@@ -121,7 +121,7 @@ class ProbesTest {
     }
 
     @Test
-    void drainFromAnotherAddressIsRefused() throws IOException {
+    void rejectsDrainFromRemoteAddress() throws IOException {
         InetAddress own = ownAddress();
         Rollcall exposed = rollcall(builder -> builder.probes(new InetSocketAddress(own, 0)));
 
@@ -132,7 +132,7 @@ class ProbesTest {
     }
 
     @Test
-    void everythingElseIsRefused() {
+    void rejectsAllOtherRequests() {
         assertThat(get("/")).startsWith("404");
         assertThat(get("/healthz/liveness")).startsWith("404");
         assertThat(request("POST", "/healthz/ready")).startsWith("405");
@@ -175,7 +175,7 @@ class ProbesTest {
     }
 
     @Test
-    void probesEndWithRollcallAndAPortInUseIsNamed() {
+    void stopsProbesOnCloseAndReportsPortInUse() {
         InetSocketAddress at = Objects.requireNonNull(rollcall.probeAddress());
         assertThatThrownBy(() -> rollcall(builder -> builder.probes(at.getPort())))
                 .isInstanceOf(UncheckedIOException.class)

@@ -81,7 +81,7 @@ class ProcessFaultsTest {
 
     @Test
     @DisplayName("F07 SIGTERM during close(): the process exits when that is done, not before")
-    void terminatedWhileClosingFinishesThat() {
+    void finishesCloseIfTerminatedWhileClosing() {
         ChildProcess child = opened(ChildProcess.start(ChildInstance.class, url, "orders", "o-1", "close"));
         child.awaitLine("state DRAINING");
 

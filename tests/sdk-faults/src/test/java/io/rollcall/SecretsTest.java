@@ -21,7 +21,7 @@ class SecretsTest {
     Path directory;
 
     @Test
-    void noFailureRevealsASecret() throws Exception {
+    void failuresDoNotLeakSecrets() throws Exception {
         String output = outputOf(SecretsDriver.class);
 
         assertThat(output)

@@ -41,7 +41,7 @@ class StandstillTest {
 
     @Test
     @DisplayName("F36 callers keep a fleet whose leases ran out one by one, though its registry does not preserve them")
-    void fleetIsKeptByItsCallers() {
+    void callersRetainInstancesAfterMassLeaseExpiry() {
         try (MockRegistry registry = registry(Duration.ZERO);
                 TcpProxy network = TcpProxy.to(registry.uri());
                 Rollcall fleet = registered(network);
@@ -68,7 +68,7 @@ class StandstillTest {
 
     @Test
     @DisplayName("F36 a dead instance of a retained fleet is dropped by the first call that it refuses")
-    void deadInstanceOfAKeptFleetIsDropped() {
+    void dropsRetainedInstanceThatRefusesConnection() {
         try (MockRegistry registry = registry(Duration.ZERO);
                 TcpProxy network = TcpProxy.to(registry.uri());
                 Rollcall fleet = registered(network);

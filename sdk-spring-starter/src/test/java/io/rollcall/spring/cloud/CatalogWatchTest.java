@@ -47,7 +47,7 @@ class CatalogWatchTest {
     }
 
     @Test
-    void aServiceThatAppearsOrDisappearsIsPublishedOnce() {
+    void publishesOneEventWhenServiceIsAddedOrRemoved() {
         app.run(context -> {
             assertNothingHappensFor(A_WHILE, 0);
 
@@ -64,7 +64,7 @@ class CatalogWatchTest {
     }
 
     @Test
-    void aChangedInstanceIsPublishedIfTheServiceWasAskedFor() {
+    void publishesInstanceChangeOfRequestedService() {
         register("user-service", "u-1", "1.0.0");
         register("order-service", "o-1", "1.0.0");
         app.run(context -> {
@@ -82,7 +82,7 @@ class CatalogWatchTest {
     }
 
     @Test
-    void aServiceThatWasAskedForWithoutBlockingIsFollowedToo() {
+    void watchesServiceRequestedThroughReactiveClient() {
         register("user-service", "u-1", "1.0.0");
         app.run(context -> {
             awaitEvents(1);
@@ -97,7 +97,7 @@ class CatalogWatchTest {
     }
 
     @Test
-    void aServiceThatIsNotInTheRegistryIsNotFollowedForLong() {
+    void stopsWatchingUnregisteredService() {
         app.run(context -> {
             CloudCatalog catalog = context.getBean(CloudCatalog.class);
             context.getBean(DiscoveryClient.class).getInstances("wrong-name");
@@ -107,7 +107,7 @@ class CatalogWatchTest {
     }
 
     @Test
-    void anOutageOfTheRegistryIsNoChange() {
+    void publishesNoEventDuringRegistryOutage() {
         register("user-service", "u-1", "1.0.0");
         app.run(context -> {
             awaitEvents(1);
@@ -122,7 +122,7 @@ class CatalogWatchTest {
 
     @Test
     @DisplayName("F11 an error of a listener ends no request for names")
-    void anErrorOfAListenerEndsNothing() {
+    void keepsPollingAfterListenerError() {
         AtomicBoolean failing = new AtomicBoolean(true);
         ApplicationListener<HeartbeatEvent> broken = event -> {
             if (failing.getAndSet(false)) {

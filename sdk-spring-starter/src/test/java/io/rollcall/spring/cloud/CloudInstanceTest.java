@@ -29,7 +29,7 @@ class CloudInstanceTest {
 
     @Test
     @DisplayName("F22 an IPv6 address is in brackets once, also in URLs of Spring Cloud")
-    void ipv6IsInBracketsOnce() {
+    void bracketsIpv6AddressOnce() {
         CloudInstance instance =
                 new CloudInstance(registered.host("2001:db8::5").port(8080).build());
 

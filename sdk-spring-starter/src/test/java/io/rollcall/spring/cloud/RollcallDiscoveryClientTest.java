@@ -74,7 +74,7 @@ class RollcallDiscoveryClientTest {
     }
 
     @Test
-    void findsTheSameWithoutBlocking() {
+    void reactiveClientFindsSameInstances() {
         app.run(context -> {
             ReactiveDiscoveryClient client = context.getBean(ReactiveDiscoveryClient.class);
 
@@ -87,7 +87,7 @@ class RollcallDiscoveryClientTest {
     }
 
     @Test
-    void followsAnInstanceThatDeregisters() {
+    void removesDeregisteredInstance() {
         app.run(context -> {
             DiscoveryClient client = context.getBean(DiscoveryClient.class);
             assertThat(client.getInstances("user-service")).hasSize(1);
@@ -101,7 +101,7 @@ class RollcallDiscoveryClientTest {
     }
 
     @Test
-    void aNameThatIsNotLegalHasNoInstances() {
+    void returnsNoInstancesForInvalidName() {
         app.run(context -> {
             assertThat(context.getBean(DiscoveryClient.class).getInstances("caller:management"))
                     .isEmpty();
@@ -114,7 +114,7 @@ class RollcallDiscoveryClientTest {
     }
 
     @Test
-    void theServicesKnownLastRemainWhileTheRegistryIsDown() {
+    void returnsCachedServicesWhileRegistryIsDown() {
         app.run(context -> {
             DiscoveryClient client = context.getBean(DiscoveryClient.class);
             ReactiveDiscoveryClient reactive = context.getBean(ReactiveDiscoveryClient.class);
@@ -134,7 +134,7 @@ class RollcallDiscoveryClientTest {
     }
 
     @Test
-    void aRegistryThatIsDownHidesNothingThatOtherClientsKnow() {
+    void otherDiscoveryClientsStillWorkWhileRegistryIsDown() {
         registry.stop();
         app.withPropertyValues("spring.cloud.discovery.client.simple.instances.fixed[0].uri=http://127.0.0.1:7001")
                 .run(context -> {
@@ -147,7 +147,7 @@ class RollcallDiscoveryClientTest {
     }
 
     @Test
-    void theHealthOfAnApplicationThatOnlyCallsOthersIsKnown() {
+    void reportsHealthOfUnregisteredApplication() {
         app.withPropertyValues("rollcall.registration.enabled=false").run(context -> {
             HealthContributor known =
                     context.getBean(DiscoveryCompositeHealthContributor.class).getContributor("rollcall");
@@ -173,7 +173,7 @@ class RollcallDiscoveryClientTest {
     }
 
     @Test
-    void itsFeaturesAreListed() {
+    void listsSpringCloudFeatures() {
         app.run(context -> assertThat(
                         context.getBean("rollcallFeatures", HasFeatures.class).getNamedFeatures())
                 .extracting(NamedFeature::getName)

@@ -34,7 +34,7 @@ class RollcallLoadBalancerMissingTest {
     }
 
     @Test
-    void springCloudWithoutItsLoadBalancerIsWarnedOf(CapturedOutput output) {
+    void warnsIfSpringCloudLoadBalancerIsMissing(CapturedOutput output) {
         app.run(context -> {
             assertThat(context).hasNotFailed();
             assertThat(output)
@@ -46,7 +46,7 @@ class RollcallLoadBalancerMissingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"rollcall.loadbalancer.enabled", "spring.cloud.discovery.enabled", "rollcall.enabled"})
-    void whereItIsNotWantedThereIsNoWarning(String property, CapturedOutput output) {
+    void doesNotWarnIfLoadBalancerIsDisabled(String property, CapturedOutput output) {
         app.withPropertyValues(property + "=false").run(context -> {
             assertThat(context).hasNotFailed();
             assertThat(output).doesNotContain("spring-cloud-starter-loadbalancer");
@@ -54,13 +54,13 @@ class RollcallLoadBalancerMissingTest {
     }
 
     @Test
-    void whereItIsThereIsNoWarning(CapturedOutput output) {
+    void doesNotWarnIfLoadBalancerIsPresent(CapturedOutput output) {
         app.withClassLoader(getClass().getClassLoader())
                 .run(context -> assertThat(output).doesNotContain("spring-cloud-starter-loadbalancer"));
     }
 
     @Test
-    void whereThereIsNoSpringCloudThereIsNoWarning(CapturedOutput output) {
+    void doesNotWarnWithoutSpringCloud(CapturedOutput output) {
         app.withClassLoader(new FilteredClassLoader("org.springframework.cloud"))
                 .run(context -> {
                     assertThat(context).hasNotFailed();

@@ -38,7 +38,7 @@ class RollcallReactiveDiscoveryClientTest {
             .withPropertyValues("rollcall.registry=" + registry.uri());
 
     @Test
-    void lookUpMayBeCancelled() {
+    void lookupCanBeCancelled() {
         List<Throwable> dropped = new CopyOnWriteArrayList<>();
         Hooks.onErrorDropped(dropped::add);
         app.run(context -> {
@@ -53,7 +53,7 @@ class RollcallReactiveDiscoveryClientTest {
 
     @Test
     @DisplayName("F37 a service whose list cannot be read does not hide the others from a gateway that requests all")
-    void unreadableServiceHidesNoOther() {
+    void unreadableServiceDoesNotHideOtherServices() {
         registry.register(RegistrationRequest.of("a-broken-one", "127.0.0.1", 9).build());
         registry.register(RegistrationRequest.of("user-service", "127.0.0.1", 9).build());
         registry.faults().on(Operation.EVENTS).hang().untilCleared();

@@ -61,7 +61,7 @@ class RollcallServiceRegistryTest {
     }
 
     @Test
-    void theRegistrationIsInSpringCloudsForm() {
+    void exposesSpringCloudRegistration() {
         app.withPropertyValues("rollcall.instance.metadata.team=orders").run(context -> {
             Registration registration = context.getBean(Registration.class);
 
@@ -159,7 +159,7 @@ class RollcallServiceRegistryTest {
             spring.cloud.service-registry.auto-registration.enabled | true  | true  | false
             any.other                                               | true  | true  | true
             """)
-    void eachSwitchTurnsOffItsPart(String property, boolean rollcall, boolean serviceRegistry, boolean registration) {
+    void eachPropertyDisablesFeature(String property, boolean rollcall, boolean serviceRegistry, boolean registration) {
         boolean both = property.equals("rollcall.registration.enabled") || serviceRegistry;
         app.withPropertyValues(property + "=false").run(context -> {
             assertThat(context.getBeansOfType(Rollcall.class)).hasSize(rollcall ? 1 : 0);
@@ -171,7 +171,7 @@ class RollcallServiceRegistryTest {
     }
 
     @Test
-    void enableDiscoveryClientCanLeaveOutTheRegistration() {
+    void enableDiscoveryClientCanDisableRegistration() {
         app.withUserConfiguration(DiscoveryOnly.class)
                 .run(context -> assertThat(context)
                         .hasSingleBean(ServiceRegistry.class)

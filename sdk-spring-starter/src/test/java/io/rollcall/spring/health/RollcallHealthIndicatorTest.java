@@ -81,7 +81,7 @@ class RollcallHealthIndicatorTest {
     }
 
     @Test
-    void ofAnUnregisteredApplicationTellsWhetherTheRegistryResponds() {
+    void reportsRegistryReachabilityForUnregisteredApplication() {
         caller.run(context -> {
             assertThat(health(context).getStatus()).isEqualTo(Status.UP);
             assertThat(health(context).getDetails()).containsEntry("registration", "none");

@@ -93,7 +93,7 @@ class GivenLibraryTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("waysToGiveARestClientItsLibrary")
-    void aRestClientIsBalancedOverIt(String name, UnaryOperator<RestClient.Builder> way) {
+    void balancesRestClientWithCustomLibrary(String name, UnaryOperator<RestClient.Builder> way) {
         app.run(context -> {
             RestClient client = way.apply(context.getBean("rollcallRestClientBuilder", RestClient.Builder.class))
                     .build();
@@ -104,7 +104,7 @@ class GivenLibraryTest {
     }
 
     @Test
-    void soItIsOverThatOfACustomizer() {
+    void balancesClientWithLibraryFromCustomizer() {
         app.withBean(
                         RestClientCustomizer.class,
                         () -> builder -> builder.requestFactory(new SimpleClientHttpRequestFactory()))
@@ -118,7 +118,7 @@ class GivenLibraryTest {
     }
 
     @Test
-    void aWebClientIsBalancedOverIt() {
+    void balancesWebClientWithCustomLibrary() {
         app.run(context -> {
             WebClient.Builder builder = context.getBean("rollcallWebClientBuilder", WebClient.Builder.class);
             JdkClientHttpConnector connector = new JdkClientHttpConnector(HttpClient.newHttpClient());
@@ -150,7 +150,7 @@ class GivenLibraryTest {
     static class Groups {}
 
     @Test
-    void interfacesAreBalancedOverIt() {
+    void balancesHttpInterfacesWithCustomLibrary() {
         app.withUserConfiguration(Groups.class)
                 .withPropertyValues("spring.http.serviceclient.users.base-url=lb://user-service")
                 .withBean(
@@ -168,7 +168,7 @@ class GivenLibraryTest {
     }
 
     @Test
-    void onlyGroupsWithAnotherUrlCallOverBootsLibrary() {
+    void onlyGroupsWithExternalUrlUseBootLibrary() {
         AtomicInteger requests = new AtomicInteger();
         ClientHttpRequestFactoryBuilder<?> library = settings -> (url, method) -> {
             requests.incrementAndGet();
@@ -200,7 +200,7 @@ class GivenLibraryTest {
 
     /** {@link URI} and HTTP libraries take more characters than Spring's builder of URLs. */
     @Test
-    void aUrlReachesTheInstanceAsItWasWritten() {
+    void passesUrlToInstanceUnchanged() {
         app.run(context -> {
             URI url = URI.create("http://user-service/a%20b/?ids[]=1&ids[]=2&more");
             context.getBean("rollcallRestClientBuilder", RestClient.Builder.class)

@@ -115,7 +115,7 @@ class RollcallHttpClientsTest {
     }
 
     @Test
-    void aMissingBuilderIsReportedWithTheStarterThatHasIt() {
+    void reportsRequiredStarterForMissingBuilder() {
         new ApplicationContextRunner()
                 .withClassLoader(new FilteredClassLoader("org.springframework.boot.restclient"))
                 .withConfiguration(AutoConfigurations.of(
@@ -136,7 +136,7 @@ class RollcallHttpClientsTest {
     }
 
     @Test
-    void noStarterIsAdvisedForWhatRollcallItselfWouldHaveGiven() {
+    void suggestsNoStarterForBeansThatRollcallProvides() {
         app.withPropertyValues("rollcall.enabled=false")
                 .run(context -> assertThat(new MissingBuilderFailureAnalyzer()
                                 .analyze(requireNonNull(context.getStartupFailure())))
@@ -144,7 +144,7 @@ class RollcallHttpClientsTest {
     }
 
     @Test
-    void eachCallsAServiceByItsName() {
+    void eachClientCallsServiceByName() {
         app.run(context -> {
             Clients clients = context.getBean(Clients.class);
 
@@ -163,7 +163,7 @@ class RollcallHttpClientsTest {
 
     /** Spring also takes a qualifier from a setter, and from another annotation. */
     @Test
-    void eachWayOfInjectionGetsABalancedClient() {
+    void injectsBalancedClientWithEachInjectionStyle() {
         app.withBean(Injected.class).run(context -> {
             Injected injected = context.getBean(Injected.class);
 
@@ -238,7 +238,7 @@ class RollcallHttpClientsTest {
     static class Groups {}
 
     @Test
-    void interfacesOverWebClientDoTheSame() {
+    void webClientInterfacesCallServiceOfTheirGroup() {
         app.withConfiguration(AutoConfigurations.of(
                         HttpServiceClientPropertiesAutoConfiguration.class,
                         ReactiveHttpServiceClientAutoConfiguration.class))
@@ -250,7 +250,7 @@ class RollcallHttpClientsTest {
     static class ReactiveGroup {}
 
     @Test
-    void theApplicationsConfigurerOfAGroupHasTheLastWord() {
+    void customGroupConfigurerTakesPrecedence() {
         String instance = "http://" + users.instance(1).instance().build().authority();
         app.withConfiguration(AutoConfigurations.of(
                         HttpServiceClientPropertiesAutoConfiguration.class, HttpServiceClientAutoConfiguration.class))
@@ -297,7 +297,7 @@ class RollcallHttpClientsTest {
 
     @Test
     @DisplayName("F31 the application's own clients and builders are not taken over")
-    void plainClientsStayPlain() {
+    void doesNotBalanceUnqualifiedClients() {
         app.run(context -> {
             Clients clients = context.getBean(Clients.class);
 
@@ -320,7 +320,7 @@ class RollcallHttpClientsTest {
 
     /** Eureka's client searches for a builder by type, and registers nothing if it finds two. */
     @Test
-    void librariesThatSearchByTypeFindOnlyTheApplicationsOwnClients() {
+    void lookupByTypeFindsOnlyApplicationClients() {
         app.run(context -> {
             context.getBean(Clients.class);
 
@@ -367,7 +367,7 @@ class RollcallHttpClientsTest {
     }
 
     @Test
-    void buildersTrustWhomTheApplicationsBundleTrusts() {
+    void buildersUseApplicationSslBundle() {
         Certificate certificate = Certificate.of("127.0.0.1");
         try (HttpInstance secure = HttpInstance.secure("vault", "v-1", certificate)) {
             String url = "https://" + secure.instance().build().authority() + "/";
@@ -382,7 +382,7 @@ class RollcallHttpClientsTest {
     }
 
     @Test
-    void eachInjectionGetsABuilderOfItsOwn() {
+    void injectsNewBuilderEachTime() {
         app.run(context -> assertThat(context.getBean("rollcallRestClientBuilder"))
                 .isNotSameAs(context.getBean("rollcallRestClientBuilder")));
     }

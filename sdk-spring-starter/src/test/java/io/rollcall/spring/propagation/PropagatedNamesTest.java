@@ -22,7 +22,7 @@ class PropagatedNamesTest {
             .withPropertyValues("rollcall.registry=http://localhost:9");
 
     @Test
-    void onlyThoseThatAreListedAreTakenFromARequest() {
+    void extractsOnlyListedHeaders() {
         Map<String, List<String>> request =
                 Map.of("x-canary", List.of("true"), "x-team", List.of("a", "b"), "x-other", List.of("1"));
 
@@ -34,18 +34,18 @@ class PropagatedNamesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a\r\nX-Injected: 1", "a\u0000b", "\u00e4", "\u007f"})
-    void aValueThatNoHeaderMayHaveIsLeftOut(String value) {
+    void dropsInvalidHeaderValue(String value) {
         assertThat(taken(value)).isEmpty();
     }
 
     @Test
-    void aValueOfMoreThanOneKibibyteIsLeftOutRatherThanCut() {
+    void dropsValueOverOneKibibyteInsteadOfTruncating() {
         assertThat(taken("v".repeat(1_024))).hasSize(1);
         assertThat(taken("v".repeat(1_025))).isEmpty();
     }
 
     @Test
-    void oneThatIsMissingMayBeAnEntryOfTheBaggage() {
+    void readsMissingHeaderFromBaggage() {
         Map<String, List<String>> request = Map.of(
                 "baggage", List.of("user=1, X-Lane = pr%20417;ttl=1", "x-broken=%zz,x-own=2"), "x-own", List.of("1"));
 
@@ -56,7 +56,7 @@ class PropagatedNamesTest {
     }
 
     @Test
-    void theHeaderThatNamesTheLaneIsOne() {
+    void propagatesLaneHeader() {
         app.withPropertyValues("rollcall.lanes.header=X-Lane").run(context -> {
             assertThat(context.getBean(PropagatedNames.class).names()).containsExactly("x-lane");
             assertThat(context.getBean(Rollcall.class)
@@ -75,14 +75,14 @@ class PropagatedNamesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"x canary", "", "x-canary:", "Content-Length", "transfer-encoding", "Host"})
-    void namesThatAreNoneOrDescribeOneMessageAreRefused(String name) {
+    void rejectsInvalidAndMessageSpecificHeaderNames(String name) {
         assertThatThrownBy(() -> new PropagatedNames(List.of(name)))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageStartingWith("rollcall.propagation.headers: \"" + name + "\" (expected: ");
     }
 
     @Test
-    void withoutRollcallNoneArePropagated() {
+    void propagatesNothingWithoutRollcall() {
         app.withPropertyValues("rollcall.propagation.headers=x-canary", "rollcall.enabled=false")
                 .run(context -> assertThat(context).doesNotHaveBean(PropagatedNames.class));
         app.withPropertyValues("rollcall.propagation.headers=x-canary")

@@ -112,7 +112,7 @@ class DocumentationTest {
 
     /** Its programs and commands are run by ReadmeTest, when all is packaged. */
     @Test
-    void theTestOfTheReadmePasses() throws Exception {
+    void readmeTestExamplePasses() throws Exception {
         String test = JavaExamples.of(README)
                 .filter(code -> code.contains("class UserServiceTest"))
                 .findFirst()
@@ -148,7 +148,7 @@ class DocumentationTest {
 
     @ParameterizedTest
     @MethodSource("pages")
-    void linksLeadSomewhere(Path page) throws IOException {
+    void linksResolve(Path page) throws IOException {
         for (MatchResult link : LINK.matcher(Files.readString(page)).results().toList()) {
             Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
             assertThat(target).exists();
@@ -244,7 +244,7 @@ class DocumentationTest {
     }
 
     @Test
-    void isReadInOneGo() throws IOException {
+    void readmeStaysShort() throws IOException {
         assertThat(Files.readAllLines(README)).hasSizeLessThanOrEqualTo(140);
     }
 }

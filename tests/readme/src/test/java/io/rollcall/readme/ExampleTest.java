@@ -33,7 +33,7 @@ class ExampleTest {
     private static final Pattern STAYED = Pattern.compile("(\\d+) of them stayed in their zone, .*");
 
     @Test
-    void showsZonesACanaryAFullAndAKilledInstanceAndAPreviewAndEndsAllItsProcesses() {
+    void runsAllScenariosAndStopsAllProcesses() {
         try (ChildProcess example = ChildProcess.startScript(RUN)) {
             awaitShown(example);
             List<ProcessHandle> processes = example.children();
@@ -48,7 +48,7 @@ class ExampleTest {
     }
 
     @Test
-    void doesTheSameWithConsulByAnotherUrl() {
+    void runsWithConsul() {
         try (ConsulAgent consul = ConsulAgent.inMemory();
                 ChildProcess example =
                         ChildProcess.startScript(RUN, consul.uri("").toString())) {
@@ -65,7 +65,7 @@ class ExampleTest {
     }
 
     @Test
-    void doesTheSameWithoutAnyRegistry() {
+    void runsWithoutRegistry() {
         try (ChildProcess example = ChildProcess.startScript(RUN, "gossip:")) {
             awaitShown(example);
             assertShowsWhatItSays(example);
@@ -77,7 +77,7 @@ class ExampleTest {
     }
 
     @Test
-    void doesTheSameWithARelay() {
+    void runsWithRelay() {
         try (ChildProcess example = ChildProcess.startScript(RUN, "relay")) {
             awaitShown(example);
             assertThat(example.children())

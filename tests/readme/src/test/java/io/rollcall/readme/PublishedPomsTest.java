@@ -26,7 +26,7 @@ class PublishedPomsTest {
                 "mock-registry/junit",
                 "mock-registry/contract"
             })
-    void raisesNeitherSpringNorJUnit(String module) throws Exception {
+    void doesNotRaiseSpringOrJUnitVersion(String module) throws Exception {
         Document pom = DocumentBuilderFactory.newInstance()
                 .newDocumentBuilder()
                 .parse(Path.of("../..", module, ".flattened-pom.xml").toFile());

@@ -133,7 +133,7 @@ class ToolsTest {
 
     /** Its class path is the one that the build gives the programs here. */
     @Test
-    void dependenciesAreThoseOfTheProject() throws IOException {
+    void documentedDependenciesMatchProject() throws IOException {
         String built = Files.readString(PROJECT.resolve("pom.xml")).replaceAll("\\s+", "");
 
         assertThat(built).contains(found("(<parent>.*?)</parent>").replaceAll("\\s+", ""));
@@ -145,7 +145,7 @@ class ToolsTest {
     }
 
     @Test
-    void agentStartsBeforeTheServersAndItsCallsSurviveTheirEnd() throws Exception {
+    void agentStartsBeforeServersAndSurvivesServerShutdown() throws Exception {
         String orders = " --spring.ai.mcp.client.streamable-http.connections.orders.url=http://orders";
         start("Caller", "Agent", shown -> shown + " --server.port=0" + orders);
         awaitInstances("agent", 1);

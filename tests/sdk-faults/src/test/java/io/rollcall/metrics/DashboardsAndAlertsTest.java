@@ -89,7 +89,7 @@ class DashboardsAndAlertsTest {
     }
 
     @Test
-    void aRegistryThatIsDownRaisesAlertsUntilItIsBack() {
+    void firesAlertsUntilRegistryRecovers() {
         String beating = "rate(rollcall_registry_heartbeats_total{outcome=\"success\"}[5s]) > 0";
         await("heartbeats").atMost(SOON).until(() -> !isEmpty(beating));
         await().atMost(SOON).until(() -> !isFiring("RollcallInstanceNotRegistered"));
@@ -115,7 +115,7 @@ class DashboardsAndAlertsTest {
     }
 
     @Test
-    void everyAlertHasATestOfItsOwn() throws IOException {
+    void everyAlertHasTest() throws IOException {
         String tests = Files.readString(DOCS.resolve("rollcall-alerts-test.yaml"));
 
         assertThat(Pattern.compile("- alert: (\\w+)")

@@ -16,7 +16,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 @Isolated("reads what the process prints")
 class ClassPathFailureTest {
     @Test
-    void theOutputNamesWhatIsMissingAndWhereItShouldBe(CapturedOutput output) {
+    void reportsWhatIsMissingAndExpectedLocation(CapturedOutput output) {
         assertThatThrownBy(() -> startFailingWith(new NoSuchMethodError("'void okhttp3.OkHttpClient.fly(int)'")))
                 .hasRootCauseInstanceOf(NoSuchMethodError.class);
 
@@ -32,7 +32,7 @@ class ClassPathFailureTest {
     }
 
     @Test
-    void anotherFailureIsNotReportedAsOneOfTheClassPath(CapturedOutput output) {
+    void doesNotReportOtherFailureAsClassPathProblem(CapturedOutput output) {
         assertThatThrownBy(() -> startFailingWith(new IllegalStateException("out of paper")))
                 .hasRootCauseMessage("out of paper");
 

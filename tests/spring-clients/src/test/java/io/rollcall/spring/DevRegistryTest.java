@@ -73,13 +73,13 @@ class DevRegistryTest {
     }
 
     @Test
-    void isNotStartedForTheApplicationsOwnRollcall() {
+    void isNotStartedWithCustomRollcallBean() {
         app.withBean("mine", Rollcall.class, () -> Rollcall.connect("http://localhost:9"))
                 .run(context -> assertThat(isStarted(context)).isFalse());
     }
 
     @Test
-    void isUsedInPlaceOfTheConfiguredOneIfRequired() {
+    void replacesConfiguredRegistryIfRequired() {
         app.withPropertyValues("rollcall.registry=http://localhost:9", "rollcall.dev-registry.enabled=true")
                 .run(context -> {
                     registry(context)
@@ -91,7 +91,7 @@ class DevRegistryTest {
     }
 
     @Test
-    void cannotBeRequiredBesideACustomizerThatNamesARegistry() {
+    void cannotBeRequiredIfCustomizerSetsRegistry() {
         app.withPropertyValues("rollcall.dev-registry.enabled=true")
                 .withBean(RollcallBuilderCustomizer.class, () -> builder -> builder.registry("http://localhost:9"))
                 .run(context -> assertThat(analysis(context).getDescription())
@@ -127,7 +127,7 @@ class DevRegistryTest {
     }
 
     @Test
-    void aPortThatIsTakenIsReportedWithTheWayToShareItsRegistry() {
+    void reportsPortInUseAndExplainsHowToShareRegistry() {
         try (MockRegistry other = MockRegistry.start()) {
             app.withPropertyValues("rollcall.dev-registry.port=" + other.port()).run(context -> {
                 assertThat(analysis(context).getDescription())
@@ -146,7 +146,7 @@ class DevRegistryTest {
     }
 
     @Test
-    void theLogHasItsPageWhichOutlivesTheRegistrationButNotTheApplication(CapturedOutput output) {
+    void logsWebUiUrlAndServesItUntilApplicationStops(CapturedOutput output) {
         ConfigurableApplicationContext shop = start("shop");
         MockRegistry registry = registry(shop);
         await().atMost(SOON).until(() -> services(registry).equals(List.of("shop")));
@@ -161,7 +161,7 @@ class DevRegistryTest {
     }
 
     @Test
-    void eachApplicationInOneProcessHasItsOwn() {
+    void startsSeparateRegistryPerApplication() {
         try (ConfigurableApplicationContext orders = start("orders");
                 ConfigurableApplicationContext users = start("users")) {
             await().atMost(SOON).until(() -> services(registry(orders)).equals(List.of("orders")));

@@ -39,7 +39,7 @@ class OldSettingsTest {
                 "spring.cloud.nacos.server-addr=127.0.0.1:PORT spring.cloud.nacos.discovery.metadata.costCentre=7"
                         + " spring.cloud.nacos.discovery.instance-id=orders:${random.uuid}"
             })
-    void registersWhereTheOtherClientWould(String settings) {
+    void registersInRegistryFromOldSettings(String settings) {
         try (MockRegistry registry = MockRegistry.start();
                 ConfigurableApplicationContext app =
                         start(settings.replace("PORT", "" + registry.port()).split(" "))) {
@@ -60,7 +60,7 @@ class OldSettingsTest {
                 "spring.cloud.consul.discovery.enabled",
                 "spring.cloud.nacos.discovery.enabled"
             })
-    void startsWithoutRollcallWhereATestSwitchesTheOtherClientOff(String property) {
+    void disablesRollcallIfOldClientIsDisabled(String property) {
         try (ConfigurableApplicationContext app = start(property + "=false")) {
             assertThat(app.getBeanProvider(Rollcall.class).getIfAvailable()).isNull();
         }

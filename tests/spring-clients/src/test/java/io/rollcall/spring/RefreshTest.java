@@ -67,7 +67,7 @@ class RefreshTest {
     }
 
     @Test
-    void policiesChangeForServicesThatAreFollowedAndForOthers() throws IOException {
+    void updatesPoliciesOfWatchedAndUnwatchedServices() throws IOException {
         assertThat(policy("users").strategy().name()).isEqualTo("random");
 
         refresh("""
@@ -84,7 +84,7 @@ class RefreshTest {
     }
 
     @Test
-    void policiesOfServicesWhosePropertiesDidNotChangeAreLeftAlone() throws IOException {
+    void keepsPoliciesOfServicesWithUnchangedProperties() throws IOException {
         ServicePolicy users = policy("users");
         ServicePolicy others = policy("any-other");
 
@@ -143,7 +143,7 @@ class RefreshTest {
     }
 
     @Test
-    void refusedPropertiesChangeNothing(CapturedOutput output) throws IOException {
+    void ignoresRefreshWithInvalidProperties(CapturedOutput output) throws IOException {
         refresh("""
                 rollcall:
                   instance: {version: 9.9.9}
@@ -166,7 +166,7 @@ class RefreshTest {
     }
 
     @Test
-    void propertiesThatNeedARestartAreNamedWithoutTheirValues(CapturedOutput output) throws IOException {
+    void reportsPropertiesThatNeedRestartWithoutValues(CapturedOutput output) throws IOException {
         refresh("""
                 rollcall:
                   heartbeat: 3s

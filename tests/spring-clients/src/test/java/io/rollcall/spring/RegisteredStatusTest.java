@@ -47,7 +47,7 @@ class RegisteredStatusTest {
     }
 
     @Test
-    void isUpAtOnceIfReadinessIsNotFollowed() {
+    void isUpImmediatelyIfReadinessIsIgnored() {
         List<RegisteredStatus> duringRunner = new ArrayList<>();
         ApplicationRunner runner = arguments -> duringRunner.add(registered());
 
@@ -75,7 +75,7 @@ class RegisteredStatusTest {
     }
 
     @Test
-    void aStatusThatWasSetByHandIsKept() {
+    void keepsManuallySetStatus() {
         try (ConfigurableApplicationContext app = start("order-service", registry.uri())) {
             registration(app).setStatus(InstanceStatus.DOWN);
 

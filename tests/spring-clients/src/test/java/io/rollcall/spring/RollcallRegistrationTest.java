@@ -49,7 +49,7 @@ class RollcallRegistrationTest {
     }
 
     @Test
-    void isRegisteredUnderThePortOnWhichItsWebServerListens() {
+    void registersWebServerPort() {
         try (ConfigurableApplicationContext app = start(
                 "order-service",
                 uri,
@@ -74,7 +74,7 @@ class RollcallRegistrationTest {
 
     /** The registry is on the loopback interface, whose address is found otherwise. */
     @Test
-    void isRegisteredUnderTheAddressOnWhichAloneItsWebServerListens() throws SocketException {
+    void registersWebServerBindAddress() throws SocketException {
         String address = NetworkInterface.networkInterfaces()
                 .flatMap(NetworkInterface::inetAddresses)
                 .filter(found -> found instanceof Inet4Address && !found.isLoopbackAddress())
@@ -96,7 +96,7 @@ class RollcallRegistrationTest {
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)
-    void goesOnAsACallerWhereTheRegistryTakesNoRegistrations(CapturedOutput output) {
+    void continuesAsCallerIfRegistryIsReadOnly(CapturedOutput output) {
         URI list = URI.create("static:user-service=10.0.0.1:8080,10.0.0.2:8080");
         try (ConfigurableApplicationContext app = start("order-service", list)) {
             assertThat(app.getBean(RollcallRegistration.class).current()).isEmpty();
@@ -108,7 +108,7 @@ class RollcallRegistrationTest {
     }
 
     @Test
-    void isRegisteredInAFurtherRegistryThatItsFleetMovesTo() {
+    void registersInAdditionalRegistryDuringMigration() {
         try (MockRegistry other = MockRegistry.start();
                 ConfigurableApplicationContext app = start(
                         "order-service",
@@ -123,7 +123,7 @@ class RollcallRegistrationTest {
     }
 
     @Test
-    void findsServicesThroughTheFallbackWhileTheRegistryIsOutOfReach() {
+    void usesFallbackWhileRegistryIsUnreachable() {
         registry.stop();
         try (ConfigurableApplicationContext app =
                 start("order-service", uri, "rollcall.fallback=static:user-service=10.0.0.1:8080,10.0.0.2:8080")) {
@@ -133,7 +133,7 @@ class RollcallRegistrationTest {
     }
 
     @Test
-    void actuatorsPathIsMetadata() {
+    void registersActuatorPathAsMetadata() {
         try (ConfigurableApplicationContext app =
                 TestApplication.start("order-service", uri, "server.servlet.context-path=/shop")) {
             assertThat(registered("order-service").metadata())
@@ -143,7 +143,7 @@ class RollcallRegistrationTest {
     }
 
     @Test
-    void actuatorsOwnPortIsMetadata() {
+    void registersManagementPortAsMetadata() {
         try (ConfigurableApplicationContext app = TestApplication.start(
                 "order-service", uri, "management.server.port=0", "management.endpoints.web.base-path=/")) {
             String port = app.getEnvironment().getRequiredProperty("local.management.port");

@@ -50,7 +50,7 @@ class RotatedTokenTest {
     }
 
     @Test
-    void registrationAndDiscoveryGoOnWithTheNextToken() {
+    void keepsRegistrationAndDiscoveryAfterTokenRotation() {
         consul.put("/v1/acl/policy", RULES);
         JsonNode first = newToken();
         try (ConfigurableApplicationContext app = started()) {

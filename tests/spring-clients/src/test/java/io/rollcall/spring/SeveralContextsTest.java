@@ -31,7 +31,7 @@ class SeveralContextsTest {
     }
 
     @Test
-    void aCachedContextStaysRegisteredWhileAnotherIsUsedAndIsTheSameAfterwards() {
+    void cachedContextStaysRegisteredWhileAnotherContextIsActive() {
         TestContext orders = testContext(OrdersTest.class);
         TestContext users = testContext(UsersTest.class);
         orders.getApplicationContext();

@@ -47,7 +47,7 @@ class WarTest {
     }
 
     @Test
-    void warnsWithoutOne(CapturedOutput output) throws Exception {
+    void warnsIfNoPortIsConfigured(CapturedOutput output) throws Exception {
         Tomcat server = deploy("rollcall.registry=http://localhost:9");
 
         assertThat(output).containsPattern("WARN.*not registered.*no port.*rollcall\\.instance\\.port");

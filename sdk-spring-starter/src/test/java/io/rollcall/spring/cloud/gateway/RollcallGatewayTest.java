@@ -39,7 +39,7 @@ class RollcallGatewayTest {
     }
 
     @Test
-    void standsInForGatewaysFilter() {
+    void replacesGatewayLoadBalancerFilter() {
         app.run(context -> assertThat(context)
                 .hasNotFailed()
                 .hasSingleBean(LoadBalancerServiceInstanceCookieFilter.class)

@@ -83,14 +83,14 @@ class RollcallLoadBalancerTest {
     }
 
     @Test
-    void choosesByThePolicyOfTheService() {
+    void selectsInstanceByServicePolicy() {
         app.withPropertyValues("rollcall.services.user-service.require.version=2.x")
                 .run(context -> assertThat(chosen(context.getBean(LoadBalancerClient.class), request()))
                         .containsOnly("u-3"));
     }
 
     @Test
-    void routesByTheRequest() {
+    void routesByRequestHeader() {
         app.withBean(RollcallBuilderCustomizer.class, RollcallLoadBalancerTest::canary)
                 .run(context -> {
                     LoadBalancerClient client = context.getBean(LoadBalancerClient.class);
@@ -101,7 +101,7 @@ class RollcallLoadBalancerTest {
     }
 
     @Test
-    void hintIsTheValueOfItsHeader() {
+    void readsHintFromHeader() {
         app.withPropertyValues(
                         "rollcall.services.user-service.routes[0].to.version.same-as=x-sc-lb-hint",
                         "spring.cloud.loadbalancer.hint.user-service=2.0.0")
@@ -112,7 +112,7 @@ class RollcallLoadBalancerTest {
     }
 
     @Test
-    void seesWhatIsPushedAtOnce() {
+    void appliesPushedUpdatesImmediately() {
         app.run(context -> {
             LoadBalancerClient client = context.getBean(LoadBalancerClient.class);
             assertThat(chosen(client, request())).contains("u-1");
@@ -125,13 +125,13 @@ class RollcallLoadBalancerTest {
     }
 
     @Test
-    void withoutAnInstanceThereIsNone() {
+    void selectsNothingIfServiceHasNoInstances() {
         app.run(context -> assertThat(context.getBean(LoadBalancerClient.class).choose("no-such-service"))
                 .isNull());
     }
 
     @Test
-    void choosingIsNotCountedButACallIs() {
+    void countsCallsButNotSelections() {
         app.run(context -> {
             LoadBalancerClient client = context.getBean(LoadBalancerClient.class);
             Rollcall rollcall = context.getBean(Rollcall.class);
@@ -166,7 +166,7 @@ class RollcallLoadBalancerTest {
 
     @Test
     @DisplayName("F55 an instance that refuses a connection gets no further calls, even if most instances do")
-    void whoeverRefusesAConnectionIsLeftAlone() {
+    void skipsInstanceThatRefusesConnections() {
         users.kill(1);
         users.kill(2);
         app.run(context -> {
@@ -207,7 +207,7 @@ class RollcallLoadBalancerTest {
     }
 
     @Test
-    void instanceNamesNoSchemeSoThatTheRequestsRemains() {
+    void instanceHasNoSchemeSoRequestSchemeIsKept() {
         app.run(context -> {
             LoadBalancerClient client = context.getBean(LoadBalancerClient.class);
             ServiceInstance chosen = client.choose("user-service");
@@ -220,7 +220,7 @@ class RollcallLoadBalancerTest {
     }
 
     @Test
-    void callsInAnApplicationWithoutLifecyclesNotifyNobody() {
+    void callsWorkWithoutLifecycleBeans() {
         app.run(context -> {
             SpringRequest request = new SpringRequest(
                     "user-service",
@@ -236,7 +236,7 @@ class RollcallLoadBalancerTest {
     }
 
     @Test
-    void excludedServicesAreLeftToSpring() {
+    void delegatesExcludedServicesToSpring() {
         app.withPropertyValues("rollcall.loadbalancer.exclude=billing,User-Service")
                 .run(context -> {
                     assertThat(balancer(context.getBean(LoadBalancerClientFactory.class), "user-service"))
@@ -247,14 +247,14 @@ class RollcallLoadBalancerTest {
     }
 
     @Test
-    void servicesWhoseAddressesAreInPropertiesAreLeftToSpring() {
+    void delegatesStaticallyConfiguredServicesToSpring() {
         app.withPropertyValues("spring.cloud.discovery.client.simple.instances.legacy[0].uri=http://127.0.0.1:9")
                 .run(context -> assertThat(balancer(context.getBean(LoadBalancerClientFactory.class), "legacy"))
                         .isInstanceOf(RoundRobinLoadBalancer.class));
     }
 
     @Test
-    void settingsThatRollcallsPoliciesStandInForAreNamed() {
+    void reportsSpringSettingsReplacedByPolicies() {
         app.withPropertyValues(
                         "spring.cloud.loadbalancer.configurations=zone-preference",
                         "spring.cloud.loadbalancer.zone=a",
@@ -273,21 +273,21 @@ class RollcallLoadBalancerTest {
                 "rollcall.loadbalancer.exclude=billing",
                 "spring.cloud.discovery.client.simple.instances.billing[0].uri=http://127.0.0.1:9"
             })
-    void noStartAdvisesOnSpringsCache(String property) {
+    void logsNoSpringCacheAdviceAtStartup(String property) {
         app.withBean("caffeineWarnLogger", Object.class) // as Spring Cloud names it
                 .withPropertyValues(property)
                 .run(context -> assertThat(context).doesNotHaveBean("caffeineWarnLogger"));
     }
 
     @Test
-    void noSettingIsNamedThatIsNotSet() {
+    void doesNotReportUnsetSettings() {
         app.run(context ->
                 assertThat(context.getBean(IgnoredSettings.class).ignored()).isEmpty());
     }
 
     @ParameterizedTest
     @ValueSource(classes = {ForThisService.class, ForAllServices.class, Late.ForAllServices.class})
-    void balancerOfTheApplicationsOwnWins(Class<?> configuration) {
+    void customLoadBalancerTakesPrecedence(Class<?> configuration) {
         app.withUserConfiguration(configuration)
                 .run(context -> assertThat(balancer(context.getBean(LoadBalancerClientFactory.class), "user-service"))
                         .isInstanceOf(RandomLoadBalancer.class));
@@ -296,7 +296,7 @@ class RollcallLoadBalancerTest {
     @ParameterizedTest
     @ValueSource(classes = {ListForAllServices.class, Late.ListForAllServices.class})
     @DisplayName("F76 the application's own list of instances holds for all services")
-    void listOfTheApplicationsOwnWins(Class<?> configuration) {
+    void customInstanceSupplierTakesPrecedence(Class<?> configuration) {
         app.withConfiguration(AutoConfigurations.of(RollcallDiscoveryClientAutoConfiguration.class))
                 .withUserConfiguration(configuration)
                 .run(context -> assertThat(chosen(context.getBean(LoadBalancerClient.class), request()))

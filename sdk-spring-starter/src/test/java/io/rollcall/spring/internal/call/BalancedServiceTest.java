@@ -19,7 +19,7 @@ class BalancedServiceTest {
 
     @Test
     @Timeout(60)
-    void aSilentRegistryDelaysNoReactiveCallBeyondItsLimits() throws IOException {
+    void reactiveCallHonorsTimeoutsIfRegistryIsUnresponsive() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
                 Rollcall rollcall = Rollcall.builder()
                         .registry("http://127.0.0.1:" + silent.getLocalPort())

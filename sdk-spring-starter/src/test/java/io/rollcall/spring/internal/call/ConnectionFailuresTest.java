@@ -16,21 +16,21 @@ import reactor.netty.channel.AbortedException;
 class ConnectionFailuresTest {
 
     @Test
-    void connectionThatEndedBeforeTheRequestBeganHasSentNothing() {
+    void treatsConnectionClosedBeforeRequestAsNotSent() {
         assertThat(ConnectionFailures.of(AbortedException.beforeSend())).isEqualTo(AttemptFailure.NOT_SENT);
         assertThat(ConnectionFailures.of(ofWebClient(AbortedException.beforeSend())))
                 .isEqualTo(AttemptFailure.NOT_SENT);
     }
 
     @Test
-    void connectionThatEndedLaterMayHaveSentTheRequest() {
+    void treatsConnectionClosedLaterAsPossiblySent() {
         assertThat(ConnectionFailures.of(ofWebClient(new AbortedException(new ClosedChannelException()))))
                 .isEqualTo(AttemptFailure.BROKEN);
     }
 
     /** Reactor Netty ends the body that a gateway receives with this exception. */
     @Test
-    void gatewaysOwnClientThatLeavesIsNoFailureOfTheInstance() {
+    void doesNotBlameInstanceIfGatewayClientDisconnects() {
         assertThat(ConnectionFailures.of(new AbortedException("Connection has been closed")))
                 .isEqualTo(AttemptFailure.CALLER);
     }

@@ -76,7 +76,7 @@ class ConfiguredPoliciesTest {
             """;
 
     @Test
-    void aDocumentOfRulesMeansTheSameAsProperties() throws IOException {
+    void rulesDocumentIsEquivalentToProperties() throws IOException {
         String inRules = EVERYTHING;
         for (String key : List.of(
                 "hash-key",
@@ -113,7 +113,7 @@ class ConfiguredPoliciesTest {
 
     /** So that a new key of the rules cannot be forgotten here. */
     @Test
-    void propertiesHaveExactlyTheKeysOfTheSchemaOfRules() {
+    void propertyKeysMatchRulesSchema() {
         JsonNode definitions =
                 new ObjectMapper().readTree(RuleDocument.schema()).path("$defs");
         Map<String, TreeSet<String>> inSchema = new TreeMap<>();
@@ -153,7 +153,7 @@ class ConfiguredPoliciesTest {
     }
 
     @Test
-    void partsCanBeTurnedOff() throws IOException {
+    void policyFeaturesCanBeDisabled() throws IOException {
         ServicePolicy policy = policies(yaml("""
                 services:
                   users: {retry: off, outlier-detection: off, slow-start: off, hedging: {enabled: false}}
@@ -166,7 +166,7 @@ class ConfiguredPoliciesTest {
     }
 
     @Test
-    void whatAServiceStatesChangesTheDefaults() throws IOException {
+    void serviceSettingsOverrideDefaults() throws IOException {
         ServicePolicies policies = policies(yaml("""
                 defaults:
                   strategy: random
@@ -186,7 +186,7 @@ class ConfiguredPoliciesTest {
     }
 
     @Test
-    void theCallersZoneAndIdAreThoseOfTheInstance() throws IOException {
+    void takesCallerZoneAndIdFromInstance() throws IOException {
         ServicePolicy policy = policies(yaml("""
                 instance: {zone: eu-1a, id: me}
                 services:
@@ -198,7 +198,7 @@ class ConfiguredPoliciesTest {
     }
 
     @Test
-    void withAutoCallsStayInTheCallersZoneIfItHasOne() throws IOException {
+    void autoKeepsCallsInCallerZoneIfZoneIsSet() throws IOException {
         String rules = "defaults: {locality: auto}\nservices: {far: {locality: off}}\n";
         ServicePolicies policies = policies(yaml("instance: {zone: eu-1a}\n" + rules));
 
@@ -209,7 +209,7 @@ class ConfiguredPoliciesTest {
     }
 
     @Test
-    void variablesOfTheEnvironmentAreRead() {
+    void readsEnvironmentVariables() {
         StandardEnvironment environment = new StandardEnvironment();
         environment
                 .getPropertySources()
@@ -238,7 +238,7 @@ class ConfiguredPoliciesTest {
             routes: [{strict: true}]            | rollcall.services.users.routes[0]: has neither to nor split
             require: {version: two}             | rollcall.services.users.require.version: "two" (expected: a SemVer range
             """)
-    void aRefusalNamesThePropertyItsValueAndTheRule(String yaml, String message) throws IOException {
+    void validationErrorNamesPropertyValueAndRule(String yaml, String message) throws IOException {
         StandardEnvironment properties = yaml("services:\n  users:\n    " + yaml + "\n");
 
         assertThatThrownBy(() -> policies(properties))
@@ -247,7 +247,7 @@ class ConfiguredPoliciesTest {
     }
 
     @Test
-    void allProblemsOfAServiceAreReportedAtOnce() throws IOException {
+    void reportsAllProblemsOfServiceTogether() throws IOException {
         StandardEnvironment properties = yaml("services: {users: {strategy: fastest, retry: {attempts: 0}}}");
 
         assertThatThrownBy(() -> policies(properties))

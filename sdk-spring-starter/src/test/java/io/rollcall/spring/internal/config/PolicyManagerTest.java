@@ -35,7 +35,7 @@ class PolicyManagerTest {
     }
 
     @Test
-    void otherPropertiesLeaveAPolicyThatWasSetAtRunTime() {
+    void keepsRuntimePolicyIfUnrelatedPropertiesChange() {
         RollcallBuilderCustomizer customizer =
                 builder -> builder.service("users", policy -> policy.strategy(new First()));
         try (PolicyManager policies = new PolicyManager(

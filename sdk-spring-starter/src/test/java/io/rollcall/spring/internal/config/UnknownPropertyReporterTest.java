@@ -39,7 +39,7 @@ class UnknownPropertyReporterTest {
             rollcall.zone                                       | rollcall.instance.zone
             rollcall.defaults.outlierDetection.maxEjcted        | rollcall.defaults.outlier-detection.max-ejected
             """)
-    void anUnknownKeyIsReportedWithTheNearest(String key, String nearest) {
+    void reportsUnknownKeyWithClosestMatch(String key, String nearest) {
         assertThat(warnings(key)).singleElement().asString().contains("; did you mean " + nearest + "?)");
     }
 
@@ -65,7 +65,7 @@ class UnknownPropertyReporterTest {
     }
 
     @Test
-    void variablesOfTheEnvironmentAreNotReported() {
+    void doesNotReportEnvironmentVariables() {
         StandardEnvironment environment = withoutSystemProperties();
         environment
                 .getPropertySources()
@@ -77,7 +77,7 @@ class UnknownPropertyReporterTest {
     }
 
     @Test
-    void anApplicationStartsAndIsWarned(CapturedOutput output) {
+    void startsWithWarningForUnknownKey(CapturedOutput output) {
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(RollcallAutoConfiguration.class))
                 .withPropertyValues("rollcall.registry=http://localhost:9", "rollcall.hartbeat=3s")
@@ -87,7 +87,7 @@ class UnknownPropertyReporterTest {
     }
 
     @Test
-    void anApplicationWithoutARegistryIsToldOfItsMisspeltKey() {
+    void reportsMisspelledKeyIfRegistryIsMissing() {
         new ApplicationContextRunner()
                 .withClassLoader(new FilteredClassLoader(MockRegistry.class))
                 .withConfiguration(AutoConfigurations.of(RollcallAutoConfiguration.class))

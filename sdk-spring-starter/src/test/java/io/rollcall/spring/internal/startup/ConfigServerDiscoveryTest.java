@@ -40,7 +40,7 @@ class ConfigServerDiscoveryTest {
     /** The config server may be where {@code rollcall.registry} comes from. */
     @ParameterizedTest
     @ValueSource(strings = {"", "http://127.0.0.1:1"})
-    void anotherRegistryIsAskedWhereRollcallHasNone(String registry) {
+    void usesOtherDiscoveryClientIfRollcallHasNoRegistry(String registry) {
         ServiceInstance server = new DefaultServiceInstance("c-1", "config", "10.0.0.1", 8888, false);
         DefaultBootstrapContext bootstrap = new DefaultBootstrapContext();
         bootstrap.register(
@@ -56,13 +56,13 @@ class ConfigServerDiscoveryTest {
     }
 
     @Test
-    void theReasonIsReportedIfNobodyFindsOne() {
+    void reportsReasonIfConfigServerIsNotFound() {
         assertThatThrownBy(() -> findNowhereElse(Map.of("rollcall.registry", "http://127.0.0.1:1")))
                 .hasMessageContaining("http://127.0.0.1:1");
     }
 
     @Test
-    void theApplicationsLimitHoldsForTheLookUp() throws IOException {
+    void appliesConfiguredTimeoutToLookup() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertThatThrownBy(() -> findNowhereElse(Map.of(
                             "rollcall.registry",
@@ -81,7 +81,7 @@ class ConfigServerDiscoveryTest {
         "command line, eureka.client.service-url.defaultZone=",
         "file, eureka.client.service-url.defaultZone="
     })
-    void isFoundWhereverTheImportIs(String place, String setting, @TempDir Path folder) throws IOException {
+    void findsConfigServerForEachImportLocation(String place, String setting, @TempDir Path folder) throws IOException {
         try (MockRegistry registry = Fleet.registry();
                 Fleet servers = Fleet.start(registry, "configserver")) {
             servers.add("1.0.0", ConfigServerDiscoveryTest::answerWithAGreeting);

@@ -68,7 +68,7 @@ class AutoConfigureMockRegistryTest {
     static class FirstTest extends ShopTest {
         @Test
         @Order(1)
-        void leavesThingsBehind() {
+        void leavesStateInRegistry() {
             awaitRegistration();
             registry.register(
                     RegistrationRequest.of("user-service", "127.0.0.1", 7002).build());
@@ -77,7 +77,7 @@ class AutoConfigureMockRegistryTest {
 
         @Test
         @Order(2)
-        void findsNothingOfThemButTheApplicationIsStillRegistered() {
+        void resetsRegistryButKeepsApplicationRegistered() {
             assertThat(registry.instances()).extracting("serviceName").containsExactly("shop");
             // The SDK may still avoid an endpoint that answered 503.
             await().atMost(SOON)
@@ -126,7 +126,7 @@ class AutoConfigureMockRegistryTest {
     }
 
     @Test
-    void testsWithOneContextShareItsRegistryCleanly() {
+    void resetsSharedRegistryBetweenTests() {
         SEEN.clear();
 
         run(FirstTest.class, SecondTest.class);
@@ -137,7 +137,7 @@ class AutoConfigureMockRegistryTest {
     }
 
     @Test
-    void aRegistryOfTheTestsOwnIsUsedAndEndsWithTheContextAfterTheDeregistration() {
+    void usesCustomRegistryAndClosesItAfterDeregistration() {
         SEEN.clear();
 
         run(OwnRegistryTest.class);
@@ -151,7 +151,7 @@ class AutoConfigureMockRegistryTest {
     }
 
     @Test
-    void worksInATestThatSwitchesEurekaOff() {
+    void worksIfEurekaIsDisabled() {
         run(WithoutEurekaTest.class);
     }
 

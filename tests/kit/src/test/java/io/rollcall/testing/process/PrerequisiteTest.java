@@ -31,7 +31,7 @@ class PrerequisiteTest {
     }
 
     @Test
-    void missingProgramIsFetchedIntoTheFolderWhereItIsLookedFor() throws IOException {
+    void installsMissingProgramIntoLookupFolder() throws IOException {
         Path program = folder.resolve("server");
 
         assertThat(Prerequisite.program(program, script("touch $WHERE/server"), Map.of("WHERE", folder.toString())))
@@ -40,7 +40,7 @@ class PrerequisiteTest {
     }
 
     @Test
-    void whereItCannotBeFetchedOneAttemptSkipsAllTests() throws IOException {
+    void skipsAllTestsAfterOneFailedInstall() throws IOException {
         String script = script("echo . >> " + folder + "/attempts; echo no network; exit 1");
 
         for (int test = 0; test < 2; test++) {
@@ -53,7 +53,7 @@ class PrerequisiteTest {
 
     /** JUnit would report an error, and only on machines where it is missing. */
     @Test
-    void staticFieldIsRefusedEvenWhereTheProgramIsThere() {
+    void rejectsStaticFieldEvenIfProgramIsInstalled() {
         assertThatThrownBy(() -> Set.of(InStaticField.PROGRAM))
                 .isInstanceOf(ExceptionInInitializerError.class)
                 .hasRootCauseInstanceOf(IllegalStateException.class);

@@ -19,7 +19,7 @@ class JavaScriptClientsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"nacos", "consul", "eureka"})
-    void registersIsFoundRenewsAndLeaves(String client) {
+    void registersDiscoversRenewsAndDeregisters(String client) {
         Path installed = Prerequisite.program(
                 "node_modules",
                 "ROLLCALL_JAVASCRIPT_DIR",

@@ -84,7 +84,7 @@ class NacosClientTest {
     }
 
     @Test
-    void learnsOfChangesAndIsListedAgainWhenItsLeaseIsLost() throws NacosException {
+    void seesChangesAndRegistersAgainAfterLeaseLoss() throws NacosException {
         AtomicInteger known = new AtomicInteger(-1);
         client.subscribe(
                 "users", event -> known.set(((NamingEvent) event).getInstances().size()));

@@ -42,7 +42,7 @@ class NetflixEurekaClientTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/eureka/", "/eureka/v2/"})
-    void livesItsWholeLife(String path) {
+    void completesRegistrationLifecycle(String path) {
         registry.register(RegistrationRequest.of("users", "10.0.0.7", 9000)
                 .metadata("version", "2.0.0")
                 .build());
@@ -88,7 +88,7 @@ class NetflixEurekaClientTest {
 
     /** Consul's clients register without a check, which means without an end. Eureka's counts seconds in an int. */
     @Test
-    void findsWhatIsRegisteredForEver() throws Exception {
+    void discoversInstanceWithoutLeaseExpiry() throws Exception {
         HttpRequest request = HttpRequest.newBuilder(registry.uri().resolve("/v1/agent/service/register"))
                 .PUT(BodyPublishers.ofString("{\"Name\": \"users\", \"Address\": \"10.0.0.7\", \"Port\": 9000}"))
                 .build();
@@ -122,7 +122,7 @@ class NetflixEurekaClientTest {
 
     /** The client has it for servers and tools; on the wire it asks for JSON. */
     @Test
-    void itsXmlIsUnderstood() throws Exception {
+    void acceptsXmlFromClient() throws Exception {
         InstanceInfo orders = InstanceInfo.Builder.newBuilder()
                 .setAppName("orders")
                 .setInstanceId("localhost:orders:8080")

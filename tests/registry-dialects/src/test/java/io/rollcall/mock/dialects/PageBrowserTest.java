@@ -70,7 +70,7 @@ class PageBrowserTest {
     }
 
     @Test
-    void anEmptyRegistrySaysHowToBegin() {
+    void showsGettingStartedHintIfRegistryIsEmpty() {
         open(registry);
 
         assertThat(browser.find("#none").isDisplayed()).isTrue();
@@ -96,7 +96,7 @@ class PageBrowserTest {
 
     @Test
     @DisplayName("F65 a page from elsewhere registers nothing, though its requests are sent")
-    void aPageFromElsewhereRegistersNothing() throws IOException {
+    void rejectsCrossSiteRegistration() throws IOException {
         String nacos = registry.uri() + "/nacos/v1/ns/instance";
         String form = "serviceName=orders&ip=127.0.0.66&port=80&ephemeral=false";
         try (ForeignPage elsewhere = ForeignPage.start("<a href='" + registry.uri() + "'>the registry</a>")) {
@@ -125,7 +125,7 @@ class PageBrowserTest {
     }
 
     @Test
-    void anInstanceThatIsDeregisteredGoesAndTheOtherStays() {
+    void removesOnlyDeregisteredInstance() {
         register("orders", "o-1");
         register("orders", "o-2");
         open(registry);
@@ -139,7 +139,7 @@ class PageBrowserTest {
     }
 
     @Test
-    void anInstanceThatExpiresGoesAndThePageSaysWhy() {
+    void removesExpiredInstanceAndShowsReason() {
         try (MockRegistry hasty = MockRegistry.builder()
                 .ttl(SHORT_TTL)
                 .heartbeat(Duration.ofMillis(500))
@@ -189,7 +189,7 @@ class PageBrowserTest {
     }
 
     @Test
-    void hostileMetadataIsTextAndNothingOfItRuns() {
+    void rendersMaliciousMetadataAsText() {
         String script = "<script>window.hacked=1</script>";
         String image = "<img src=x onerror=window.hacked=1>";
         register(
@@ -216,7 +216,7 @@ class PageBrowserTest {
     }
 
     @Test
-    void aStoppedRegistryIsSaidSoAndAfterItsRestartThePageGoesOn() {
+    void showsOutageAndRecoversAfterRegistryRestart() {
         register("orders", "o-1");
         open(registry);
         eventually(() -> assertThat(browser.texts("tbody tr")).hasSize(1));
@@ -236,7 +236,7 @@ class PageBrowserTest {
     }
 
     @Test
-    void twoHundredInstancesAreShownFilteredAndReadWithoutErrorsOrForeignRequests() {
+    void showsAndFiltersTwoHundredInstancesWithoutErrorsOrExternalRequests() {
         for (int i = 0; i < 200; i++) {
             register("fleet", "fleet-%03d".formatted(i), "version", "1.0." + i % 5);
         }
@@ -257,7 +257,7 @@ class PageBrowserTest {
     }
 
     @Test
-    void aFaultIsOrderedSeenAndClearedByKeyboard() throws Exception {
+    void injectsAndClearsFaultByKeyboard() throws Exception {
         register("orders", "o-1");
         open(registry);
 
@@ -283,7 +283,7 @@ class PageBrowserTest {
     }
 
     @Test
-    void onlyEffectsThatTheRequestsCanHaveAreOffered() {
+    void offersOnlyApplicableFaultEffects() {
         open(registry);
         browser.find("#order").click();
 
@@ -299,7 +299,7 @@ class PageBrowserTest {
     }
 
     @Test
-    void aDrainedInstanceStaysSoWhateverItReportsUntilItIsResumed() throws Exception {
+    void keepsInstanceDrainedUntilResumed() throws Exception {
         register("orders", "o-1");
         open(registry);
         eventually(() -> assertThat(browser.texts(".act button")).containsExactly("Drain", "Expire"));
@@ -320,7 +320,7 @@ class PageBrowserTest {
     }
 
     @Test
-    void anInstanceIsExpired() {
+    void expiresInstanceOnRequest() {
         register("orders", "o-1");
         register("orders", "o-2");
         open(registry);
@@ -355,7 +355,7 @@ class PageBrowserTest {
     }
 
     @Test
-    void thousandsOfServicesAreFoundBySearchAndPages() {
+    void searchesAndPaginatesThousandsOfServices() {
         for (int i = 0; i < 2_000; i++) {
             register("service-%04d".formatted(i), "i-" + i, "team", "t" + i % 1_000);
         }
@@ -374,7 +374,7 @@ class PageBrowserTest {
     }
 
     @Test
-    void rightToLeftCharactersTurnNothingAroundOutsideOfTheirValue() {
+    void isolatesRightToLeftCharacters() {
         String override = "\u202Egnp.exe";
         register("orders", "o-1", "version", override, "env", "שלום", "note", override, "zone", "eu-1a");
         open(registry);
@@ -393,7 +393,7 @@ class PageBrowserTest {
     }
 
     @Test
-    void aRegistryWithATokenAsksForIt() {
+    void promptsForTokenIfRequired() {
         try (MockRegistry locked = MockRegistry.builder().token("s3cret").start()) {
             locked.register(instance("orders", "o-1").build());
             browser.open(locked.uri() + "/");
@@ -410,7 +410,7 @@ class PageBrowserTest {
     }
 
     @Test
-    void withoutControlsItOnlyShows() {
+    void isReadOnlyWithoutControls() {
         try (MockRegistry quiet = MockRegistry.builder().pageControls(false).start()) {
             quiet.register(instance("orders", "o-1").build());
             open(quiet);
@@ -421,7 +421,7 @@ class PageBrowserTest {
     }
 
     @Test
-    void fitsAPhone() {
+    void fitsPhoneScreen() {
         register("orders", "o".repeat(128), "version", "v".repeat(300), "note", "n".repeat(1_000));
         open(registry);
         eventually(() -> assertThat(browser.texts("tbody tr")).hasSize(1));

@@ -30,13 +30,13 @@ class FuzzTest {
     private static final Duration SETTLED = Duration.ofSeconds(60);
 
     @Test
-    void aFewThousandHostileRequests() throws Exception {
+    void survivesThousandsOfMalformedRequests() throws Exception {
         send(Integer.getInteger("rollcall.fuzz.requests", 5_000));
     }
 
     @Test
     @Tag("slow")
-    void aHundredThousandHostileRequests() throws Exception {
+    void survivesHundredThousandMalformedRequests() throws Exception {
         send(Integer.getInteger("rollcall.fuzz.requests", 100_000));
     }
 

@@ -86,7 +86,7 @@ class CallBoundsTest {
     @ParameterizedTest
     @EnumSource(Bound.class)
     @DisplayName("F54 a bound of the call holds over all attempts")
-    void boundOfTheCallHoldsOnce(Bound bound) {
+    void callTimeoutSpansAllAttempts(Bound bound) {
         on(policy -> policy.retry(retry -> retry.attempts(MANY)).attemptTimeout(Duration.ofMillis(400)));
         startHanging();
 
@@ -100,7 +100,7 @@ class CallBoundsTest {
     @ParameterizedTest
     @EnumSource(Bound.class)
     @DisplayName("F54 and for the body of the response to the last of them")
-    void boundOfTheCallHoldsForTheBody(Bound bound) {
+    void callTimeoutCoversResponseBody(Bound bound) {
         users.start(503);
         users.start(this::begin);
 
@@ -112,7 +112,7 @@ class CallBoundsTest {
 
     @Test
     @DisplayName("F54 and for what the call is redirected to")
-    void boundOfTheCallHoldsOverRedirects() {
+    void callTimeoutSpansRedirects() {
         users.start(exchange -> {
             if (exchange.getRequestURI().getPath().equals("/")) {
                 await().pollDelay(Duration.ofMillis(600)).until(() -> true);
@@ -131,7 +131,7 @@ class CallBoundsTest {
 
     @Test
     @DisplayName("F54 the read timeout of a derived client is that of each attempt")
-    void readTimeoutOfADerivedClientHoldsForEachAttempt() throws IOException {
+    void derivedClientReadTimeoutAppliesPerAttempt() throws IOException {
         users.startHanging();
         users.startHanging();
         users.start();
@@ -147,7 +147,7 @@ class CallBoundsTest {
 
     @Test
     @DisplayName("F54 the timeout of a JDK request holds over all attempts")
-    void timeoutOfAJdkRequestHoldsOnce() {
+    void jdkRequestTimeoutSpansAllAttempts() {
         on(policy -> policy.retry(retry -> retry.attempts(MANY)).attemptTimeout(Duration.ofMillis(400)));
         startHanging();
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://users/"))
@@ -165,7 +165,7 @@ class CallBoundsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @DisplayName("F54 a cancelled call makes no further attempt, and blames no instance")
-    void cancelledCallEnds(boolean callsOfTheirOwn) {
+    void cancelledCallMakesNoFurtherAttempt(boolean callsOfTheirOwn) {
         separately(callsOfTheirOwn);
         HttpInstance hanging = users.startHanging();
         HttpInstance other = users.start();
@@ -183,7 +183,7 @@ class CallBoundsTest {
 
     @Test
     @DisplayName("F54 an interrupted caller that waits for a response ends its call, and the instance is not blamed")
-    void interruptedCallerEndsItsCall() throws InterruptedException {
+    void interruptAbortsWaitForResponse() throws InterruptedException {
         HttpInstance hanging = users.startHanging();
         HttpInstance other = users.start();
         CompletableFuture<Throwable> failure = new CompletableFuture<>();
@@ -202,7 +202,7 @@ class CallBoundsTest {
     @Test
     @EnabledOnOs(OS.LINUX) // which ignores connections that nobody will accept soon
     @DisplayName("F54 a caller that is interrupted while it connects gets an IOException, and remains interrupted")
-    void interruptedWhileConnecting() throws Exception {
+    void interruptWhileConnectingThrowsIoException() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
                 SocketChannel one = SocketChannel.open(server.getLocalSocketAddress());
                 SocketChannel two = SocketChannel.open(server.getLocalSocketAddress())) {
@@ -232,7 +232,7 @@ class CallBoundsTest {
 
     @Test
     @DisplayName("F54 an interrupted wait before a retry ends the call")
-    void interruptedWaitEndsTheCall() throws InterruptedException {
+    void interruptDuringBackoffAbortsCall() throws InterruptedException {
         on(policy -> policy.retry(retry -> retry.backoff(Duration.ofHours(1), Duration.ofHours(1))));
         HttpInstance first = users.start(503);
         users.start();
@@ -255,7 +255,7 @@ class CallBoundsTest {
     @ValueSource(booleans = {false, true})
     @EnabledForJreRange(min = JRE.JAVA_21)
     @DisplayName("F54 an interrupted virtual thread ends its call, and blames no instance")
-    void interruptedVirtualThreadEndsItsCall(boolean callsOfTheirOwn) throws Exception {
+    void interruptAbortsCallOnVirtualThread(boolean callsOfTheirOwn) throws Exception {
         separately(callsOfTheirOwn);
         HttpInstance hanging = users.startHanging();
         HttpInstance other = users.start();

@@ -108,7 +108,7 @@ class ConnectionEndsTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("cells")
     @DisplayName("F60 no POST is processed twice, and none fails that could have known that its connection had ended")
-    void requestMeetsTheEndOfItsConnection(Cell cell) throws Exception {
+    void handlesClosedConnectionWithoutDuplicatePost(Cell cell) throws Exception {
         try (EndingServer first = server(cell, cell.end());
                 EndingServer second = server(cell, End.NONE);
                 TestedService users = TestedService.onRealTime()) {

@@ -56,7 +56,7 @@ class StaleConnectionTest {
     @ParameterizedTest(name = "{0}, {1}")
     @CsvSource({"GET, true", "GET, false", "PUT, false", "POST, true", "POST, false"})
     @DisplayName("F44 an idle connection that the server closed costs no call, attempt, budget or blame")
-    void idleConnectionThatWasClosedCostsNothing(String method, boolean secure) throws Exception {
+    void replacesClosedIdleConnectionTransparently(String method, boolean secure) throws Exception {
         Certificate certificate = Certificate.of("users");
         ClosingServer server =
                 offer(secure ? ClosingServer.afterEachResponse(certificate) : ClosingServer.afterEachResponse());
@@ -91,7 +91,7 @@ class StaleConnectionTest {
 
     @Test
     @DisplayName("F44 all idle connections may have been closed at once, as by a server that was started again")
-    void allIdleConnectionsMayBeClosed() throws IOException {
+    void succeedsIfAllIdleConnectionsWereClosed() throws IOException {
         ClosingServer server = offer(ClosingServer.onDemand());
         server.gather(3);
         Stream.generate(users::getMeanwhile)
@@ -126,7 +126,7 @@ class StaleConnectionTest {
     @ParameterizedTest(name = "secure: {0}")
     @ValueSource(booleans = {false, true})
     @DisplayName("F60 a POST is sent once, over a connection that lives, however many were closed right before")
-    void postPassesOverClosedConnections(boolean secure) throws Exception {
+    void postSkipsClosedConnections(boolean secure) throws Exception {
         Certificate certificate = Certificate.of("users");
         ClosingServer server = offer(secure ? ClosingServer.onDemand(certificate) : ClosingServer.onDemand());
         OkHttpClient client = trusting(certificate);
@@ -149,7 +149,7 @@ class StaleConnectionTest {
 
     @Test
     @DisplayName("F60 a POST that crosses the end of its connection fails once, and says what is in doubt")
-    void postThatCrossesTheEndFails() throws IOException {
+    void postFailsIfConnectionClosesConcurrently() throws IOException {
         HttpInstance server = users.start(exchange -> {
             if (exchange.getRequestMethod().equals("POST")) {
                 HttpInstance.breakOff(exchange);
@@ -168,7 +168,7 @@ class StaleConnectionTest {
 
     @Test
     @DisplayName("F59 a 408 to a POST is its response, also over a connection that served")
-    void requestTimeoutOfAPost() throws IOException {
+    void returns408ResponseToPost() throws IOException {
         HttpInstance server = users.start(exchange ->
                 HttpInstance.answer(exchange, exchange.getRequestMethod().equals("POST") ? 408 : 200, ""));
         users.text(request("GET"));
@@ -180,7 +180,7 @@ class StaleConnectionTest {
     @ParameterizedTest
     @ValueSource(strings = {"GET", "POST"})
     @DisplayName("F44 a 408 for an idle connection is not the response to the next request")
-    void requestTimeoutOfAnIdleConnectionIsNoResponse(String method) throws IOException {
+    void ignores408SentOnIdleConnection(String method) throws IOException {
         ClosingServer server = offer(ClosingServer.with408());
 
         for (int i = 0; i < 3; i++) {
@@ -195,7 +195,7 @@ class StaleConnectionTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @DisplayName("F44 calls of their own see to it too")
-    void alsoAsACallOfItsOwn(boolean hedged) throws IOException {
+    void handlesStaleConnectionWithHedgingOrAttemptTimeout(boolean hedged) throws IOException {
         try (TestedService bounded = TestedService.on(
                 CallRuntime.real(),
                 p -> hedged
@@ -216,7 +216,7 @@ class StaleConnectionTest {
 
     @Test
     @DisplayName("F44 a new connection that breaks is an attempt, and its message names the end of the stream")
-    void newConnectionThatBreaksIsNamed() throws IOException {
+    void reportsBrokenNewConnectionAsAttempt() throws IOException {
         users.start(HttpInstance::breakOff);
 
         assertThatThrownBy(() -> users.text(request("GET")))
@@ -228,7 +228,7 @@ class StaleConnectionTest {
 
     @Test
     @DisplayName("F44 an instance that closed its connections and listens no more is blamed as for any other call")
-    void closedServerIsBlamed() throws IOException {
+    void countsFailureIfServerStoppedListening() throws IOException {
         HttpInstance gone = users.start();
         users.text(request("GET"));
 
@@ -242,7 +242,7 @@ class StaleConnectionTest {
 
     @Test
     @DisplayName("F44 the own client closes connections before servers usually do")
-    void ownClientClosesIdleConnections() throws IOException {
+    void builtInClientClosesIdleConnections() throws IOException {
         try (TestedService brief = TestedService.on(
                 CallRuntime.real(), CallRuntime.config().withKeepAlive(Duration.ofMillis(50)), policy -> policy)) {
             brief.start();

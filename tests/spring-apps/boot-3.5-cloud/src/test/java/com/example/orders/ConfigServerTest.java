@@ -54,7 +54,7 @@ class ConfigServerTest {
 
     @ParameterizedTest(name = "with the import in the {0}")
     @CsvSource({"file, spring.config.import, x", "command line, x, spring.config.import"})
-    void isFoundInTheRegistry(String place, String inFile, String onCommandLine, @TempDir Path folder)
+    void discoversConfigServerInRegistry(String place, String inFile, String onCommandLine, @TempDir Path folder)
             throws IOException {
         Files.writeString(
                 folder.resolve("application.properties"),

@@ -13,7 +13,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 @ExtendWith(OutputCaptureExtension.class)
 class MisspeltKeyTest {
     @Test
-    void isNamedWhereTheStartFailsWithoutIt(CapturedOutput output) {
+    void reportsMisspelledKeyIfStartupFails(CapturedOutput output) {
         SpringApplicationBuilder app = new SpringApplicationBuilder(OrderApplication.class);
 
         assertThatThrownBy(() -> app.run(

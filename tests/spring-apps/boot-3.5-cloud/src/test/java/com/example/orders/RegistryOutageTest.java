@@ -30,7 +30,7 @@ import org.springframework.web.client.RestClient;
 @ExtendWith(OutputCaptureExtension.class)
 class RegistryOutageTest {
     @Test
-    void changesNothingForTheApplication(
+    void applicationKeepsWorkingDuringOutage(
             @Autowired MockRegistry registry,
             @Autowired DiscoveryClient discovery,
             @Autowired HealthEndpoint health,

@@ -69,7 +69,7 @@ class RollcallEndpointTest {
     }
 
     @Test
-    void infoSaysWhatIsRegisteredAndWhichRegistryIsRead() throws IOException {
+    void infoShowsRegistrationAndRegistry() throws IOException {
         JsonNode info = json("/actuator/info").path("rollcall");
         assertThat(info.path("discoversFrom").path(0).asString()).isEqualTo("http://127.0.0.1:" + registry.port());
 
@@ -81,7 +81,7 @@ class RollcallEndpointTest {
     }
 
     @Test
-    void infoCanBeWithout() {
+    void infoContributorCanBeDisabled() {
         new ApplicationContextRunner()
                 .withConfiguration(
                         AutoConfigurations.of(RollcallAutoConfiguration.class, RollcallEndpointAutoConfiguration.class))
@@ -131,7 +131,7 @@ class RollcallEndpointTest {
     }
 
     @Test
-    void explainsTheChoiceForARequest() throws IOException {
+    void explainsInstanceSelectionForRequest() throws IOException {
         JsonNode plain = json("/actuator/rollcall/explain/user-service");
         assertThat(plain.path("service").asString()).isEqualTo("user-service");
         assertThat(plain.path("candidates").size()).isEqualTo(2);
@@ -143,7 +143,7 @@ class RollcallEndpointTest {
     }
 
     @Test
-    void whatIsNotKnownIsNotFoundAndNotFollowed() throws IOException {
+    void returns404ForUnknownServiceWithoutWatchingIt() throws IOException {
         restart(); // Other tests follow a service.
 
         assertThat(status("/actuator/rollcall/explain/wrong-name")).isEqualTo(404);
@@ -172,7 +172,7 @@ class RollcallEndpointTest {
     }
 
     @Test
-    void isThereOnlyWhereItIsExposedAndActuatorIsOptional() {
+    void existsOnlyIfExposedAndActuatorIsOptional() {
         ApplicationContextRunner runner = new ApplicationContextRunner()
                 .withConfiguration(
                         AutoConfigurations.of(RollcallAutoConfiguration.class, RollcallEndpointAutoConfiguration.class))

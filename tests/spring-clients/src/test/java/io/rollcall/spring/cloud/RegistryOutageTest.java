@@ -32,7 +32,7 @@ class RegistryOutageTest {
     /** Spring Cloud's indicators ask for the services, or probe the registry. */
     @ParameterizedTest
     @CsvSource({"SERVLET, true", "REACTIVE, false"})
-    void changesNoStatus(WebApplicationType type, boolean asksForServices) throws IOException {
+    void keepsHealthStatusDuringOutage(WebApplicationType type, boolean asksForServices) throws IOException {
         try (MockRegistry registry = MockRegistry.start();
                 ConfigurableApplicationContext app = application(registry.uri(), type, asksForServices)) {
             app.getBean(RollcallRegistration.class).current().orElseThrow().awaitUp(SOON);

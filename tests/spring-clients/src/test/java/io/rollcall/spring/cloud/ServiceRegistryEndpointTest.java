@@ -47,7 +47,7 @@ class ServiceRegistryEndpointTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"server.port=0", "management.server.port=0"})
-    void anIllegalStatusIsTheMistakeOfWhoAsksForIt(String port) throws IOException {
+    void rejectsInvalidStatusAsClientError(String port) throws IOException {
         try (MockRegistry registry = MockRegistry.start();
                 ConfigurableApplicationContext app = TestApplication.start(
                         "order-service",

@@ -32,7 +32,7 @@ class MockedClientsTest {
     @AutoConfigureMockRestServiceServer
     class WithAMockServer {
         @Test
-        void itSeesTheServicesName(@Autowired Users users, @Autowired MockRestServiceServer server) {
+        void mockServerSeesServiceName(@Autowired Users users, @Autowired MockRestServiceServer server) {
             server.expect(requestTo("http://user-service/users/42"))
                     .andRespond(withSuccess("Ada", MediaType.TEXT_PLAIN));
 

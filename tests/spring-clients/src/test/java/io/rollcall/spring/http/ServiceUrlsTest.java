@@ -65,7 +65,7 @@ class ServiceUrlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"org.springframework.cloud", "org.springframework.cloud.loadbalancer"})
-    void inABalancedBuilder(String missing) {
+    void resolvesServiceUrlInBalancedBuilder(String missing) {
         without(missing).withBean(Builders.class).run(context -> {
             Builders builders = context.getBean(Builders.class);
 
@@ -93,7 +93,7 @@ class ServiceUrlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"org.springframework.cloud", "org.springframework.cloud.loadbalancer"})
-    void inAnInterfaceOfTheDefaultGroup(String missing) {
+    void resolvesServiceUrlInDefaultGroupInterface(String missing) {
         without(missing)
                 .withUserConfiguration(DefaultGroup.class)
                 .run(context -> assertThat(context.getBean(Users.class).find()).isEqualTo("u-1"));
@@ -105,7 +105,7 @@ class ServiceUrlsTest {
     /** An outside host is called as it would be without Rollcall, and waits for no registry. */
     @ParameterizedTest
     @ValueSource(strings = {"org.springframework.cloud", "org.springframework.cloud.loadbalancer"})
-    void besideOtherUrls(String missing) {
+    void supportsServiceUrlsAlongsideExternalUrls(String missing) {
         registry.stop();
 
         without(missing)
@@ -120,7 +120,7 @@ class ServiceUrlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"org.springframework.cloud", "org.springframework.cloud.loadbalancer"})
-    void inTheApplicationsConfigurerOfAGroup(String missing) {
+    void resolvesServiceUrlInCustomGroupConfigurer(String missing) {
         without(missing)
                 .withPropertyValues("spring.http.serviceclient.elsewhere.base-url=http://elsewhere.example")
                 .withUserConfiguration(Elsewhere.class)

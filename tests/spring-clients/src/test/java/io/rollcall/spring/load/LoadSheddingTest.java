@@ -49,7 +49,7 @@ class LoadSheddingTest {
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
             names = {"NONE"})
-    void aFullApplicationRefusesAllButProbesAndWhatMattersMost(WebApplicationType type) {
+    void overloadedApplicationAcceptsOnlyProbesAndCriticalRequests(WebApplicationType type) {
         try (ConfigurableApplicationContext app =
                 start(type, TestApplication.builder("user-service", registry.uri()))) {
             CompletableFuture<HttpResponse<String>> held = send(app, "GET", "/held");
@@ -81,7 +81,7 @@ class LoadSheddingTest {
     }
 
     @Test
-    void actuatorIsNeverRefusedWhereverItIs() {
+    void neverRejectsActuatorRequestsOnAnyPath() {
         try (ConfigurableApplicationContext app = start(
                 WebApplicationType.SERVLET,
                 TestApplication.builder("user-service", registry.uri())
@@ -102,7 +102,7 @@ class LoadSheddingTest {
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
             names = {"NONE"})
-    void callersReadTheLoadInTheHeaderOfOrca(WebApplicationType type) {
+    void reportsLoadInOrcaHeader(WebApplicationType type) {
         try (ConfigurableApplicationContext app = start(type, "rollcall.report-load=true")) {
             await().untilAsserted(() -> assertThat(
                             send(app, "GET", "/hello").join().headers().firstValue(LoadHeaders.METRICS))
@@ -114,7 +114,7 @@ class LoadSheddingTest {
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
             names = {"NONE"})
-    void nothingBeginsForACallerThatHasLeft(WebApplicationType type) {
+    void skipsWorkIfCallerHasLeft(WebApplicationType type) {
         try (ConfigurableApplicationContext app = start(type)) {
             assertThat(send(app, "GET", "/hello", Deadline.HEADER, "0").join().statusCode())
                     .isEqualTo(504);
@@ -137,7 +137,7 @@ class LoadSheddingTest {
     }
 
     @Test
-    void aLimitWithoutRoomIsNamed() {
+    void reportsInvalidLimit() {
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(RollcallLoadSheddingAutoConfiguration.class))
                 .withPropertyValues("rollcall.server.shed-load=true", "rollcall.server.max-limit=0")

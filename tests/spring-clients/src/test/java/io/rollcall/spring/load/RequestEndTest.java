@@ -18,7 +18,7 @@ class RequestEndTest implements TimeSource {
     private final RequestsInFlightFilter filter = new RequestsInFlightFilter(this);
 
     @Test
-    void aRequestWhoseEndTheContainerNeverTellsCountsForAMinute() throws Exception {
+    void countsRequestForOneMinuteIfContainerNeverReportsCompletion() throws Exception {
         load((request, response) -> request.startAsync());
         now = Duration.ofSeconds(59);
         assertThat(load((request, response) -> {})).isEqualTo("1");

@@ -37,7 +37,7 @@ class CatalogueTest {
     }
 
     @Test
-    void aNameBringsItsBaselinesAndIsMeasuredRightAfterThem() {
+    void selectingCaseIncludesBaselinesAndRunsThemFirst() {
         assertThat(Catalogue.picks(true)
                         .named(List.of("select/least-request", "choose/maglev"))
                         .cases())
@@ -52,7 +52,7 @@ class CatalogueTest {
 
     @Test
     @Tag("process")
-    void aCaseIsPrintedBesideItsBaseline() {
+    void printsCaseNextToBaseline() {
         Ended ended = Commands.run("bench", "--quick", "--json", "select/round-robin");
 
         assertThat(ended.code()).as(ended.err()).isZero();
@@ -60,7 +60,7 @@ class CatalogueTest {
     }
 
     @Test
-    void unknownNameIsRefusedWithThoseThatThereAre() {
+    void rejectsUnknownNameAndListsValidNames() {
         Ended ended = Commands.run("bench", "--quick", "chose");
 
         assertThat(ended.code()).isEqualTo(2);

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class MeasuredValueTest {
 
     @Test
-    void boundOfATimeIsOnItsRatioToTheFloor() {
+    void timeLimitAppliesToRatioToBaseline() {
         MeasuredValue onASlowMachine = MeasuredValue.reported("p50", 412, "µs").over(400);
 
         assertThat(onASlowMachine.atMost(1.05).pass()).isTrue();
@@ -17,7 +17,7 @@ class MeasuredValueTest {
     }
 
     @Test
-    void targetIsShownAsTheRangeThatItIs() {
+    void showsTargetAsRange() {
         assertThat(MeasuredValue.atLeast(95, "served", 94.9, "%"))
                 .returns(">= 95", MeasuredValue::target)
                 .returns(false, MeasuredValue::pass);

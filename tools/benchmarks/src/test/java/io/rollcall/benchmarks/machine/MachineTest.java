@@ -14,7 +14,7 @@ class MachineTest {
     }
 
     @Test
-    void timeOfOthersIsWhatThisProcessDidNotUse() {
+    void reportsCpuTimeOfOtherProcesses() {
         CpuTime before = new CpuTime(1_000, 500, 10, 100);
 
         assertThat(new CpuTime(1_200, 650, 20, 190).since(before))

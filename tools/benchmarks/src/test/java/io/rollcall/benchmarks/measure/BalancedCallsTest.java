@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class BalancedCallsTest {
 
     @Test
-    void everyTimeOfABalancedCallStandsBesideThatOfTheSameCallWithoutRollcall() throws Exception {
+    void comparesEachBalancedCallWithDirectCall() throws Exception {
         List<MeasuredValue> values = new BalancedCalls(100, 1_600).run(progress -> {});
 
         assertThat(values)

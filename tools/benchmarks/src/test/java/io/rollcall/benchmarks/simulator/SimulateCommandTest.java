@@ -31,7 +31,7 @@ class SimulateCommandTest {
     }
 
     @Test
-    void anotherSeedGivesOtherFigures() {
+    void differentSeedGivesDifferentResults() {
         assertThat(figures("1")).isNotEqualTo(figures("2"));
     }
 
@@ -59,13 +59,13 @@ class SimulateCommandTest {
     }
 
     @Test
-    void aGateThatDoesNotHoldIsTheExitCode() {
+    void failedGateSetsExitCode() {
         assertThat(exitCode(measuring(1))).isZero();
         assertThat(exitCode(measuring(2))).isEqualTo(1);
     }
 
     @Test
-    void fleetsThatGossipHaveScenariosOfTheirOwn() {
+    void hasSeparateGossipScenarios() {
         Ended ended = Commands.run("simulate", "--gossip", "--strategies", "10-members");
 
         assertThat(ended.code()).isZero();
@@ -73,7 +73,7 @@ class SimulateCommandTest {
     }
 
     @Test
-    void unknownScenarioIsRefusedWithThoseThatThereAre() {
+    void rejectsUnknownScenarioAndListsValidNames() {
         Ended ended = Commands.run("simulate", "--scenario", "X1");
 
         assertThat(ended.code()).isEqualTo(2);
@@ -81,7 +81,7 @@ class SimulateCommandTest {
     }
 
     @Test
-    void unknownStrategyIsRefusedWithThoseThatThereAre() {
+    void rejectsUnknownStrategyAndListsValidNames() {
         Ended ended = Commands.run("simulate", "--scenario", "O3", "--strategies", "fastest");
 
         assertThat(ended.code()).isEqualTo(2);

@@ -49,7 +49,7 @@ class SoakCallerTest {
     }
 
     @Test
-    void aCallToWhomItKnowsToBeGoneIsAViolation() {
+    void reportsCallToInstanceKnownToBeRemoved() {
         caller.onServiceChanged(change(List.of(REMOVED), List.of()));
         time.pass(SoakConfig.PROPAGATION.plusMillis(2));
 
@@ -59,7 +59,7 @@ class SoakCallerTest {
     }
 
     @Test
-    void aCallThatBeganBeforeItKnewIsNone() {
+    void allowsCallStartedBeforeRemovalWasKnown() {
         caller.onServiceChanged(change(List.of(REMOVED), List.of()));
         time.pass(SoakConfig.PROPAGATION.plusMillis(2));
 
@@ -69,7 +69,7 @@ class SoakCallerTest {
     }
 
     @Test
-    void whoIsBackMayBeCalled() {
+    void allowsCallToReturnedInstance() {
         caller.onServiceChanged(change(List.of(REMOVED), List.of()));
         caller.onServiceChanged(change(List.of(), List.of(REMOVED)));
         time.pass(Duration.ofMinutes(1));
@@ -80,7 +80,7 @@ class SoakCallerTest {
     }
 
     @Test
-    void whoIsBackMayBeCalledBeforeTheEventSaysSo() {
+    void allowsCallToReturnedInstanceBeforeEventArrives() {
         registry.register(RegistrationRequest.of("user-service", "10.0.0.1", 8080)
                 .id("u-1")
                 .build());

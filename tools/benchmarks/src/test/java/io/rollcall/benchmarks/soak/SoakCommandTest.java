@@ -12,7 +12,7 @@ import tools.jackson.databind.json.JsonMapper;
 class SoakCommandTest {
 
     @Test
-    void aSoakTakesTime() {
+    void rejectsInvalidDuration() {
         Ended ended = Commands.run("soak", "--minutes", "0");
 
         assertThat(ended.code()).isEqualTo(2);
@@ -21,7 +21,7 @@ class SoakCommandTest {
 
     @Test
     @Tag("slow")
-    void aMinuteOfFaultsBreaksNothing() {
+    void survivesOneMinuteOfFaults() {
         Ended ended = Commands.run("soak", "--minutes", "1", "--seed", "1", "--json");
 
         JsonNode report = JsonMapper.shared().readTree(ended.lastLine());

@@ -94,7 +94,7 @@ class RollcallBlockingLoadBalancerTest {
     }
 
     @Test
-    void lifecycleHearsOfCallsThatNoInstanceMayTake() {
+    void notifiesLifecycleIfNoInstanceIsEligible() {
         app.withBean(RecordedLifecycle.class).run(context -> {
             assertThatThrownBy(() -> context.getBean(RestClient.Builder.class)
                             .build()
@@ -164,7 +164,7 @@ class RollcallBlockingLoadBalancerTest {
     }
 
     @Test
-    void attributesOfTheRequestComeFirst() {
+    void requestAttributesTakePrecedence() {
         app.withPropertyValues("rollcall.services.user-service.strategy=ring-hash")
                 .run(context -> {
                     RestClient client =
@@ -205,7 +205,7 @@ class RollcallBlockingLoadBalancerTest {
     }
 
     @Test
-    void interceptorOfTheApplicationsOwnWins() {
+    void customInterceptorTakesPrecedence() {
         BlockingLoadBalancerInterceptor own = (request, body, execution) -> {
             throw new UnsupportedOperationException("the application's own");
         };
@@ -215,14 +215,14 @@ class RollcallBlockingLoadBalancerTest {
     }
 
     @Test
-    void customizerOfTheApplicationsOwnWins() {
+    void customCustomizerTakesPrecedence() {
         app.withBean("own", RestTemplateCustomizer.class, () -> restTemplate -> {})
                 .run(context -> assertThat(context.getBeansOfType(RestTemplateCustomizer.class))
                         .containsOnlyKeys("own"));
     }
 
     @Test
-    void isWhatIsInjectedAsSpringsInterceptor() {
+    void isInjectedAsSpringInterceptor() {
         app.run(context -> assertThat(context.getBean(LoadBalancerInterceptor.class))
                 .isInstanceOf(RollcallLoadBalancerInterceptor.class));
     }

@@ -146,7 +146,7 @@ class RollcallFeignTest {
     }
 
     @Test
-    void clientOfTheApplicationsOwnStaysAsItIs() {
+    void leavesCustomClientUnchanged() {
         Client own = (request, options) ->
                 Response.builder().request(request).status(204).build();
         app.withBean("own", Client.class, () -> own)

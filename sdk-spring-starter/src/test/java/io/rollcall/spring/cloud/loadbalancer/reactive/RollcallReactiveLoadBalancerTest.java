@@ -131,7 +131,7 @@ class RollcallReactiveLoadBalancerTest {
     }
 
     @Test
-    void valueIsSentAgain() {
+    void replaysValueBodyOnRetry() {
         Fleet breaking = Fleet.start(registry, "breaking");
         breaking.add("1.0.0", HttpInstance::breakOff);
         breaking.add("1.0.0", HttpInstance::breakOff);
@@ -152,7 +152,7 @@ class RollcallReactiveLoadBalancerTest {
     }
 
     @Test
-    void streamedBodyThatNobodyHasReadIsSentElsewhere() {
+    void retriesUnconsumedStreamedBodyOnAnotherInstance() {
         users.kill(1);
         app.run(context -> {
             List<String> served = new ArrayList<>();
@@ -171,7 +171,7 @@ class RollcallReactiveLoadBalancerTest {
     }
 
     @Test
-    void callThatIsCancelledBetweenAttemptsOccupiesNoInstance() {
+    void leavesNothingInFlightIfCancelledBetweenAttempts() {
         Fleet full = Fleet.start(registry, "full");
         full.add("1.0.0", exchange -> HttpInstance.answer(exchange, 503, "busy"));
         full.add("1.0.0", exchange -> HttpInstance.answer(exchange, 503, "busy"));
@@ -203,7 +203,7 @@ class RollcallReactiveLoadBalancerTest {
     }
 
     @Test
-    void cancelledCallCountsAsNothing() {
+    void doesNotCountCancelledCall() {
         CountDownLatch begun = new CountDownLatch(1);
         Fleet slow = Fleet.start(registry, "slow");
         slow.add("1.0.0", exchange -> {
@@ -231,7 +231,7 @@ class RollcallReactiveLoadBalancerTest {
     }
 
     @Test
-    void attemptThatTakesLongerThanThePolicyAllowsIsTriedElsewhere() {
+    void retriesOnAnotherInstanceAfterAttemptTimeout() {
         Fleet slow = Fleet.start(registry, "slow");
         slow.add("1.0.0", exchange -> awaitEnd());
         slow.add("1.0.0");
@@ -251,7 +251,7 @@ class RollcallReactiveLoadBalancerTest {
     }
 
     @Test
-    void noEventLoopWaitsForTheRegistry() throws Exception {
+    void doesNotBlockEventLoopOnRegistry() throws Exception {
         try (ServerSocket silent = new ServerSocket(0)) {
             app.withPropertyValues(
                             "rollcall.registry=http://127.0.0.1:" + silent.getLocalPort(),
@@ -292,7 +292,7 @@ class RollcallReactiveLoadBalancerTest {
     }
 
     @Test
-    void sticksACookieIfSpringCloudAsksForIt() {
+    void addsStickySessionCookieIfConfigured() {
         Fleet one = Fleet.start(registry, "one");
         one.add(
                 "1.0.0",
@@ -332,7 +332,7 @@ class RollcallReactiveLoadBalancerTest {
     }
 
     @Test
-    void isWhatIsInjectedAsSpringsFilter() {
+    void isInjectedAsSpringFilter() {
         app.run(context -> assertThat(context.getBean(ReactorLoadBalancerExchangeFilterFunction.class))
                 .isInstanceOf(RollcallExchangeFilterFunction.class));
     }

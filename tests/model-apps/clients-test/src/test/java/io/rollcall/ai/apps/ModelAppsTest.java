@@ -40,7 +40,7 @@ class ModelAppsTest {
         "spring-ai-first, SpringAi.java, 6",
         "spring-ai-last, SpringAi.java, 6"
     })
-    void examplesReachAServerThatAnswers(String pom, String source, int clients) throws Exception {
+    void examplesReachAvailableServer(String pom, String source, int clients) throws Exception {
         try (App app = new App(pom, source, servers.registry(), folder)) {
             assertThat(app.clients()).hasSize(clients);
             app.clients().forEach((name, ai) -> assertAll(name, () -> conversationStaysUntilItsServerFails(ai)));

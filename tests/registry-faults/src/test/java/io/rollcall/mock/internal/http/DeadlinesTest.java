@@ -46,7 +46,7 @@ class DeadlinesTest {
 
     @Test
     @DisplayName("F39 a body that does not come ends its connection")
-    void aBodyHasADeadline() throws IOException {
+    void closesConnectionIfBodyTimesOut() throws IOException {
         RawConnection slow = open().send(HEAD + "\r\n{");
 
         assertThat(slow.rest()).startsWith("HTTP/1.1 408 ").contains("Connection: close");
@@ -54,7 +54,7 @@ class DeadlinesTest {
 
     @Test
     @DisplayName("F39 a body that arrives byte by byte has the same deadline as a missing body")
-    void aBodyThatTricklesIsLate() throws IOException {
+    void appliesBodyTimeoutToTrickledBody() throws IOException {
         RawConnection slow = open().send(HEAD + "\r\n{");
 
         assertThat(closedWhileSending(slow, " ")).isTrue();
@@ -62,7 +62,7 @@ class DeadlinesTest {
 
     @Test
     @DisplayName("F39 a head that does not end, ends its connection")
-    void aHeadHasADeadline() throws IOException {
+    void closesConnectionIfHeadersTimeOut() throws IOException {
         RawConnection slow = open().send("GET /readyz HTTP/1.1\r\nX: ");
 
         assertThat(closedWhileSending(slow, "x")).isTrue();
@@ -71,7 +71,7 @@ class DeadlinesTest {
     @ParameterizedTest(
             name = "F39 the rest of a request that is refused before any handler sees it has a deadline [{index}]")
     @ValueSource(strings = {"", READY})
-    void theRestOfARefusedRequestHasADeadline(String before) throws IOException {
+    void timesOutRemainderOfRejectedRequest(String before) throws IOException {
         RawConnection slow = open().send(
                         before + "POST /services/register HTTP/1.1\r\nHost: localhost\r\nHost: localhost\r\n"
                                 + "Content-Length: 100\r\n\r\n{");
@@ -81,7 +81,7 @@ class DeadlinesTest {
 
     @Test
     @DisplayName("F39 a response that is not read ends its connection")
-    void aResponseHasADeadline() throws IOException {
+    void closesConnectionIfResponseIsNotRead() throws IOException {
         fillLargeService();
         RawConnection slow = open().send(LIST);
         await().atMost(Duration.ofSeconds(60)).until(() -> metric("connections") == 1);
@@ -91,7 +91,7 @@ class DeadlinesTest {
 
     @Test
     @DisplayName("F39 a response that takes long, but is read steadily, is sent to its end")
-    void aSteadyReaderHasAllTheTimeItNeeds() throws IOException {
+    void completesResponseForSlowSteadyReader() throws IOException {
         Duration timeout = Duration.ofSeconds(2);
         restart(MockRegistry.builder().requestTimeout(timeout));
         fillLargeService();
@@ -118,7 +118,7 @@ class DeadlinesTest {
 
     @Test
     @DisplayName("F39 a request that comes at once is served, however many connections hang in theirs")
-    void honestClientsAreServedBesideHangingOnes() throws IOException {
+    void servesValidClientsWhileOthersHang() throws IOException {
         restart(MockRegistry.builder().maxConnections(200));
         try (EventStream stream = EventStream.open(registry.uri(), "service=orders")) {
             stream.next();
@@ -137,7 +137,7 @@ class DeadlinesTest {
     @Test
     @DisplayName(
             "F39 one address cannot have more than its share, and connections that serve are not closed for others")
-    void anAddressHasABound() throws IOException {
+    void limitsConnectionsPerAddress() throws IOException {
         restart(MockRegistry.builder().maxConnectionsPerAddress(3).streamBeat(Duration.ofMillis(100)));
         List<EventStream> streams = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
@@ -158,7 +158,7 @@ class DeadlinesTest {
 
     @Test
     @DisplayName("F39 at most half of the connections may be waiting, even if one client may open all")
-    void waitingConnectionsHaveHalfOfTheRoom() throws IOException {
+    void limitsWaitingConnectionsToHalfOfMaximum() throws IOException {
         restart(MockRegistry.builder().maxConnections(200).maxConnectionsPerAddress(200));
         for (int i = 0; i < 190; i++) {
             open().send("GET /");
@@ -170,7 +170,7 @@ class DeadlinesTest {
 
     @Test
     @DisplayName("F39 a connection that was served and is idle waits like any other")
-    void servedConnectionsWaitAgain() throws IOException {
+    void countsIdleConnectionAsWaiting() throws IOException {
         restart(MockRegistry.builder().maxConnections(200).maxConnectionsPerAddress(200));
         for (int i = 0; i < 190; i++) {
             assertThat(open().send(READY).line()).isEqualTo("HTTP/1.1 200 OK");
@@ -182,7 +182,7 @@ class DeadlinesTest {
 
     @Test
     @DisplayName("F39 a connection on which nothing is sent is closed after a while")
-    void anIdleConnectionHasADeadline() throws IOException {
+    void closesIdleConnectionAfterTimeout() throws IOException {
         HttpListener.Config config =
                 new HttpListener.Config("idle", "127.0.0.1", 0, 1, 10, Duration.ofSeconds(30), Duration.ofMillis(300));
         HttpListener server = HttpListener.start(

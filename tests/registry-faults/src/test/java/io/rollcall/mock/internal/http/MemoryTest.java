@@ -115,7 +115,7 @@ class MemoryTest {
 
     @Test
     @DisplayName("F38 what a client has read is forgotten, though its connection stays open")
-    void readResponsesAreForgotten() throws Exception {
+    void releasesMemoryOfReadResponses() throws Exception {
         for (int i = 0; i < 30; i++) {
             register("large", i);
         }
@@ -132,7 +132,7 @@ class MemoryTest {
 
     @Test
     @DisplayName("F38 lists that each client gets written anew count before they are written, in every dialect")
-    void unreadListsOfTheirOwnAreBounded() throws Exception {
+    void limitsMemoryOfUnreadPerClientLists() throws Exception {
         for (int i = 0; i < 400; i++) {
             register("service-" + i % 10, i);
         }

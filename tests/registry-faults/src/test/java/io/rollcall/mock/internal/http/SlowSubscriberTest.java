@@ -33,7 +33,7 @@ class SlowSubscriberTest {
     }
 
     @Test
-    void getsTheNewestSnapshotWhenItReadsAgain() throws IOException {
+    void receivesLatestSnapshotAfterResumingReads() throws IOException {
         fillService();
         try (Socket socket = subscribe()) {
             for (int change = 1; change <= 300; change++) {
@@ -49,7 +49,7 @@ class SlowSubscriberTest {
     }
 
     @Test
-    void isCutIfItNeverReads() throws IOException {
+    void disconnectsSubscriberThatNeverReads() throws IOException {
         fillService();
         try (Socket socket = subscribe()) {
             await().until(() -> subscribers() == 1);
@@ -65,7 +65,7 @@ class SlowSubscriberTest {
     }
 
     @Test
-    void staysIfItReadsSlowly() throws IOException {
+    void keepsSubscriberThatReadsSlowly() throws IOException {
         try (Socket socket = subscribe()) {
             await().until(() -> subscribers() == 1);
             for (int minute = 0; minute < 10; minute++) {
@@ -78,7 +78,7 @@ class SlowSubscriberTest {
     }
 
     @Test
-    void takesNoPlaceIfItsConnectionIsClosedBeforeItsStreamBegins() {
+    void releasesSlotIfConnectionClosesBeforeStreamStarts() {
         try (MockRegistry narrow =
                 MockRegistry.builder().maxConnectionsPerAddress(1).start()) {
             // Each closes the one before it, since that one waits for its body.

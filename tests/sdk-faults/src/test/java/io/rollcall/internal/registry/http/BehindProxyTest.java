@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @Tag("process")
 class BehindProxyTest {
     @Test
-    void eventsPassAProxyThatBuffers() {
+    void deliversEventsThroughBufferingProxy() {
         try (MockRegistry registry = MockRegistry.start();
                 Nginx proxy = Nginx.inFrontOf(registry.port(), "");
                 Rollcall caller = Rollcall.connect("http://" + proxy.authority())) {

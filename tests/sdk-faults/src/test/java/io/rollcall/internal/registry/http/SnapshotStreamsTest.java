@@ -90,7 +90,7 @@ class SnapshotStreamsTest {
 
     @Test
     @DisplayName("F09 a stream that ends in good order is over, and reports it once")
-    void completedStreamIsOver() {
+    void reportsCompletedStreamOnce() {
         assertThat(endOf(RegistryStubs.events(RegistryStubs.body("orders", 1, ORDERS))))
                 .isNull();
 
@@ -103,7 +103,7 @@ class SnapshotStreamsTest {
     }
 
     @Test
-    void ofChangesThatArriveTogetherTheFirstAndTheNewestAreUsed() {
+    void usesFirstAndLatestOfBatchedUpdates() {
         endOf(RegistryStubs.events(
                 RegistryStubs.body("orders", 1),
                 RegistryStubs.body("orders", 2),
@@ -123,7 +123,7 @@ class SnapshotStreamsTest {
     }
 
     @Test
-    void responseThatIsNoStreamIsUnavailable() {
+    void reportsNonStreamResponseAsUnavailable() {
         assertThat(failureOf(RegistryStubs.json(200, "{}")).kind()).isEqualTo(Kind.UNAVAILABLE);
     }
 
@@ -148,7 +148,7 @@ class SnapshotStreamsTest {
     }
 
     @Test
-    void changesThatArriveTogetherAreAllAppliedAndOnlyTheLastStateIsUsed() {
+    void appliesAllBatchedChangesAndPublishesFinalState() {
         assertThat(endOf(snapshot(1) + changes(1) + changes(2) + snapshot(7) + changes(7) + changes(8)))
                 .isNull();
 
@@ -156,7 +156,7 @@ class SnapshotStreamsTest {
     }
 
     @Test
-    void changesThatDoNotFollowEndTheWatchSoThatTheNextBeginsWithEverything() {
+    void closesWatchOnOutOfSequenceChanges() {
         assertThat(endOf(snapshot(1) + changes(2))).isNotNull();
 
         assertThat(listener.views()).extracting(ServiceView::revision).containsExactly(1L);
@@ -175,7 +175,7 @@ class SnapshotStreamsTest {
     }
 
     @Test
-    void stalledStreamIsFoundDeadAndCommentsKeepItAlive() throws IOException {
+    void detectsStalledStreamAndTreatsCommentsAsKeepAlive() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 HttpRegistry backend = connect("http://127.0.0.1:" + socket.getLocalPort(), Duration.ofMillis(500));
                 Watch watch = backend.watch(Set.of("orders"), listener);
@@ -198,7 +198,7 @@ class SnapshotStreamsTest {
     }
 
     @Test
-    void manyServicesTakeFewStreams() {
+    void multiplexesManyServicesOverFewStreams() {
         SERVER.stubFor(get(anyUrl()).willReturn(RegistryStubs.events().withFixedDelay(1_000)));
         Set<String> services = IntStream.range(0, 450).mapToObj(i -> "s-" + i).collect(Collectors.toSet());
         try (HttpRegistry backend = connect(SERVER.baseUrl(), PATIENT);
@@ -246,7 +246,7 @@ class SnapshotStreamsTest {
 
     @Test
     @DisplayName("a stream from which something comes often enough lasts for longer than it may be silent")
-    void beatsKeepAStreamAlive() {
+    void keepAlivesKeepStreamOpen() {
         try (MockRegistry registry = MockRegistry.builder()
                         .streamBeat(Duration.ofMillis(200))
                         .start();

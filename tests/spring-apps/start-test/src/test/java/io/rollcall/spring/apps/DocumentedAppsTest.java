@@ -22,21 +22,21 @@ class DocumentedAppsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"boot-4.0", "boot-4.1"})
-    void theDependencyIsThatOfThePage(String module) throws IOException {
+    void dependencyMatchesDocumentation(String module) throws IOException {
         List<String> documented = Poms.dependencies(block("xml", "rollcall-spring-boot-starter"));
 
         assertThat(documented).hasSize(1).isSubsetOf(Poms.dependencies(Poms.read(module)));
     }
 
     @Test
-    void theCallerIsThatOfThePage() throws IOException {
+    void callerMatchesDocumentation() throws IOException {
         String source = Files.readString(Path.of("..", "src/main/java/com/example/orders/Users.java"));
 
         assertThat(withoutBlanks(source)).contains(withoutBlanks(block("java", "class Users")));
     }
 
     @Test
-    void theSupportedVersionsAreThoseOfTheApplications() throws IOException {
+    void supportedVersionsMatchTestedApplications() throws IOException {
         assertThat(row("Spring Boot")).contains(versionsOf("spring-boot-starter-parent"));
         assertThat(row("Spring Cloud")).contains(versionsOf("spring-cloud-dependencies"));
     }

@@ -148,7 +148,7 @@ class EstateTest {
     @Tag("slow")
     @ParameterizedTest(name = "which registers: {0}")
     @ValueSource(booleans = {true, false})
-    void startsBesideNacosStarter(boolean registers) throws Exception {
+    void startsAlongsideNacosStarter(boolean registers) throws Exception {
         startsBesideAnotherStarter("nacos", registers, 1);
     }
 

@@ -56,7 +56,7 @@ class EurekaToConsulTest {
 
     @Test
     @DisplayName("a fleet moves from Eureka to Consul, and no call fails")
-    void fleetMoves() {
+    void migratesFromEurekaToConsulWithoutFailedCalls() {
         for (int i = 0; i < SIZE; i++) {
             fleet.add(new Application(Rollcall.builder().registry(eureka)));
         }

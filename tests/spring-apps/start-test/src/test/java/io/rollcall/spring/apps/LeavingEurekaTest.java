@@ -29,7 +29,7 @@ class LeavingEurekaTest {
     private Path files;
 
     @Test
-    void everyStateCallsEveryOtherAndRollcallsCallsOutliveAnInstance() throws Exception {
+    void migrationStagesCallEachOtherAndRollcallSurvivesInstanceLoss() throws Exception {
         try (eureka;
                 App before = start("before", "--rollcall.enabled=false");
                 App calls = start("calls", "--rollcall.registration.enabled=false");
@@ -51,7 +51,7 @@ class LeavingEurekaTest {
 
     /** With Spring Boot 4.2, whose Eureka client searches the context for a builder of its own. */
     @Test
-    void anApplicationWithBothDependenciesNeedsNoSettingOfRollcall() throws Exception {
+    void needsNoRollcallSettingsWithBothDependencies() throws Exception {
         try (eureka;
                 UserService users = UserService.start(eureka);
                 App app = AppProcess.startWithout(

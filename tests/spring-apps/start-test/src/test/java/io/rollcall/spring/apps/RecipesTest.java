@@ -54,7 +54,7 @@ class RecipesTest {
         "FromConsul, consul-discovery, consul, rollcall-spring-boot-starter, .",
         "FromConsul, consul-discovery, consul, rollcall-spring-boot3-starter, boot3"
     })
-    void changeTheDependenciesOfApplicationsWithTheOldClient(
+    void replacesDependenciesOfApplicationsWithOldClient(
             String name, String client, String backend, String starter, String module) throws IOException {
         String old = "spring-cloud-starter-" + client;
         String others = dependency(CLOUD, "spring-cloud-starter-config", "");

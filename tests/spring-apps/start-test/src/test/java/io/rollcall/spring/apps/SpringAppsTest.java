@@ -49,7 +49,7 @@ class SpringAppsTest {
     @ParameterizedTest(name = "{0}")
     @ValueSource(
             strings = {"boot-3.5-cloud", "boot-4.0-cloud", "boot-4.1-cloud", "boot-4.1-cloud-first", "boot-4.2-cloud"})
-    void servesSpringCloudToo(String module) throws Exception {
+    void supportsSpringCloud(String module) throws Exception {
         try (AppProcess app = AppProcess.start(module, module, REGISTRY)) {
             app.awaitRegistered();
 
@@ -62,7 +62,7 @@ class SpringAppsTest {
     /** No name of a service is known at build time: a client says {@code http://user-service} when it calls. */
     @ParameterizedTest(name = "Rollcall does not balance: {0}")
     @ValueSource(strings = {"", "user-service"})
-    void startsFromCodeThatIsGeneratedAheadOfTime(String excluded) throws Exception {
+    void startsFromAotGeneratedCode(String excluded) throws Exception {
         try (AppProcess app = AppProcess.start(
                 "boot-4.1-cloud",
                 "ahead-of-time-without-" + excluded,
@@ -82,7 +82,7 @@ class SpringAppsTest {
 
     /** The JVM writes an archive of its classes when it ends, which is before the application serves. */
     @Test
-    void aTrainingRunForTheJvmCallsNobody() {
+    void jvmTrainingRunMakesNoCalls() {
         try (MockRegistry registry = MockRegistry.start();
                 AppProcess app =
                         AppProcess.start("boot-4.2-cloud", "training", registry, "-Dspring.context.exit=onRefresh")) {
@@ -94,7 +94,7 @@ class SpringAppsTest {
     }
 
     @Test
-    void anOkHttpThatIsTooOldForTheOwnClientIsNamedWithLinesForThePom() throws Exception {
+    void reportsOutdatedOkHttpWithPomSnippet() throws Exception {
         try (AppProcess app = AppProcess.start("boot-4.1-old-okhttp", "old-okhttp", REGISTRY)) {
             app.awaitRegistered();
 

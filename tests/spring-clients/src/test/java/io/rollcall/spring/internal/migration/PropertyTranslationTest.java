@@ -53,7 +53,7 @@ class PropertyTranslationTest {
     }
 
     @Test
-    void readsWhatMeansTheSame() {
+    void translatesEquivalentSettings() {
         assertThat(read(
                         "eureka.client.registerWithEureka=false",
                         "eureka.client.fetch-registry=false",
@@ -75,7 +75,7 @@ class PropertyTranslationTest {
             EUREKA_CLIENT_SERVICEURL_DEFAULTZONE | http://shop:a$1:%40%25b@e:8761/eureka/ | eureka://shop:a$1:%40%25b@e:8761/eureka/
             EUREKA_PORT                          | tcp://10.0.0.1:8761                    |
             """)
-    void readsVariablesThatAreMeantForTheClient(String name, String value, String registry) {
+    void readsEnvironmentVariablesOfOldClient(String name, String value, String registry) {
         StandardEnvironment environment = new StandardEnvironment();
         environment
                 .getPropertySources()
@@ -88,7 +88,7 @@ class PropertyTranslationTest {
     }
 
     @Test
-    void eachSwitchOfConsulsClientTurnsItOff() {
+    void eachConsulEnabledPropertyDisablesRollcall() {
         assertThat(read("spring.cloud.consul.enabled=false", "spring.cloud.consul.discovery.enabled=true"))
                 .containsEntry("rollcall.enabled", "false");
         assertThat(read("spring.cloud.consul.enabled=true", "spring.cloud.consul.discovery.enabled=false"))
@@ -96,7 +96,7 @@ class PropertyTranslationTest {
     }
 
     @Test
-    void aHostNameDoesNotCountWhereAnAddressIsPreferred() {
+    void ignoresHostNameIfIpAddressIsPreferred() {
         assertThat(read(
                         "eureka.instance.hostname=orders.example",
                         "eureka.instance.ip-address=10.0.0.7",

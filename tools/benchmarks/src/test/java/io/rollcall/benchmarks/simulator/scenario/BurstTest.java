@@ -7,14 +7,14 @@ import org.junit.jupiter.api.Test;
 class BurstTest {
 
     @Test
-    void fiveSecondsAfterABurstAllIsAsBefore() {
+    void recoversWithinFiveSecondsAfterBurst() {
         Report report = Burst.play("least-request", 1);
 
         assertThat(report.figures()).allMatch(Figure::passes);
     }
 
     @Test
-    void callersOfServersThatAcceptEverythingStillWaitHalfAMinuteLater() {
+    void staysSlowThirtySecondsAfterBurstWithoutLoadShedding() {
         Report report = Burst.play(Burst.WITHOUT_SHEDDING, 1);
 
         assertThat(report.curves().get(0).values().get(90)).isZero();

@@ -22,18 +22,18 @@ class SupermarketTest {
     private static final ServiceTime TIME = random -> (long) (-Math.log(1 - random.nextDouble()) * 1e9);
 
     @Test
-    void closedFormIsThePublishedOne() {
+    void closedFormMatchesPublishedValue() {
         assertThat(twoChoices()).isCloseTo(2.614, within(0.001));
     }
 
     @Test
-    void twoChoicesMeetTheClosedFormWithinTwoPerCent() {
+    void twoChoicesMatchClosedFormWithinTwoPercent() {
         assertThat(meanSeconds("least-request", LOAD, 200, 2_000)).isCloseTo(twoChoices(), within(0.02 * twoChoices()));
     }
 
     /** At a lower load: unbalanced queues take longer to settle, and their mean converges as slowly. */
     @Test
-    void randomChoicesWaitAsInSingleQueuesWithinFourPerCent() {
+    void randomChoiceMatchesSingleQueuesWithinFourPercent() {
         assertThat(meanSeconds("random", 0.8, 500, 3_000)).isCloseTo(5, within(0.04 * 5));
     }
 

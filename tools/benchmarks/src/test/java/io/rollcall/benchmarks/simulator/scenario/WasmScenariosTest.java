@@ -29,7 +29,7 @@ class WasmScenariosTest {
     /** Both draw the same instances while all weights are equal. They draw by weight in different ways. */
     @ParameterizedTest
     @MethodSource("scenarios")
-    void figuresAreThoseOfLeastRequest(Scenario scenario) {
+    void resultsMatchLeastRequest(Scenario scenario) {
         assertThat(Strategies.named(WASM).failure()).isNull();
 
         List<Figure> wasm = scenario.script().play(WASM, 1).figures();

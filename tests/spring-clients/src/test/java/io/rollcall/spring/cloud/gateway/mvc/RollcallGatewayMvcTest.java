@@ -85,7 +85,7 @@ class RollcallGatewayMvcTest {
     }
 
     @Test
-    void routesOfPropertiesAreBalanced() throws Exception {
+    void balancesRoutesFromProperties() throws Exception {
         users.add("1.0.0");
         users.add("1.0.0");
         follow(2);
@@ -98,7 +98,7 @@ class RollcallGatewayMvcTest {
 
     /** This gateway's client buffers, so it has read the body before it connects. */
     @Test
-    void bodyThatWasReadIsNotSentAgainWithoutIt() throws Exception {
+    void doesNotRetryWithoutConsumedBody() throws Exception {
         users.add("1.0.0");
         users.add(
                 "1.0.0",
@@ -126,7 +126,7 @@ class RollcallGatewayMvcTest {
     }
 
     @Test
-    void exchangeOfTheApplicationIsWhatIsRepeated() {
+    void replacesProxyExchangeBean() {
         assertThat(gateway.getBean(ProxyExchange.class)).isInstanceOf(RollcallProxyExchange.class);
     }
 

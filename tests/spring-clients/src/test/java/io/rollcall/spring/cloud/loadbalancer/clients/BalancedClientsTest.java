@@ -78,7 +78,7 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource
-    void refusedConnectionIsTriedElsewhereThoughTheRequestHasABody(ClientKind kind) throws Exception {
+    void retriesRequestWithBodyAfterRefusedConnection(ClientKind kind) throws Exception {
         Fleet users = fleet(kind);
         users.add("1.0.0");
         users.add(
@@ -109,7 +109,7 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource(mode = Mode.EXCLUDE, names = "GATEWAY")
-    void bytesOfResponsesCount(ClientKind kind) throws Exception {
+    void countsResponseBytes(ClientKind kind) throws Exception {
         Fleet users = fleet(kind);
         users.add("1.0.0", exchange -> HttpInstance.answer(exchange, 200, "u".repeat(20_000)));
         follow(kind, users, 1);
@@ -122,7 +122,7 @@ class BalancedClientsTest {
     }
 
     @Test
-    void aGatewayLimitsAttemptsThoughTheJdksClientOffersToUpgradeThem() throws Exception {
+    void gatewayLimitsAttemptsDespiteJdkUpgradeHeader() throws Exception {
         CountDownLatch end = new CountDownLatch(1);
         Fleet users = fleet(ClientKind.GATEWAY);
         users.add("1.0.0", exchange -> answerAfter(end, exchange));
@@ -139,7 +139,7 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"GATEWAY", "GATEWAY_MVC"})
-    void aGatewayPassesOnWhatIsLeftOfTheDeadline(ClientKind kind) throws Exception {
+    void gatewayPropagatesRemainingDeadline(ClientKind kind) throws Exception {
         Fleet users = fleet(kind, "1.0.0");
 
         client(kind).get(users.service(), Deadline.HEADER, "20000");
@@ -153,7 +153,7 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource
-    void brokenConnectionIsNoReasonToSendAPostAgain(ClientKind kind) {
+    void doesNotRetryPostAfterBrokenConnection(ClientKind kind) {
         Fleet users = fleet(kind);
         users.add("1.0.0", HttpInstance::breakOff);
         users.add("1.0.0", HttpInstance::breakOff);
@@ -165,7 +165,7 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource
-    void brokenConnectionIsAReasonToSendAGetAgain(ClientKind kind) throws Exception {
+    void retriesGetAfterBrokenConnection(ClientKind kind) throws Exception {
         Fleet users = fleet(kind);
         users.add("1.0.0", HttpInstance::breakOff);
         users.add("1.0.0");
@@ -178,7 +178,7 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource
-    void gatewayErrorIsAReasonToSendAGetAgainButNoPost(ClientKind kind) throws Exception {
+    void retriesGetButNotPostAfterGatewayError(ClientKind kind) throws Exception {
         Fleet users = fleet(kind);
         users.add("1.0.0", exchange -> HttpInstance.answer(exchange, 503, "busy"));
         users.add("1.0.0", exchange -> HttpInstance.answer(exchange, 503, "busy"));
@@ -206,7 +206,7 @@ class BalancedClientsTest {
     @EnumSource(
             mode = Mode.EXCLUDE,
             names = {"GATEWAY", "GATEWAY_MVC"}) // They pass bodies on as they come.
-    void refusedPostIsSentElsewhere(ClientKind kind) throws Exception {
+    void retriesRejectedPostOnAnotherInstance(ClientKind kind) throws Exception {
         Fleet users = fullAndIdle(kind);
 
         for (int i = 0; i < 6; i++) {
@@ -217,7 +217,7 @@ class BalancedClientsTest {
     @ParameterizedTest
     @EnumSource
     @DisplayName("F89 what all refuse is soon sent once, and what one refuses is sent elsewhere")
-    void quotaOfOneTenantIsNotThatOfOthers(ClientKind kind) throws Exception {
+    void tenantQuotaDoesNotAffectOtherTenants(ClientKind kind) throws Exception {
         Fleet users = fleet(kind);
         AtomicInteger refused = new AtomicInteger();
         for (String id : List.of("u-1", "u-2")) {
@@ -239,7 +239,7 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource
-    void whereAllAreFullTheResponseHasTheShortestWait(ClientKind kind) throws Exception {
+    void returnsShortestRetryAfterIfAllInstancesAreOverloaded(ClientKind kind) throws Exception {
         Fleet users = fleet(kind);
         AtomicInteger waits = new AtomicInteger();
         for (int i = 0; i < 3; i++) {
@@ -256,7 +256,7 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource
-    void nextAttemptDoesNotWaitForTheRestOfTheLastOne(ClientKind kind) throws Exception {
+    void retriesWithoutWaitingForPreviousResponseBody(ClientKind kind) throws Exception {
         CountDownLatch end = new CountDownLatch(1);
         AtomicBoolean waited = new AtomicBoolean();
         Fleet users = fleet(kind);
@@ -287,7 +287,7 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource
-    void policyBoundsTheAttempts(ClientKind kind) {
+    void policyLimitsAttempts(ClientKind kind) {
         Fleet users = fleet(kind, "1.0.0", "1.0.0");
         policy(kind, users, policy -> policy.retry(retry -> retry.attempts(1)));
         users.kill(1);
@@ -325,7 +325,7 @@ class BalancedClientsTest {
     @ParameterizedTest
     @EnumSource
     @Order(1) // Observations name the first 200 services, and all tests together call more.
-    void isOneObservationHoweverManyInstancesAreTried(ClientKind kind) throws Exception {
+    void recordsOneObservationForAllAttempts(ClientKind kind) throws Exception {
         Fleet users = fleet(kind, "1.0.0", "1.0.0");
         users.kill(1);
 
@@ -364,7 +364,7 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"HTTP_EXCHANGE", "REACTIVE_HTTP_EXCHANGE", "GATEWAY", "GATEWAY_MVC"})
-    void itsObservationIsPartOfThatOfTheClientOrTheGateway(ClientKind kind) throws Exception {
+    void nestsObservationInClientOrGatewayObservation(ClientKind kind) throws Exception {
         Fleet users = fleet(kind, "1.0.0");
 
         client(kind).get(users.service());
@@ -381,7 +381,7 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource
-    void sharesOfASplitAreKept(ClientKind kind) throws Exception {
+    void honorsTrafficSplit(ClientKind kind) throws Exception {
         Fleet users = fleet(kind, "1.0.0", "2.0.0");
         policy(
                 kind,
@@ -445,7 +445,7 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource
-    void instanceThatReportsItsLoadIsPassedOver(ClientKind kind) throws Exception {
+    void skipsInstanceThatReportsHighLoad(ClientKind kind) throws Exception {
         Fleet users = fleet(kind);
         users.add("1.0.0", exchange -> {
             exchange.getResponseHeaders().set(RequestsInFlight.HEADER, "50");
@@ -503,7 +503,7 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource(mode = Mode.EXCLUDE, names = "GATEWAY_MVC")
-    void lifecycleBeansFollowEachAttempt(ClientKind kind) throws Exception {
+    void notifiesLifecycleBeansOfEachAttempt(ClientKind kind) throws Exception {
         Fleet users = fleet(kind, "1.0.0", "1.0.0");
         users.kill(1);
         List<String> calls = new ArrayList<>();
@@ -519,7 +519,7 @@ class BalancedClientsTest {
 
     /** Its filter calls them, around all attempts. */
     @Test
-    void lifecycleBeansFollowEachRequestToTheMvcGateway() throws Exception {
+    void notifiesLifecycleBeansOfEachMvcGatewayRequest() throws Exception {
         Fleet users = fleet(ClientKind.GATEWAY_MVC, "1.0.0");
 
         client(ClientKind.GATEWAY_MVC).get(users.service());
@@ -532,7 +532,7 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"GATEWAY", "GATEWAY_MVC"})
-    void clientsOfAGatewaySeeNoAddresses(ClientKind gateway) throws Exception {
+    void gatewayHidesInstanceAddressesFromClients(ClientKind gateway) throws Exception {
         Fleet users = fleet(gateway, "1.0.0", "1.0.0");
         users.kill(1);
         users.kill(2);

@@ -171,7 +171,7 @@ class CallContractTest {
 
     @ParameterizedTest
     @MethodSource(CLIENTS)
-    void onlyProbeIsFooledByInstanceThatStopsAfterRedirecting(ContractClient client) throws Exception {
+    void onlyProbeMisjudgesInstanceThatStopsAfterRedirecting(ContractClient client) throws Exception {
         AtomicInteger orders = new AtomicInteger();
         String dead = deadUrl();
         startOneShotInstance(orders, dead);

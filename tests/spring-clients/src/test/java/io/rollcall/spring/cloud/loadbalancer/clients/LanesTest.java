@@ -56,7 +56,7 @@ class LanesTest {
 
     @Test
     @DisplayName("no request leaves its lane, and none gets into one, through any client, while lanes come and go")
-    void nobodyStrays() throws Exception {
+    void requestsStayInTheirLane() throws Exception {
         instances.add(HttpInstance.start(SERVICE, COMMON));
         IntStream.rangeClosed(1, LANES).forEach(i -> instances.add(HttpInstance.start(SERVICE, "pr-" + i)));
         IntStream.rangeClosed(0, LANES).forEach(this::register);
@@ -86,7 +86,7 @@ class LanesTest {
 
     @Test
     @DisplayName("when the only instance of a lane dies, common instances answer")
-    void aLaneThatDiesFailsNoCall() throws Exception {
+    void fallsBackToSharedInstancesIfLaneDies() throws Exception {
         instances.add(HttpInstance.start(SERVICE, COMMON));
         instances.add(HttpInstance.start(SERVICE, "pr-1"));
         register(0);
@@ -112,7 +112,7 @@ class LanesTest {
 
     @Test
     @DisplayName("a request passes through five services, and is in its lane where they have it")
-    void aLaneReachesTheEndOfAChain() throws Exception {
+    void propagatesLaneThroughCallChain() throws Exception {
         try (ConfigurableApplicationContext common = chain(COMMON);
                 ConfigurableApplicationContext lane = chain("pr-1")) {
             for (int i = 1; i <= Chain.LENGTH; i++) {

@@ -102,29 +102,29 @@ class PropagatedHeadersTest {
     @EnumSource(
             mode = Mode.EXCLUDE,
             names = {"GATEWAY", "GATEWAY_MVC"})
-    void aCanaryStaysOneThroughEachOfSpringsClients(ClientKind kind) throws Exception {
+    void propagatesCanaryHeaderThroughSpringClients(ClientKind kind) throws Exception {
         assertTravels(servlets, "/relay/" + kind);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"okhttp", "okhttp-async", "rest-client", "web-client"})
-    void aCanaryStaysOneThroughRollcallsClients(String client) throws Exception {
+    void propagatesCanaryHeaderThroughRollcallClients(String client) throws Exception {
         assertTravels(servlets, "/balanced/relay/" + client);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"web-client", "http-exchange", "balanced"})
-    void aCanaryStaysOneThroughReactiveContexts(String client) throws Exception {
+    void propagatesCanaryHeaderThroughReactiveContexts(String client) throws Exception {
         assertTravels(webFlux, "/reactive/reactive-relay/" + client);
     }
 
     @Test
-    void aCanaryStaysOneOnTheThreadsOfAnExecutorThatPropagatesContexts() throws Exception {
+    void propagatesCanaryHeaderThroughContextAwareExecutor() throws Exception {
         assertTravels(servlets, "/async/relay/any");
     }
 
     @Test
-    void whatIsNotListedIsNotSentOnAndAHeaderOfTheCallItselfStays() throws Exception {
+    void skipsUnlistedHeadersAndKeepsExplicitHeader() throws Exception {
         int before = users.instance(1).requests().size();
 
         assertThat(get(servlets, "/relay/REST_CLIENT_OVER_JDK/last", Map.of("X-Secret", "1")))

@@ -161,7 +161,7 @@ class SpringUploadsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("inserters")
-    void eachUploadOfAWebClientArrivesOrTheFirstAnswerCounts(
+    void webClientUploadArrivesOrReturnsFirstResponse(
             String name, boolean kept, Supplier<BodyInserter<?, ? super ClientHttpRequest>> body) {
         Map.of(
                         "Netty",
@@ -193,7 +193,7 @@ class SpringUploadsTest {
         "GATEWAY_MVC, application/x-www-form-urlencoded",
         "GATEWAY_MVC, multipart/form-data; boundary=x"
     })
-    void aGatewaySendsWhatItPassedOnOnce(ClientKind kind, String type) throws Exception {
+    void gatewayDoesNotReplayForwardedUpload(ClientKind kind, String type) throws Exception {
         follow(kind);
         TestedClient client = apps.client(kind);
 
