@@ -5,8 +5,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The time that a suspected member has left before it is declared dead, as defined by the Lifeguard extensions. This
- * timeout shrinks each time another member confirms the suspicion. This class is not thread-safe.
+ * The timeout after which a suspected member is declared dead, as defined by the Lifeguard extensions. The timeout
+ * shrinks each time another member confirms the suspicion. This class is not thread-safe.
  */
 final class Suspicion {
     private final Set<String> accusers = new HashSet<>();

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * The backend for the API server of a Kubernetes cluster. It supports only discovery, because Kubernetes registers pods
  * itself.
  *
- * <p>Revisions are timestamps, not resource versions. Resource versions are not comparable before Kubernetes 1.35, and
- * they decrease when a cluster is restored from a backup.
+ * <p>This backend uses timestamps as revisions, instead of Kubernetes resource versions. Resource versions are not
+ * comparable before Kubernetes 1.35, and they decrease when a cluster is restored from a backup.
  *
  * <p><b>Concurrency.</b> Requests run on the calling thread. Each watch uses two threads per namespace, regardless of
  * the number of services.
@@ -117,7 +117,7 @@ final class KubernetesRegistry implements RegistryBackend {
         WatchEvents events = new WatchEvents(listener);
         Map<String, NamespaceSlices> namespaces = new HashMap<>();
         List<NamespaceServices> selections = NamespaceServices.of(services);
-        boolean isOnly = selections.size() == 2; // Each namespace has two selections: Services and their parts.
+        boolean isOnly = selections.size() == 2; // Each namespace has two selections, one for each label.
         List<Watch> started = new ArrayList<>();
         for (NamespaceServices one : selections) {
             NamespaceSlices followed = namespaces.computeIfAbsent(

@@ -16,8 +16,8 @@ import java.util.Set;
  */
 public final class KubernetesRegistryProvider implements RegistryBackendProvider {
     /**
-     * The maximum duration of a watch request. It must be below 35 seconds, after which the SDK replaces an inactive
-     * watch.
+     * The maximum duration of a watch request. This value must be below 35 seconds, because the SDK replaces a watch
+     * that is inactive for that long.
      */
     private static final Duration STREAM = Duration.ofSeconds(25);
 

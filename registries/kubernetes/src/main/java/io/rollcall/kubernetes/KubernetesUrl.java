@@ -23,7 +23,9 @@ record KubernetesUrl(
         @Nullable String namespace,
         @Nullable String selector,
         @Nullable String port) {
-    /** The URL syntax. The default ports are those of {@code kubectl proxy} and the API server. */
+    /**
+     * The URL syntax. The default port is 8001 ({@code kubectl proxy}) without TLS, and 6443 (the API server) with TLS.
+     */
     static final RegistryUrl.Form FORM = new RegistryUrl.Form(
             "Kubernetes", "kubernetes", 8001, 6443, Set.of("context", "namespace", "port", "selector"), false);
 

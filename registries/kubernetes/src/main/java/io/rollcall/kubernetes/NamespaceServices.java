@@ -22,18 +22,18 @@ record NamespaceServices(String label, String namespace, Set<String> services) {
      * The prefix of the Service labels that become instance metadata. Kubernetes copies Service labels to the slices.
      */
     static final String OWN = "rollcall.io/";
-    /** The label that marks a Service, such as a lane, as a part of another service. */
+    /** The label that adds the pods of a Kubernetes Service, such as a canary, to another service. */
     static final String PART_OF = OWN + "service";
 
     /** The selection of all services in the default namespace. */
     static final NamespaceServices ALL = new NamespaceServices(LABEL, "", Set.of());
 
-    /** The maximum length of the names in a selector. Most proxies accept URLs of this length. */
+    /** The maximum total length of the service names in a label selector. Most proxies accept URLs of this length. */
     private static final int MAX_LENGTH = 4_000;
 
     /**
-     * Returns two selections per namespace, for the Services and for their parts. A single label selector cannot match
-     * both.
+     * Returns two selections per namespace. One selects Services by name, and the other selects Services by the {@link
+     * #PART_OF} label. A single label selector cannot match both.
      */
     static List<NamespaceServices> of(Set<String> services) {
         return services.stream()
@@ -66,7 +66,8 @@ record NamespaceServices(String label, String namespace, Set<String> services) {
 
     /**
      * Returns the label selector for the services. If the list of names is too long, the selector matches the whole
-     * namespace. Invalid names are omitted, because the API server would reject the entire selector.
+     * namespace. Invalid names are omitted, because one invalid name would make the API server reject the whole
+     * selector.
      */
     String labels() {
         String names = services.stream()

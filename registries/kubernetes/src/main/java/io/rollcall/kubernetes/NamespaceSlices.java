@@ -15,9 +15,10 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The slices and views of the watched services in one namespace. Two streams update this state. One stream delivers the
- * slices of the main Services, and the other delivers the slices of their parts. No view is published until both
- * streams have delivered their initial list. This class is thread-safe.
+ * The slices and views of the watched services in one namespace. Two watch streams update this state. One stream
+ * delivers the slices of the main Services. The second stream delivers the slices of Services that are labeled as a
+ * part of a main Service. No view is published until both streams have delivered their initial list. This class is
+ * thread-safe.
  */
 final class NamespaceSlices {
     private final Set<String> services;
@@ -39,10 +40,10 @@ final class NamespaceSlices {
     }
 
     /**
-     * Replaces all slices of one stream, and returns the views that changed. The first complete listing returns all
-     * views.
+     * Replaces all slices of one stream, and returns the views that changed. When both streams have delivered their
+     * first list, all views are returned.
      *
-     * @param revision the revision from before the slices were requested
+     * @param revision the revision that was obtained before the slices were requested
      */
     synchronized List<ServiceView> replace(boolean parts, List<JsonNode> all, long revision) {
         slices.values().removeIf(slice -> slice.isPart() == parts);
@@ -62,8 +63,8 @@ final class NamespaceSlices {
     }
 
     /**
-     * Removes a slice, and returns the views that changed. A slice that now belongs to another service is kept, because
-     * it only moved between the streams.
+     * Removes a slice, and returns the views that changed. If the slice now belongs to another service, it is kept.
+     * Such a slice was relabeled, not deleted, and the other watch stream now reports it.
      */
     synchronized List<ServiceView> remove(JsonNode slice) {
         String service = reader.serviceOf(slice);

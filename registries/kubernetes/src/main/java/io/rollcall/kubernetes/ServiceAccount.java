@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The API server address and the service account files that Kubernetes provides to a pod. See "Accessing the Kubernetes
- * API from a Pod" in the Kubernetes documentation. The token expires after about an hour, and Kubernetes replaces the
- * token file.
+ * API from a Pod" in the Kubernetes documentation. Each token is valid for about an hour, and Kubernetes keeps the
+ * token file up to date.
  *
  * @param environment the environment variables
  * @param folder the directory that contains {@code token}, {@code ca.crt} and {@code namespace}

@@ -18,7 +18,10 @@ import tools.jackson.databind.JsonNode;
  * @param services the services whose slices are parsed
  */
 record SliceReader(RefusedEntries refused, @Nullable String port, NamespaceServices services) {
-    /** The metadata key prefix for topology hints. An endpoint gets one key for each zone that should use it. */
+    /**
+     * The metadata key prefix for topology hints. An endpoint gets one metadata key for each zone whose callers should
+     * use the endpoint.
+     */
     private static final String FOR_ZONE = "for-zone.";
 
     /** Returns the name of a slice, which is unique within its namespace. */
@@ -70,7 +73,7 @@ record SliceReader(RefusedEntries refused, @Nullable String port, NamespaceServi
 
     private static ServiceInstance instance(
             String service, Map<String, String> own, JsonNode endpoint, SlicePorts ports) {
-        // The Kubernetes API defines no meaning for addresses after the first.
+        // Use only the first address, because the Kubernetes API defines no meaning for further addresses.
         String address = endpoint.path("addresses").path(0).asString("");
         if (address.isEmpty()) {
             throw new IllegalArgumentException("addresses: none (expected: at least one)");

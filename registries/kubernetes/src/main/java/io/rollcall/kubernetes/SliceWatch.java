@@ -22,18 +22,18 @@ import tools.jackson.databind.JsonNode;
  * Watches the services of one namespace by listing their slices and then streaming the changes. The server closes each
  * stream after a timeout, and the next stream resumes from the last resource version.
  *
- * <p>The slices are listed again if the server reports that the version is too old. They are also listed again after
- * ten consecutive empty streams, because some servers return an empty stream for an outdated version.
+ * <p>The slices are listed again if the server reports that the resource version is too old. Some servers send an empty
+ * stream instead of that error, so the slices are also listed again after ten consecutive empty streams.
  *
- * <p>The watch ends when a request fails, and does not reconnect. There is one exception. If several namespaces are
- * watched and access to one is denied, that namespace is retried later while the other watches continue.
+ * <p>The watch ends when a request fails, and does not reconnect. The only exception is denied access to one of several
+ * watched namespaces. The denied namespace is retried later, and the other namespaces are still watched.
  *
  * <p><b>Concurrency.</b> The watch runs on one thread. Any thread may call {@link #close} or {@link #interrupt} to
  * cancel the current call.
  */
 final class SliceWatch extends HttpStream {
     private static final String OPERATION = "watching";
-    /** The minimum duration of a usable stream. */
+    /** A stream that closes sooner than this is considered broken. */
     private static final Duration MIN_STREAM_DURATION = Duration.ofSeconds(1);
 
     private static final int MAX_EMPTY_STREAMS = 10;

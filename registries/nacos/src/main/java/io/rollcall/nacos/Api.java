@@ -11,7 +11,8 @@ enum Api {
     /** The API of Nacos 3 and later. */
     V3("v3/client/ns/instance", "v3/auth/user/login", 21_003) {
         /**
-         * Requests all clusters with an empty cluster list. Without that parameter, this API lists only one cluster.
+         * Passes an empty cluster list to get the instances of all clusters. Without the {@code clusterName} parameter,
+         * the V3 API lists only one cluster.
          */
         @Override
         HttpUrl.Builder list(NacosUrl url, String service) {
@@ -44,7 +45,7 @@ enum Api {
         }
     },
 
-    /** The API of Nacos 1 and 2. Nacos 3 also supports it unless it is disabled. */
+    /** The API of Nacos 1 and 2. Nacos 3 also supports this API, unless an operator has disabled it. */
     V1("v1/ns/instance", "v1/auth/users/login", 20_404) {
         @Override
         Request.Builder heartbeat(HttpUrl.Builder instance) {
@@ -116,7 +117,7 @@ enum Api {
      */
     abstract JsonNode instances(JsonNode list);
 
-    /** Returns the code with which the server responds to a heartbeat for an unregistered instance. */
+    /** Returns the response code that means that a heartbeat was sent for an unregistered instance. */
     int unknown() {
         return unknown;
     }

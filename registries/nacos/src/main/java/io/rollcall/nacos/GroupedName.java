@@ -3,8 +3,8 @@ package io.rollcall.nacos;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A service name qualified by its Nacos group. Callers write {@code GROUP@@name} to use a group other than the group in
- * the URL.
+ * A service name qualified by its Nacos group. The group defaults to the group in the registry URL. To use another
+ * group, callers write {@code GROUP@@name}.
  */
 record GroupedName(String group, String name) {
     private static final String SEPARATOR = "@@";

@@ -17,9 +17,10 @@ import tools.jackson.databind.node.ObjectNode;
  * An entry in the Nacos instance list of a service. Nacos identifies an instance by its address. {@link StateEntry}
  * holds the fields that Nacos lacks.
  *
- * <p>An instance that is not UP is registered as unhealthy, so that native Nacos clients do not call it. The health
- * flag is the only registered value that an operator's edit cannot override. Such an instance also gets the minimum
- * weight, because a protection threshold can make Nacos report unhealthy instances as healthy.
+ * <p>An instance that is not UP is registered as unhealthy, so that native Nacos clients do not call it. Rollcall uses
+ * the health flag for this purpose, because an operator's edit can override every other registered value. An instance
+ * that is not UP also gets the minimum weight. The low weight limits its traffic if Nacos reaches its protection
+ * threshold and reports unhealthy instances as healthy.
  *
  * @param instance the instance
  * @param suspect whether the instance is DOWN only because its heartbeats are overdue
@@ -36,13 +37,13 @@ record NacosInstance(ServiceInstance instance, boolean suspect) {
     private static final int HEARTBEATS_PER_TTL = 3;
     private static final int MAX_WEIGHT = 10_000;
     /**
-     * The weight of an instance that is not UP. With weight 0, native Nacos clients would find no instance if no other
-     * instance is left.
+     * The weight of an instance that is not UP. The weight is above 0, so that native Nacos clients can still fall back
+     * to the instance when no other instance is left.
      */
     private static final double MIN_WEIGHT = 0.01;
     /**
-     * The Nacos weight that corresponds to Rollcall's maximum weight. Above this value, {@link #scale} scales all
-     * weights down.
+     * The Nacos weight that corresponds to Rollcall's maximum weight. If an instance has a higher Nacos weight, {@link
+     * #scale} scales all weights down.
      */
     private static final double MAX_UNSCALED_WEIGHT = MAX_WEIGHT / (double) ServiceInstance.DEFAULT_WEIGHT;
 
@@ -55,7 +56,8 @@ record NacosInstance(ServiceInstance instance, boolean suspect) {
     static FormBody write(ServiceInstance instance, StateEntry state, NacosUrl url) {
         boolean isUp = instance.status() == InstanceStatus.UP;
         double own = instance.weight() / (double) ServiceInstance.DEFAULT_WEIGHT;
-        // The server runs its own health checks for persistent instances, so only weight 0 stops their traffic.
+        // For a persistent instance, Nacos sets the health flag with its own health checks. Only weight 0 stops the
+        // traffic to such an instance.
         double weight = isUp ? own : url.ephemeral() ? Math.min(own, MIN_WEIGHT) : 0;
         return new FormBody.Builder(StandardCharsets.UTF_8)
                 .add("weight", Double.toString(weight))
@@ -83,8 +85,8 @@ record NacosInstance(ServiceInstance instance, boolean suspect) {
     }
 
     /**
-     * Returns the Rollcall weight that corresponds to a Nacos weight of 1. The result is 100, or less if the highest
-     * weight would otherwise exceed 10,000. Nacos weights range from 0.01 to 10,000.
+     * Returns the factor that converts Nacos weights to Rollcall weights. The factor is normally 100, but is reduced so
+     * that no Rollcall weight exceeds 10,000. Nacos weights range from 0.01 to 10,000.
      */
     static double scale(Iterable<JsonNode> list) {
         double most = MAX_UNSCALED_WEIGHT;
@@ -139,7 +141,10 @@ record NacosInstance(ServiceInstance instance, boolean suspect) {
         return state == null || state.status() == InstanceStatus.UP;
     }
 
-    /** Applies the Nacos weight, which takes precedence because operators can edit it. */
+    /**
+     * Returns the instance with its Nacos weight. Operators can edit the Nacos weight, so it takes precedence over the
+     * weight in the metadata.
+     */
     private static ServiceInstance weighted(ServiceInstance instance, double weight, double scale) {
         long scaled = Math.round(Math.max(0, Math.min(MAX_WEIGHT, weight)) * scale);
         int least = weight > 0 ? 1 : 0;

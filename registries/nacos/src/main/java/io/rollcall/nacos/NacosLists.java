@@ -24,8 +24,8 @@ import tools.jackson.databind.node.ArrayNode;
 /** Fetches instance lists from Nacos and converts them to views. This class is thread-safe. */
 final class NacosLists {
     /**
-     * Ranks entries with the same id. After an address change, Nacos also lists the old address until its lease
-     * expires.
+     * Ranks entries with the same id. After an instance changes its address, Nacos lists both addresses until the lease
+     * of the old entry expires.
      */
     private static final Comparator<NacosInstance> PREFERENCE = Comparator.comparing(
                     (NacosInstance entry) -> !entry.suspect())
@@ -80,7 +80,10 @@ final class NacosLists {
         return url.grouped(service).equals(GroupedName.of(list));
     }
 
-    /** Returns the view for a pushed list. Disabled instances are removed, because fetched lists also omit them. */
+    /**
+     * Returns the view for an instance list that the server pushed. Disabled instances are removed, to match the lists
+     * that are fetched over HTTP.
+     */
     ServiceView pushed(String service, JsonNode list) {
         ArrayNode enabled = Json.newObject().arrayNode();
         for (JsonNode entry : list.path("hosts")) {

@@ -19,9 +19,9 @@ import tools.jackson.databind.JsonNode;
  * Registers, renews and deregisters instances in Nacos.
  *
  * <p>Nacos has neither generations nor conditional writes. A registration first reads the current entries, so that an
- * older process does not overwrite a newer process. Nacos shows a change about 500 ms late, so the first heartbeat
- * checks the list again. Later heartbeats send only the address, so their cost does not depend on the size of the
- * service.
+ * older process does not overwrite the entry of a newer process. A change takes about 500 ms to appear in the instance
+ * list, so the first heartbeat checks the list again. Later heartbeats do not read the list, so their cost does not
+ * depend on the number of instances.
  *
  * <p>This class is thread-safe.
  */
@@ -41,22 +41,22 @@ final class NacosRegistrations {
     /**
      * A registration that was written to Nacos.
      *
-     * @param doubts 0 if the instance list has confirmed the registration, or otherwise 1 plus the number of failed
-     *     checks
+     * @param doubts 0 once the instance list has confirmed the registration. Until then, the value starts at 1 and
+     *     grows with each failed check
      */
     private record Written(ServiceInstance instance, StateEntry state, int doubts) {
 
         /**
-         * Returns whether an operator has disabled the instance or set its weight to 0. One failed check is tolerated,
-         * because the list may be stale.
+         * Returns whether an operator has disabled the instance or set its weight to 0. The instance list may be stale,
+         * so a single check that shows such a change is not enough.
          */
         boolean isTakenOut() {
             return doubts > 2;
         }
 
         /**
-         * Returns this registration after a check against the list. Returns null if an operator's edit hides the state,
-         * which must then be written again.
+         * Checks this registration against the instance list, and returns the updated registration. Returns null if the
+         * instance must be registered again, because an operator's edit hides its state.
          */
         @Nullable
         Written seenIn(JsonNode entries) {
@@ -86,9 +86,9 @@ final class NacosRegistrations {
     }
 
     /**
-     * Returns whether the instance is renewed by heartbeats. A heartbeat marks an instance as healthy, so an ephemeral
-     * instance that is not UP is registered again instead. That happens only once per TTL, because each registration
-     * makes the server push the list.
+     * Returns whether the instance is renewed by heartbeats. A heartbeat would mark the instance as healthy, so an
+     * ephemeral instance that is not UP is renewed by registering it again. Each registration makes the server push the
+     * instance list, so such an instance is renewed only once per TTL.
      */
     private boolean isBeating(ServiceInstance instance) {
         return instance.status() == InstanceStatus.UP || !url.ephemeral();
@@ -140,8 +140,8 @@ final class NacosRegistrations {
     }
 
     /**
-     * Sends a heartbeat, and returns whether the instance is registered. A persistent instance has no lease, so it is
-     * looked up in the list instead.
+     * Sends a heartbeat, and returns whether the instance is registered. A persistent instance needs no heartbeat, so
+     * this method looks for it in the instance list instead.
      */
     private boolean isRenewed(String operation, ServiceInstance instance) {
         if (!url.ephemeral()) {
@@ -179,8 +179,8 @@ final class NacosRegistrations {
     }
 
     /**
-     * Returns whether an entry belongs to a newer, live process. Expired entries are ignored, because clock skew can
-     * give a successor a lower generation.
+     * Returns whether an entry belongs to a newer process that is still alive. Expired entries are ignored, because
+     * with clock skew a dead process can have a higher generation than its successor.
      */
     private static boolean isNewer(JsonNode json, ServiceInstance instance) {
         return NacosInstance.generation(json) > instance.generation() && !NacosInstance.isOverdue(json);

@@ -31,7 +31,10 @@ final class NacosServer extends EndpointClient {
             "Check the registry's URL. It must point to the API of a Nacos server; the default path is /nacos.",
             "Check the user and password for Nacos, and the permissions of the user's roles.");
 
-    /** If a token younger than this is rejected, the user lacks a permission, and a new login would not help. */
+    /**
+     * If the server rejects a token within this time after login, the cause is a missing permission. A new login would
+     * not help.
+     */
     private static final Duration FRESH = Duration.ofSeconds(30);
 
     private final NacosUrl url;
@@ -59,8 +62,8 @@ final class NacosServer extends EndpointClient {
     }
 
     /**
-     * Sends a request with the API version {@code first}, falling back to the other version. Returns the response, or
-     * throws if the response is an error.
+     * Sends a request with the API version {@code first}. If the server does not support that version, the request is
+     * retried with the other version. Returns the response, or throws if the response is an error.
      */
     NacosResponse call(String operation, Api first, Function<Api, Request.Builder> request) {
         try {
@@ -111,7 +114,8 @@ final class NacosServer extends EndpointClient {
                 token.issued(
                         issued.path("accessToken").asString(""),
                         Duration.ofSeconds(issued.path("tokenTtl").asLong(0)));
-            } else if (!answer.isMissing()) { // A missing endpoint means no authentication, or another API version.
+            } else if (!answer.isMissing()) {
+                // A missing login endpoint is not an error. The server has no authentication, or another API version.
                 Kind kind = answer.status() == 500 ? Kind.UNAUTHORIZED : answer.kind();
                 throw failures.failed(kind, "login", "status " + answer.status());
             }

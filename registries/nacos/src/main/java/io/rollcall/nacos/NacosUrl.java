@@ -46,7 +46,10 @@ record NacosUrl(
     private static final int GRPC_OFFSET = 1_000;
     private static final int MAX_PORT = 65_535;
 
-    /** Half of the three minutes after which the server always removes an instance that sends no heartbeats. */
+    /**
+     * The maximum TTL. Nacos always removes an instance after three minutes without a heartbeat, and Rollcall sets the
+     * removal time to twice the TTL.
+     */
     private static final Duration MAX_TTL = Duration.ofSeconds(90);
 
     private static final Duration MAX_POLL = Duration.ofHours(1);

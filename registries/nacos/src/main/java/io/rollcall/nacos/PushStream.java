@@ -48,7 +48,7 @@ final class PushStream implements AutoCloseable {
     PushStream(HttpUrl address, NacosUrl url, OkHttpClient client) {
         this.address = address;
         this.url = url;
-        // The server identifies a client by its connection, so the connection is not shared.
+        // The server identifies a client by its connection, so this stream needs its own connection pool.
         this.calls = client.newBuilder()
                 .connectionPool(new ConnectionPool(0, 1, TimeUnit.MINUTES))
                 .protocols(
@@ -73,7 +73,8 @@ final class PushStream implements AutoCloseable {
     }
 
     /**
-     * Reads messages until the stream ends, which always causes an exception.
+     * Reads messages until the stream ends. This method never returns normally, because the end of the stream causes an
+     * exception.
      *
      * @param opened the callback that runs when the server has accepted the connection and subscriptions are possible
      * @param changed the callback that receives the instance list of each changed service
@@ -119,8 +120,9 @@ final class PushStream implements AutoCloseable {
     }
 
     /**
-     * Sends a keep-alive. Without a keep-alive for 20 seconds, the server probes the client. Due to a race condition,
-     * Nacos 3.1 may then close the connection even though the client responds.
+     * Sends a keep-alive, so that the server does not probe the client. The server probes clients that have sent
+     * nothing for 20 seconds. Because of a race condition, Nacos 3.1 may close the connection even if the client
+     * responds to the probe.
      */
     void ping() throws IOException {
         send(new GrpcMessage("HealthCheckRequest", Json.write(Json.newObject())), Map.of());
@@ -179,7 +181,7 @@ final class PushStream implements AutoCloseable {
             sink = opened;
         }
 
-        /** Acknowledges a server message. The server closes the connection of a client that does not acknowledge. */
+        /** Acknowledges a server message. If a client does not acknowledge, the server closes the connection. */
         void answer(String type, String requestId) throws IOException {
             if (sink != null && !requestId.isEmpty()) {
                 ObjectNode json = Json.newObject();

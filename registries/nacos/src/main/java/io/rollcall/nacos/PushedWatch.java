@@ -16,11 +16,12 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * A polling watch that also receives pushed changes when possible. While no push stream is open, the watch polls more
- * often and retries the stream with backoff.
+ * often, and tries to reopen the stream with backoff.
  *
  * <p><b>Concurrency.</b> Each stream has a dedicated reader thread, and only one stream is open at a time. Any thread
- * may call {@link #close}. Opening stores the stream and then checks whether the watch has ended. Closing ends the
- * watch and then reads the stream field. This ordering ensures that no stream is leaked.
+ * may call {@link #close}. The opening side writes {@code stream} first, and then checks whether the watch has ended.
+ * {@code close()} ends the watch first, and then reads {@code stream}. In a race, at least one side therefore closes
+ * the stream.
  */
 final class PushedWatch implements Watch {
     private static final Logger LOG = LoggerFactory.getLogger(PushedWatch.class);

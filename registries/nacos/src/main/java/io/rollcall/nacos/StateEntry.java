@@ -14,9 +14,10 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * The Rollcall-specific state of an instance, stored as one Nacos metadata entry.
  *
- * <p>When an operator edits an instance, Nacos stores all of its metadata as an override. The override then hides newly
- * registered values with the same keys, even for the next process at that address. Each state therefore uses a new key,
- * and the key with the highest number applies: {@code rollcall.7 = UP 42 1767225600000 orders-1 1.4.0}.
+ * <p>When an operator edits an instance, Nacos stores all metadata of the instance as an override. The override hides
+ * any value that is later registered under the same key, even by a new process at that address. Rollcall therefore
+ * writes each new state under a new, numbered key, such as {@code rollcall.7 = UP 42 1767225600000 orders-1 1.4.0}. The
+ * key with the highest number holds the current state.
  *
  * @param number the number in the key
  * @param version the version of the instance, or an empty string
@@ -68,8 +69,8 @@ record StateEntry(long number, InstanceStatus status, long generation, long regi
     }
 
     /**
-     * Returns whether any state in the metadata is not UP. This includes an old state that an operator's edit has
-     * preserved.
+     * Returns whether the metadata contains a state with a status other than UP. Old states count too, because an
+     * operator's edit can preserve them.
      */
     static boolean wasOut(JsonNode metadata) {
         return metadata.properties().stream()
@@ -86,8 +87,8 @@ record StateEntry(long number, InstanceStatus status, long generation, long regi
     }
 
     /**
-     * Adds this state and {@code metadata} to the builder. The version always comes from this state, so operators
-     * cannot override it.
+     * Adds this state and {@code metadata} to the builder. The instance's version is always taken from this state, so
+     * operators cannot override the version.
      */
     void addTo(Map<String, String> metadata, ServiceInstance.Builder instance) {
         metadata.remove(Metadata.VERSION);

@@ -6,8 +6,8 @@ import io.rollcall.registry.internal.watch.WatchEvents;
 import java.time.Duration;
 
 /**
- * A poll that skips most fetches while the server pushes changes. The remaining fetches catch changes that the server
- * failed to push.
+ * A poll that skips most fetches while the server pushes changes. An occasional fetch still runs, in case the server
+ * failed to push a change.
  *
  * <p>Only the watch thread may use this class, except for {@link #pushed}, which is thread-safe.
  */

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clock the time source
  * @param requestTimeout the maximum time to wait for a connection or for data from the registry. A backend must also
- *     limit the total duration of a response
- * @param credentials the credentials to send to the registry. The SDK removes any user info from the registry URL and
- *     passes it here
+ *     limit the total time that it spends reading one response
+ * @param credentials the credentials to send to the registry. If the registry URL contains user info, the SDK removes
+ *     it from the URL and passes it here
  * @param tls the TLS configuration, or null to use the JVM's defaults
- * @param refusedEntries the callback for each response that contained invalid entries. The callback receives the
+ * @param refusedEntries the callback that is invoked for each response with invalid entries. The callback receives the
  *     service name and the number of dropped entries, and never throws. The service name is empty if the response is
  *     the list of services. {@link io.rollcall.registry.support.RefusedEntries} invokes this callback
  * @since 0.1

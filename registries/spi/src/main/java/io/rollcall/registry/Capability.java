@@ -10,27 +10,28 @@ package io.rollcall.registry;
 public enum Capability {
     /**
      * The backend can register instances. Without this capability, the instance list is maintained externally, for
-     * example by a platform or in a file. Registration then fails immediately, and probes report only the result of the
-     * health checks.
+     * example by a platform or in a file. An attempt to register then fails immediately, and probes report only the
+     * result of the health checks.
      */
     REGISTRATION,
 
     /**
      * The registry stores the status of an instance, so callers can see that the instance is starting or draining.
-     * Without this capability, an instance is registered only while it is UP. Such an instance drains by deregistering
-     * first and then waiting for its callers.
+     * Without this capability, an instance is registered only while it is UP. To drain without this capability, an
+     * instance deregisters first and then waits for its callers to finish.
      */
     STATUS,
 
     /**
-     * The registry atomically rejects a registration if a newer generation with the same id is registered. Without this
-     * capability, the backend checks the generation in a separate read before it writes.
+     * The registry itself rejects a registration if a newer generation of the same instance is registered. The check
+     * and the write are atomic. Without this capability, the backend checks the generation in a separate read before it
+     * writes.
      */
     FENCING,
 
     /**
-     * The registry pushes changes as they happen. Without this capability, the SDK polls the registry, and snapshots
-     * report that they were polled.
+     * The registry pushes changes as they happen. Without this capability, the SDK polls the registry, and service
+     * snapshots are marked as polled.
      */
     PUSH
 }

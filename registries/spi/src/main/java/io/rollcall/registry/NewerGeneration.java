@@ -7,7 +7,7 @@ import java.time.Duration;
  * the registry.
  *
  * @param number the generation of the newer registration
- * @param age a lower bound on how long the newer generation has been registered
+ * @param age the newer generation has been registered for at least this long
  * @param left the time until the lease of the newer generation expires, unless the lease is renewed
  * @since 0.1
  */

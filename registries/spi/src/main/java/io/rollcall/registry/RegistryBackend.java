@@ -67,17 +67,17 @@ public interface RegistryBackend extends AutoCloseable {
     Set<Capability> capabilities();
 
     /**
-     * Returns whether service names are case-insensitive in this registry. If they are, the SDK applies the policy of a
-     * service to every spelling of its name. The default implementation returns false.
+     * Returns whether service names are case-insensitive in this registry. For such a registry, the SDK also ignores
+     * case when it looks up the policy of a service. The default implementation returns false.
      */
     default boolean ignoresCase() {
         return false;
     }
 
     /**
-     * Registers {@code instance}, replacing any registration with the same id. The SDK calls this method,
-     * {@link #renew} and {@link #deregister} only if the backend has {@link Capability#REGISTRATION}. Other backends do
-     * not need to override these methods.
+     * Registers {@code instance}, replacing any registration with the same id. The SDK calls this method, {@link
+     * #renew} and {@link #deregister} only if the backend has {@link Capability#REGISTRATION}. A backend without that
+     * capability does not need to override these three methods.
      *
      * @return the lease that the registry granted
      * @throws RegistryException of kind CONFLICT if a newer generation is registered
@@ -90,8 +90,8 @@ public interface RegistryBackend extends AutoCloseable {
      * Renews the lease of {@code instance} and updates its status.
      *
      * @return the new lease if the registry changed the lease, or empty if the lease is unchanged
-     * @throws RegistryException of kind NOT_FOUND if the instance is not registered, in which case the SDK registers it
-     *     again; of kind CONFLICT if a newer generation is registered
+     * @throws RegistryException of kind CONFLICT if a newer generation is registered, or of kind NOT_FOUND if the
+     *     instance is not registered. After NOT_FOUND, the SDK registers the instance again
      */
     default Optional<Lease> renew(ServiceInstance instance) {
         throw new UnsupportedOperationException("renew() requires Capability.REGISTRATION");
@@ -108,9 +108,9 @@ public interface RegistryBackend extends AutoCloseable {
     }
 
     /**
-     * Returns whether the registry still lists {@code instance}. The SDK calls this method periodically. Override it if
-     * a renewal can succeed although the registry has lost the instance. The default implementation returns true, which
-     * is correct if {@link #renew} reports lost instances.
+     * Returns whether the registry still lists {@code instance}. The SDK calls this method periodically. Override this
+     * method if {@link #renew} can succeed for an instance that the registry has lost. The default implementation
+     * returns true, which is correct if {@link #renew} reports lost instances.
      */
     default boolean holds(ServiceInstance instance) {
         return true;
@@ -119,7 +119,7 @@ public interface RegistryBackend extends AutoCloseable {
     /**
      * Returns the instances of {@code service}, or empty if {@code known} is still current. For an unknown service,
      * returns a view without instances. If {@code known} is null, an empty result means that the registry has no data
-     * yet, and callers wait for the data.
+     * yet. The SDK's callers then wait until data is available.
      *
      * @param known the last view that the caller received from this registry, or null
      */
@@ -132,9 +132,9 @@ public interface RegistryBackend extends AutoCloseable {
 
     /**
      * Returns the names of the services whose view in {@code known} is still current. The implementation must query the
-     * registry instead of relying on a watch, and should need far fewer requests than fetching each service. The SDK
-     * fetches every service that is missing from the result. The SDK calls this method only if
-     * {@link #supportsBatchCheck()} returns true.
+     * registry instead of relying on a watch. The check should need far fewer requests than fetching each service. The
+     * SDK fetches every service that is missing from the result. The SDK calls this method only if {@link
+     * #supportsBatchCheck()} returns true.
      *
      * @param known the last view of each service that the caller received from this registry. Each view has at least
      *     one instance
@@ -147,9 +147,9 @@ public interface RegistryBackend extends AutoCloseable {
     List<String> services();
 
     /**
-     * Starts a watch and returns immediately. The watch notifies {@code listener} of the current state of
-     * {@code services}, and then of every change, until the watch is closed or ends. If the registry cannot push
-     * changes, the backend may poll.
+     * Starts a watch and returns immediately. The watch first notifies {@code listener} of the current state of {@code
+     * services}. It then reports every change until it is closed or ends. If the registry cannot push changes, the
+     * backend may poll.
      */
     Watch watch(Set<String> services, WatchListener listener);
 

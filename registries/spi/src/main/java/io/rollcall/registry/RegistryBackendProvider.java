@@ -17,18 +17,19 @@ public interface RegistryBackendProvider {
     Set<String> schemes();
 
     /**
-     * Creates a backend for one endpoint. The backend must connect lazily, so this method succeeds even if the endpoint
-     * is down.
+     * Creates a backend for one endpoint. The backend must connect lazily, so that this method succeeds even if the
+     * endpoint is down.
      *
-     * @param endpoint the URL of the endpoint. Any user info has been moved to {@link BackendContext#credentials()}
+     * @param endpoint the URL of the endpoint, without user info. The SDK passes the user info in {@link
+     *     BackendContext#credentials()}
      * @throws IllegalArgumentException if the URL contains a part that this registry does not support
      */
     RegistryBackend create(URI endpoint, BackendContext context);
 
     /**
-     * Returns whether the registry runs an agent on each host, as Consul does. With such a registry, a loopback
-     * endpoint does not imply that all callers run on this host. An instance without a configured host therefore
-     * registers a non-loopback address if the host has one. The default implementation returns false.
+     * Returns whether the registry runs an agent on each host, as Consul does. With such a registry, callers may run on
+     * other hosts even if the registry URL is a loopback address. If an instance has no configured host, the SDK
+     * therefore prefers to register a non-loopback address. The default implementation returns false.
      */
     default boolean isAgentOnEachHost() {
         return false;

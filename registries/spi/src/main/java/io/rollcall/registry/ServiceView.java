@@ -13,15 +13,17 @@ import org.jspecify.annotations.Nullable;
  * because the constructor may change in later versions.
  *
  * @param service the service name
- * @param incarnation an identifier that changes when the registry loses or replaces its data, or null if the registry
- *     never resets its revisions. Revisions from different incarnations cannot be compared
- * @param revision a number that increases with each change of the service within one incarnation
+ * @param incarnation an identifier that changes whenever the registry loses or replaces its data. The value is null if
+ *     the registry never resets its revisions. Two revisions can be compared only if their views have the same
+ *     incarnation
+ * @param revision a number that increases with each change of the service. The number may restart when {@code
+ *     incarnation} changes
  * @param instances all instances of the service, regardless of their status
  * @param departures the reasons why instances left recently, by instance id. The map may be incomplete, and is empty if
  *     the registry reports no reasons
- * @param suspects the ids of instances that are still listed although their leases are overdue. A registry keeps such
- *     instances if too many leases are overdue at the same time, or if it removes instances with a delay. A suspect
- *     that is listed as DOWN was UP before its lease became overdue
+ * @param suspects the ids of instances that are still listed although their leases are overdue. Some registries remove
+ *     such instances with a delay, or keep them while too many leases are overdue. If one of these instances is listed
+ *     as DOWN, it was UP before its lease became overdue
  * @param validator a value for conditional requests, such as an ETag, or null
  * @param refused the invalid entries that were dropped from {@code instances}. The list is truncated if there are many
  *     invalid entries
@@ -66,15 +68,15 @@ public record ServiceView(
 
     /**
      * Returns whether this view may replace {@code other}. The result is true if this view has a higher revision or a
-     * different incarnation.
+     * different {@link #incarnation()}.
      */
     public boolean supersedes(ServiceView other) {
         return !Objects.equals(incarnation, other.incarnation) || revision > other.revision;
     }
 
     /**
-     * Returns whether this view has a different incarnation, different instances, different suspects or different
-     * invalid entries than {@code before}. Returns true if {@code before} is null.
+     * Returns whether this view differs from {@code before} in its {@link #incarnation()}, instances, suspects or
+     * invalid entries. Returns true if {@code before} is null.
      */
     public boolean differsFrom(@Nullable ServiceView before) {
         return before == null

@@ -17,9 +17,9 @@ public interface WatchListener {
     void changed(ServiceView view);
 
     /**
-     * Reports that the registry has confirmed the last view of {@code service}. If a service is neither changed nor
-     * confirmed within {@code discoveryTtl} (one minute by default), the SDK fetches the service. The default
-     * implementation does nothing.
+     * Reports that the last view of {@code service} is still current, according to the registry. If the watch reports
+     * neither a change nor a confirmation within {@code discoveryTtl}, the SDK fetches the service. The default {@code
+     * discoveryTtl} is one minute. The default implementation does nothing.
      */
     default void confirmed(String service) {}
 
@@ -30,20 +30,21 @@ public interface WatchListener {
     void alive();
 
     /**
-     * Reports that the watch received invalid data for one service, or that the registry rejected the watch of that
-     * service. The watch continues for all services, and the SDK fetches the affected service in the meantime. A
+     * Reports a failure that affects only one service, such as invalid data or a rejected request. The watch continues
+     * for all services. Until the watch delivers the affected service again, the SDK fetches that service itself. A
      * backend may call this method repeatedly. The default implementation does nothing.
      *
      * @param service the service name, or an empty string if the service is unknown
-     * @param cause the failure. If the failure is not {@linkplain RegistryException.Kind#isTransient() transient}, the
-     *     SDK does not fetch the service, because the registry would also reject the fetch
+     * @param cause the failure. The SDK fetches the service only after a {@linkplain
+     *     RegistryException.Kind#isTransient() transient} failure. After any other failure, the registry would reject
+     *     the fetch too
      */
     default void serviceFailed(String service, RegistryException cause) {}
 
     /**
      * Reports that the registry's host name now resolves to a different address. The watch continues. The listener
-     * should open a new watch before it closes this watch, so that no change is missed. A backend may call this method
-     * repeatedly. The default implementation does nothing.
+     * should open a new watch before it closes the old watch, so that no change is missed. A backend may call this
+     * method repeatedly. The default implementation does nothing.
      */
     default void moved() {}
 
@@ -57,10 +58,10 @@ public interface WatchListener {
     }
 
     /**
-     * Reports that the watch has stopped reporting changes of a service that is not {@linkplain #isInUse in use}. The
-     * SDK then fetches the service once per {@code discoveryTtl}, and before the next use of the service. Repeat this
-     * call while the service stays paused. When the service is in use again, the backend must resume watching within a
-     * few seconds. The default implementation does nothing.
+     * Reports that the watch has paused a service, because the service is not {@linkplain #isInUse in use}. The watch
+     * reports no changes for a paused service. The SDK fetches a paused service once per {@code discoveryTtl}, and
+     * before the application next uses the service. Repeat this call while the service stays paused. When the service
+     * is in use again, the backend must resume watching within a few seconds. The default implementation does nothing.
      */
     default void paused(String service) {}
 

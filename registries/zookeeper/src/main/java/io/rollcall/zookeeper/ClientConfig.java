@@ -28,7 +28,7 @@ final class ClientConfig extends ZKClientConfig {
      */
     ClientConfig(Duration requestTimeout) {
         setProperty(ZOOKEEPER_REQUEST_TIMEOUT, Long.toString(requestTimeout.toMillis()));
-        // The default buffer fits the largest node, but a list of child names can be larger.
+        // The default buffer is large enough for any node, but not for a long list of child names.
         setProperty(JUTE_MAXBUFFER, Integer.toString(Untrusted.MAX_BODY));
     }
 

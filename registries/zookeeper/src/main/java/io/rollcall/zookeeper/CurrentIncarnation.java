@@ -4,10 +4,11 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the incarnation of the data in ZooKeeper. If the data is replaced, the root node of the services is recreated.
+ * Detects when the data in ZooKeeper has been lost or replaced, by checking whether the root node of the services was
+ * recreated. Each data loss starts a new incarnation, which is the identifier that views carry.
  *
- * <p>A new incarnation starts as soon as the root node is missing. The next registration recreates the node within that
- * same incarnation. Callers therefore keep the instances that have not registered again yet.
+ * <p>A new incarnation starts as soon as the root node is missing. When the next registration recreates the root node,
+ * the incarnation does not change again. Callers therefore keep the instances that have not registered again yet.
  *
  * <p>Responses may be processed out of order. A stale response never restores an earlier incarnation, because callers
  * would then discard all later views as outdated.
@@ -23,7 +24,8 @@ final class CurrentIncarnation {
     private @Nullable String root;
 
     /**
-     * Records a response, and returns the incarnation according to the newest response so far.
+     * Records a response, and returns the current incarnation. The response is ignored if a newer response has already
+     * been recorded.
      *
      * @param revision the revision from before the request was sent
      * @param answer the state of the root node, which is empty if the node does not exist

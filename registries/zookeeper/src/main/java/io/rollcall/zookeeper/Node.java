@@ -6,13 +6,14 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of an instance's node.
+ * A snapshot of the ZooKeeper node of an instance. A node is hidden if its ACL denies read access.
  *
  * @param id the node name
  * @param data the node data, which is empty if the node has no data or could not be read
  * @param version the data version, which is negative if the node is missing or hidden
  * @param owner the id of the session that owns the ephemeral node
- * @param zxid the id of the last transaction that modified the node, which is negative if the node is missing or hidden
+ * @param zxid the id of the last transaction that modified the node, or a negative value if the node is missing or
+ *     hidden
  */
 record Node(String id, byte[] data, int version, long owner, long zxid) {
     private static final byte[] NO_DATA = new byte[0];

@@ -36,7 +36,10 @@ final class NodeReader {
         this.revisions = revisions;
     }
 
-    /** Reads all entries of a service, including all earlier writes, and returns the view. */
+    /**
+     * Reads all entries of a service and returns the view. The server first syncs with the leader, so the view includes
+     * all earlier writes.
+     */
     ServiceView list(String operation, Session session, ServiceEntries service) {
         long revision = revisions.next();
         session.sync(root);

@@ -19,11 +19,11 @@ import org.apache.zookeeper.data.ACL;
 
 /**
  * Registers, renews and deregisters instances in ZooKeeper. Each instance is an ephemeral node, which ZooKeeper deletes
- * when the session ends. Writes check the node version, so an older generation can never replace or remove a newer
- * generation.
+ * when the session ends. Writes check the node version, so an older generation of an instance can never replace or
+ * remove a newer generation.
  *
  * <p>This class keeps no state, so a reconnect never restores a deleted node. If a node still belongs to an earlier
- * session, the next heartbeat moves the node to the current session.
+ * session, the next heartbeat recreates the node in the current session.
  *
  * <p>This class is immutable.
  */
@@ -31,8 +31,8 @@ final class Registrations {
     private static final int MAX_ATTEMPTS = 5;
     private static final int HEARTBEATS_PER_TTL = 3;
     /**
-     * The highest initial version of a recreated node. Above this limit, the new node starts at 0, which also differs
-     * from the old version.
+     * The highest version that a recreated node is given. A recreated node normally gets the old version plus 1. If
+     * that would exceed this limit, the node starts at version 0, which also differs from the old version.
      */
     private static final int MAX_FIRST_VERSION = 16;
 
@@ -64,9 +64,9 @@ final class Registrations {
     }
 
     /**
-     * Fails if Dubbo has registered an application with the same name. Dubbo clients fail for an entire application if
-     * one entry has a foreign payload. Dubbo names its nodes {@code host:port}, whereas Rollcall's node names contain
-     * no colon.
+     * Fails if Dubbo has registered an application with the same name. A single entry in another format makes Dubbo
+     * clients fail for the entire application. Dubbo's nodes are recognized by their {@code host:port} names, because
+     * Rollcall's node names contain no colon.
      */
     private void refuseBesideDubbo(String operation, String parent) {
         String foreign = read(operation, Op.getChildren(parent)) instanceof OpResult.GetChildrenResult listed
@@ -171,8 +171,8 @@ final class Registrations {
             operations.add(Op.delete(path, node.version()));
         }
         operations.add(Op.create(path, data, acl, CreateMode.EPHEMERAL));
-        // A recreated node starts at version 0. Raise the version above the old version, so that writes based on the
-        // old node fail.
+        // A recreated node starts at version 0. Raise its version above that of the deleted node, so that a conditional
+        // write meant for the deleted node fails.
         int first = node.version() < MAX_FIRST_VERSION ? node.version() + 1 : 0;
         for (int version = 0; version < first; version++) {
             operations.add(Op.setData(path, data, version));

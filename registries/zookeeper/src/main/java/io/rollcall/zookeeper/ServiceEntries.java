@@ -61,7 +61,7 @@ final class ServiceEntries {
         return changed;
     }
 
-    /** Returns whether all entries are known, so that incremental changes can be applied. */
+    /** Returns whether all entries have been read. Incremental changes can be applied only after that. */
     boolean isListed() {
         return listed;
     }

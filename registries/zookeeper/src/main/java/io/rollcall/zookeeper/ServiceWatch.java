@@ -47,8 +47,8 @@ final class ServiceWatch implements StreamWatches.Stream, Watcher {
      *
      * @param root the path of the parent node of all services
      * @param services the services to watch, by name
-     * @param idleTimeout the idle time after which the watch checks the connection. All nodes are listed again after
-     *     two to three such periods
+     * @param idleTimeout the idle time after which the watch checks the connection. The watch also lists all nodes
+     *     again at intervals of two to three times this value
      */
     ServiceWatch(
             Sessions sessions,
@@ -126,7 +126,8 @@ final class ServiceWatch implements StreamWatches.Stream, Watcher {
             throw sessions.failures().failed(Kind.UNAVAILABLE, OPERATION, "the connection was lost");
         }
         if (batch.isEmpty() && session.timeout().compareTo(idleTimeout.multipliedBy(2)) > 0) {
-            // The client may need the full session timeout to detect a dead connection. Any request detects it sooner.
+            // Send a request to test the connection. Without a request, the client may need the full session timeout to
+            // detect a dead connection.
             sessions.await(OPERATION, session.watched(root));
         }
         services.forEach((name, service) -> {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A ZooKeeper session. The session fails over between servers, and expires if it is disconnected for longer than the
- * TTL. Requests complete in order. A missing node is a normal result, and any other error fails the future with a
+ * TTL. Requests complete in order. A missing node is not treated as an error. Any other error fails the future with a
  * {@link KeeperException}.
  *
  * <p><b>Concurrency.</b> This class is thread-safe. Futures complete and listeners run on the client's event thread,
@@ -67,9 +67,9 @@ final class Session implements Watcher, AutoCloseable {
     }
 
     /**
-     * Returns whether the session has expired, was rejected or was closed. Expiry is also checked locally, because
-     * servers that lost their data never report it. Such servers reject a client that has seen newer data, and the
-     * client retries indefinitely.
+     * Returns whether the session has expired, was rejected or was closed. This method also measures the disconnected
+     * time itself, because servers that have lost their data never report the expiry. Those servers refuse a client
+     * that has seen newer data, and the client would retry indefinitely.
      */
     boolean isOver() {
         Long since = awaySince;
@@ -77,7 +77,7 @@ final class Session implements Watcher, AutoCloseable {
                 || (since != null && clock.nanoTime() - since > timeout().toNanos());
     }
 
-    /** Makes a lagging server catch up with the leader before it handles later requests. */
+    /** Makes the connected server catch up with the leader before the server handles this session's later requests. */
     void sync(String path) {
         client.sync(path, (code, synced, context) -> {}, null);
     }

@@ -16,8 +16,8 @@ import org.apache.zookeeper.KeeperException.Code;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the ZooKeeper session of a backend. The first request opens a session, and the first request after an expiry
- * opens a new session. Instances of the old session must then be registered again.
+ * Manages the ZooKeeper session of a backend. The first request opens a session. If the session expires, the next
+ * request opens a new session. Instances of the old session must then be registered again.
  *
  * <p><b>Concurrency.</b> This class is thread-safe. Mutable fields are guarded by this object's monitor, and no thread
  * waits for ZooKeeper while holding the monitor.
@@ -65,8 +65,8 @@ final class Sessions implements AutoCloseable {
     }
 
     /**
-     * Closes a replaced session after one TTL. The delay lets heartbeats move the instances to the new session before
-     * ZooKeeper deletes them.
+     * Closes a replaced session after one TTL. Closing deletes the session's nodes, so the delay gives heartbeats time
+     * to recreate the nodes in the new session.
      */
     private void closeLater(Session ended) {
         former.add(ended);

@@ -28,8 +28,8 @@ public final class ZookeeperRegistryProvider implements RegistryBackendProvider 
     /**
      * Creates one backend for all servers of an ensemble.
      *
-     * @throws IllegalArgumentException if the URL has an unknown query parameter or an invalid value, or if the context
-     *     has a token or a TLS configuration. The ZooKeeper client supports neither
+     * @throws IllegalArgumentException if the URL has an unknown query parameter or an invalid value. Also thrown if
+     *     the context has a token or a TLS configuration, which the ZooKeeper client cannot use
      */
     @Override
     public RegistryBackend create(URI endpoint, BackendContext context) {

@@ -39,10 +39,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Contract tests for the case that a different server responds at the registry's address, such as a proxy without an
- * upstream, a login page or another application. A backend must never treat such a response as an instance list, not
- * even as an empty list. A backend must also time out if no response arrives. Extend this class for every backend that
- * uses HTTP.
+ * Contract tests in which the wrong server responds at the registry's address. Examples are a proxy without an
+ * upstream, a login page and another application. A backend must never treat a response from such a server as an
+ * instance list, not even as an empty list. A backend must also time out if no response arrives. Extend this class for
+ * every backend that uses HTTP.
  *
  * @since 0.1
  */

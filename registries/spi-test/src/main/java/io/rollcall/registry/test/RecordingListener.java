@@ -71,7 +71,9 @@ public class RecordingListener implements WatchListener {
                 .orElseThrow();
     }
 
-    /** Waits until the watch has ended, and returns the failure, or null if the watch ended normally. */
+    /**
+     * Waits until the watch has ended. Returns the failure that ended the watch, or null if the watch ended normally.
+     */
     public @Nullable RegistryException awaitEnd() {
         await().atMost(AWAIT_TIMEOUT).until(() -> !ends.isEmpty());
         return cause;

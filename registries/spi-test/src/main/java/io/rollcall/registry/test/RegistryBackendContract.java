@@ -30,16 +30,16 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /**
- * Contract tests that every backend must pass. Extend this class and implement {@link #connect}. Tests are skipped if
- * the backend lacks the {@linkplain RegistryBackend#capabilities() capability} that they need.
+ * Contract tests that every backend must pass. Extend this class and implement {@link #connect}. A test is skipped if
+ * it needs a {@linkplain RegistryBackend#capabilities() capability} that the backend lacks.
  *
  * <p>If the backend cannot register instances, override {@link #add} and {@link #remove} to modify the registry
  * directly. If the registry stores only some fields of an instance, override {@link #kept}. If the registry is a stub,
  * override {@link #lifecycleOf} and {@link #newerIsRegistered} to set up the expected requests.
  *
- * <p>The lease expiry test runs only if the lease TTL is at most 10 seconds. Some backends keep instances registered
- * for as long as their connection is open, as a ZooKeeper session does. For such a backend, configure a longer TTL to
- * skip that test.
+ * <p>The lease expiry test runs only if the lease TTL is at most 10 seconds. Some backends, such as ZooKeeper, keep
+ * instances registered for as long as the connection is open. For such a backend, configure a TTL above 10 seconds to
+ * skip the lease expiry test.
  *
  * @since 0.1
  */
@@ -71,8 +71,8 @@ public abstract class RegistryBackendContract {
     }
 
     /**
-     * Returns {@code instance} reduced to the fields that the registry stores. The default implementation keeps all
-     * fields.
+     * Returns a copy of {@code instance} with only the fields that the registry stores. The default implementation
+     * keeps all fields.
      */
     protected ServiceInstance kept(ServiceInstance instance) {
         return instance;
@@ -269,7 +269,7 @@ public abstract class RegistryBackendContract {
                 .isEqualTo(43L);
     }
 
-    /** Callers use only one of two entries with the same address, and choose that entry by its generation. */
+    /** If two entries have the same address, callers use only one of them, chosen by generation. */
     @Test
     @DisplayName("F79 a process that restarts with a different id is listed under the new id")
     void listsAProcessUnderItsNewId() {

@@ -40,7 +40,10 @@ public final class Credentials {
     private final @Nullable Supplier<String> token;
     private final @Nullable Function<Credentials, String> basic;
     private final Runnable renewal;
-    /** The recently used passwords. They are stored separately so that new tokens cannot evict them. */
+    /**
+     * The recently used passwords, for redaction. Passwords are stored separately from tokens, so that new tokens
+     * cannot evict a password.
+     */
     private final SecretRedactor password = new SecretRedactor();
 
     private final SecretRedactor tokens = new SecretRedactor();
@@ -160,9 +163,9 @@ public final class Credentials {
     }
 
     /**
-     * Returns {@code text} with each secret replaced by an ellipsis. Some registries echo the request in their error
-     * responses. Use this method for messages that are not created by
-     * {@link io.rollcall.registry.support.RegistryFailures}.
+     * Returns {@code text} with each secret replaced by an ellipsis. Redaction is needed because some registries echo
+     * the request in their error responses. Use this method for messages that are not created by {@link
+     * io.rollcall.registry.support.RegistryFailures}.
      */
     public String hiddenIn(String text) {
         return tokens.hiddenIn(password.hiddenIn(text));
@@ -187,7 +190,7 @@ public final class Credentials {
      * Refreshes the token. Call this method after the registry has rejected these credentials.
      *
      * @param rejected the {@link #authorization()} value that was rejected
-     * @return true if the value has changed, so that a retry may succeed
+     * @return true if {@code authorization()} now returns a different value, so that a retry may succeed
      * @throws CredentialsException if the token is unavailable
      */
     public boolean renewedAfter(@Nullable String rejected) {

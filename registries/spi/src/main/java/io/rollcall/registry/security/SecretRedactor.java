@@ -8,13 +8,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Redacts recently sent secrets from strings, including their URL-encoded and JSON-escaped forms. If a string was
- * truncated with an ellipsis, a secret prefix before the ellipsis is also redacted. This class is thread-safe.
+ * Redacts recently sent secrets from strings, including the URL-encoded and JSON-escaped forms of the secrets. If a
+ * string was cut off with an ellipsis in the middle of a secret, the partial secret is also redacted. This class is
+ * thread-safe.
  */
 final class SecretRedactor {
     private static final String HIDDEN = "…";
     /**
-     * The shortest secret prefix that is redacted. The next constant is the longest prefix that can survive truncation.
+     * The minimum and maximum length of a partial secret that is redacted. Truncated strings cannot contain a longer
+     * part.
      */
     private static final int MIN_PREFIX_LENGTH = 4;
 

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The TLS configuration for connections to a registry. It consists of the trusted certificate authorities and an
- * optional client certificate. Use this class for a private certificate authority or for mutual TLS. Otherwise,
- * {@code https} uses the JVM's defaults. The host name of the registry is always verified.
+ * optional client certificate. Use this class for a private certificate authority or for mutual TLS. Without a {@code
+ * Tls} configuration, {@code https} connections use the JVM's defaults. The host name of the registry is always
+ * verified.
  *
  * <pre>{@code
  * Tls tls = Tls.builder()
@@ -73,8 +74,8 @@ public final class Tls {
     }
 
     /**
-     * Returns the trust manager, which some HTTP clients require in addition to the socket factory. The socket factory
-     * determines which certificates are trusted.
+     * Returns the trust manager, which some HTTP clients require in addition to the socket factory. The socket factory,
+     * not this trust manager, determines which certificates are trusted.
      */
     public X509TrustManager trustManager() {
         return trust;
@@ -88,8 +89,8 @@ public final class Tls {
 
     /**
      * A builder that creates a {@link Tls} from PEM files. The files are reread for each new connection, so
-     * certificates can be rotated in place. While a changed file is invalid, its previous content is used. This class
-     * is not thread-safe.
+     * certificates can be rotated in place. If a changed file is invalid, its last valid content is used. This class is
+     * not thread-safe.
      *
      * @since 0.1
      */
@@ -180,8 +181,8 @@ public final class Tls {
         }
 
         /**
-         * Creates a new context for each connection, because a resumed TLS session would not send a rotated
-         * certificate.
+         * Creates an SSL context. Each connection gets a new context to prevent TLS session resumption, because a
+         * resumed session would not send a rotated certificate.
          */
         private static SSLContext context(KeyManager[] identity, X509TrustManager authorities) {
             try {

@@ -12,8 +12,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a token from a file that may be replaced at runtime. Changes are detected by content, because Kubernetes
- * updates mounted secrets through symbolic links with unreliable modification times.
+ * Reads a token from a file that may be replaced at runtime. Changes are detected by comparing the file content.
+ * Modification times are unreliable, because Kubernetes updates mounted secrets through symbolic links.
  *
  * <p><em>Concurrency:</em> guarded by this object's monitor, which is held while the file is read.
  */

@@ -86,8 +86,8 @@ public final class RegistryFailures {
     }
 
     /**
-     * Returns the CONFLICT exception for a request with generation {@code own} when the newer generation
-     * {@code registered} exists.
+     * Returns the CONFLICT exception for a request whose generation is older than the registered generation. {@code
+     * own} is the generation of the request.
      */
     public RegistryException superseded(String operation, long registered, long own) {
         return failed(Kind.CONFLICT, operation, "generation " + registered + " is registered, newer than " + own);
@@ -144,8 +144,8 @@ public final class RegistryFailures {
     }
 
     /**
-     * Builds the exception. Built-in advice is not redacted, so it stays readable if a password happens to be one of
-     * its words.
+     * Builds the exception. Built-in advice is not redacted. If a password happened to be a common word, redaction
+     * would garble the advice.
      */
     private RegistryException advised(
             Kind kind, String operation, String reason, String own, @Nullable Throwable cause) {

@@ -130,8 +130,8 @@ public final class RegistryUrl {
     }
 
     /**
-     * Returns whether the URL includes a user name or password. Both are also available from
-     * {@link io.rollcall.registry.BackendContext#credentials}.
+     * Returns whether the URL includes a user name or password. The user name and password are available from {@link
+     * io.rollcall.registry.BackendContext#credentials}.
      */
     public boolean hasUserInfo() {
         return !url.username().isEmpty() || !url.password().isEmpty();
@@ -157,8 +157,9 @@ public final class RegistryUrl {
 
     /**
      * Returns the HTTP or HTTPS base URI, without user info and query. If the URL has no host, only the path is
-     * meaningful. Use {@link #host()} and {@link #port()} instead of the accessors of the result. {@code URI} reports
-     * no host for a name with an underscore, and no port for the default HTTP port.
+     * meaningful. To get the host and port, use {@link #host()} and {@link #port()} instead of the returned URI. {@code
+     * URI.getHost()} returns null for a name with an underscore, and {@code URI.getPort()} returns -1 for the default
+     * HTTP port.
      */
     public URI base() {
         return base.uri();

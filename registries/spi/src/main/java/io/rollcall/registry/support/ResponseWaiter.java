@@ -23,8 +23,8 @@ public record ResponseWaiter(RegistryFailures failures, Duration timeout) {
      * Waits for a response and returns it.
      *
      * @param operation a description for error messages, such as {@code registering order-service/o-1}
-     * @param failed a function that converts any failure of {@code response} that is not already a
-     *     {@link RegistryException}
+     * @param failed converts a failure of {@code response} to a {@link RegistryException}. The function is not called
+     *     if the failure already has that type
      * @throws RegistryException if the request fails or times out, or if the thread is interrupted
      */
     public <T> T await(String operation, Future<T> response, Function<Throwable, RegistryException> failed) {
@@ -42,8 +42,8 @@ public record ResponseWaiter(RegistryFailures failures, Duration timeout) {
 
     /**
      * Waits like {@link Future#get(long, TimeUnit)}, but excludes the time during which this process is paused. For
-     * example, CPU throttling can pause a container for most of every 100 ms. Each such pause counts as only 10 ms of
-     * the timeout.
+     * example, CPU throttling can pause a container for most of every 100 ms period. Each pause uses up only 10 ms of
+     * the timeout, however long the pause lasts.
      *
      * @throws TimeoutException if no response arrives within {@code timeout}
      */

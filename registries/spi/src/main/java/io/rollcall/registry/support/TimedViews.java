@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * Builds service views for registries that have no revision numbers, such as Eureka and Nacos. The revision of a view
  * is the time when the instance list was requested.
  *
- * <p>Such a registry may lose all instances when it restarts, after which the instances register again gradually. This
- * class assumes a restart if instances are missing after a failed request. The backend must therefore send list
- * requests through {@link #request}. If the backend detects a restart in another way, it must call
- * {@link #restarted()}.
+ * <p>These registries may lose all instances when they restart. The instances then register again gradually. If a
+ * request fails and instances are missing from the next list, this class assumes that the registry has restarted. The
+ * backend must send list requests through {@link #request}, so that this class sees the failures. If the backend
+ * detects a restart in another way, it must call {@link #restarted()}.
  *
  * <p>This class is thread-safe.
  *
@@ -33,13 +33,13 @@ public final class TimedViews {
     private static final String ALL = "";
 
     private final ClockRevisions revisions;
-    /** A restart affects all services, so all services share one incarnation. */
+    /** A registry restart affects all services, so restarts are tracked under a single key instead of per service. */
     private final Incarnations incarnations = new Incarnations();
 
     private final InferredDepartures departures = new InferredDepartures();
     /**
-     * The revision of the last failed request. {@code restarted} holds the last such revision that was treated as a
-     * restart.
+     * The revision of the last failed request. {@code restarted} holds the revision of the last failure that was
+     * treated as a restart.
      */
     private long failed;
 
@@ -70,8 +70,8 @@ public final class TimedViews {
     }
 
     /**
-     * Returns whether a request has failed since the service was last listed. If so, build a new view even if nothing
-     * has changed, because the next list shows whether the registry has restarted.
+     * Returns whether a request has failed since the service was last listed. If the result is true, build a new view
+     * even if nothing seems to have changed. Building the view detects whether the registry has restarted.
      *
      * @param known the previous view of the service
      */
@@ -80,7 +80,10 @@ public final class TimedViews {
         return Math.max(known.revision(), last.revision()) < failed && restarted < failed;
     }
 
-    /** Records that the registry has restarted and lost its instances. Later views belong to a new incarnation. */
+    /**
+     * Records that the registry has restarted and lost its instances. Later views have a new {@link
+     * ServiceView#incarnation()}.
+     */
     public void restarted() {
         incarnations.restarted(ALL);
     }

@@ -21,8 +21,8 @@ public abstract class EndpointClient implements AutoCloseable {
     private static final Duration LOGIN_TIMEOUT = Duration.ofMinutes(1);
 
     /**
-     * The HTTP client, configured from the backend context. Derived clients share its connections and are closed with
-     * it.
+     * The HTTP client, configured from the backend context. Clients that are derived from this client share its
+     * connections, and {@code close()} also cancels their calls.
      */
     protected final OkHttpClient client;
 

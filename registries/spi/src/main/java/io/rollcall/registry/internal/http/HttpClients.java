@@ -18,8 +18,9 @@ import okhttp3.OkHttpClient;
 public final class HttpClients {
     private static final int MAX_IDLE = 32;
     /**
-     * The call timeout as a multiple of the request timeout. The call timeout also covers class loading and process
-     * pauses. A new JVM that is limited to about 15% of a CPU needs several request timeouts for its first call.
+     * The call timeout as a multiple of the request timeout. The call timeout must be longer, because it also includes
+     * time for class loading and process pauses. In a new JVM with about 15% of a CPU, the first call takes several
+     * times as long as the request timeout.
      */
     private static final int CALL_TIMEOUT_FACTOR = 5;
 

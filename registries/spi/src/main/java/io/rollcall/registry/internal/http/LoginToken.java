@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * for a user name and password. An issued token is renewed before it expires.
  *
  * <p>A password check costs the server about 100 ms of CPU time, and all clients may log in concurrently after a server
- * restart. Therefore only one login runs at a time, on a dedicated thread. A request waits for the login for up to the
- * request timeout. Later requests wait for the same login.
+ * restart. To limit that load, this class runs only one login at a time, on a dedicated thread. A request that needs a
+ * token waits for the login, but not longer than the request timeout. Later requests wait for the same login instead of
+ * starting another.
  *
  * <p><b>Concurrency.</b> This class is thread-safe. {@code running} is guarded by this object's monitor, and no thread
  * blocks while holding the monitor.
@@ -46,8 +47,8 @@ public final class LoginToken {
      * Creates an instance that has not logged in yet.
      *
      * @param prefix the string that precedes the token in the header, such as {@code "Bearer "}
-     * @param fresh the time after a login during which a rejection is attributed to missing permissions, and does not
-     *     trigger a new login
+     * @param fresh how long a token counts as fresh after a login. If the registry rejects a fresh token, the user
+     *     lacks a permission, so no new login starts
      * @param spread the maximum random delay before each login except the first. The delay spreads the load when a
      *     registry loses all tokens
      */
@@ -158,7 +159,7 @@ public final class LoginToken {
         return RegistryFailures.authorized(credentials::token);
     }
 
-    /** Handles a rejected request. Returns true if a different token is available or can be obtained for a retry. */
+    /** Handles a rejected request. Returns true if the request can be retried with a different token. */
     public boolean isRenewedAfter(Request refused) {
         String header = refused.header(HEADER);
         String used = header == null ? null : header.substring(prefix.length());

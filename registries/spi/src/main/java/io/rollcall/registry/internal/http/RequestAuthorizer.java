@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds the {@code Authorization} header to a backend's HTTP requests. This class is also an OkHttp authenticator that
- * supports token rotation. If the credentials have changed after a 401 response, it retries the request once. This
- * class is thread-safe.
+ * supports token rotation. If a request gets a 401 response and the credentials have since changed, the request is
+ * retried once. This class is thread-safe.
  */
 public final class RequestAuthorizer implements Authenticator {
     private static final String HEADER = "Authorization";

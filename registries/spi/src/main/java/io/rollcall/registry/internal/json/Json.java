@@ -29,8 +29,9 @@ public final class Json {
     private static final int MAX_DEPTH = 16;
     private static final int MAX_STRING = 64 << 10;
     /**
-     * The token limit that keeps a parsed tree below 40% of the heap. A token can take one byte of input but up to 80
-     * bytes in the tree. With a 512 MiB heap, the limit allows 10,000 instances of 260 tokens each.
+     * The maximum number of JSON tokens, which keeps a parsed tree below 40% of the heap. A JSON token may be only one
+     * byte of input, but take up to 80 bytes in the tree. With a 512 MiB heap, the limit allows 10,000 instances of 260
+     * JSON tokens each.
      */
     private static final long MAX_TOKENS = Runtime.getRuntime().maxMemory() / 200;
 
@@ -119,7 +120,7 @@ public final class Json {
         while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
             String name = parser.currentName();
             parser.nextToken();
-            if (object.replace(name, tree(parser)) != null) { // Parsers disagree on which duplicate wins.
+            if (object.replace(name, tree(parser)) != null) { // Parsers disagree on which duplicate to use.
                 throw new StreamReadException(parser, "duplicate field");
             }
         }
@@ -143,8 +144,8 @@ public final class Json {
     }
 
     /**
-     * Returns a string field from a JSON object that may be malformed. Returns an empty string if the field does not
-     * appear before the first syntax error.
+     * Returns a string field from a JSON object that may be malformed. Parsing stops at the first syntax error. Returns
+     * an empty string if the field was not found by then.
      */
     public static String firstText(byte[] json, String field) {
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), json)) {

@@ -13,28 +13,28 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches the heartbeats of all instances in this process. When the first heartbeat is due, one request renews all
- * leases, and the other instances skip their next heartbeat.
+ * Batches the heartbeats of all instances in this process. When the heartbeat of one instance is due, a single request
+ * renews the leases of all instances. The other instances then skip their next heartbeat.
  *
  * <p>An instance sends a separate heartbeat if its status has changed, or if the registry rejected the instance in a
- * batch. An instance that requests no renewal for a full TTL is considered abandoned, and is removed from the batch.
+ * batch. If an instance requests no renewal for a full TTL, it is considered abandoned and is removed from the batch.
  *
- * <p><b>Concurrency.</b> A lock is held while a batch is sent. The lock prevents an instance update from overtaking the
- * batch. A thread that waited for the lock does not need to send another batch.
+ * <p><b>Concurrency.</b> A lock is held while a batch is sent. The lock ensures that an update of an instance cannot
+ * reach the registry before an older batch. A thread that waited for the lock does not need to send another batch.
  */
 public final class JointHeartbeats {
     /** The maximum batch size, chosen so that the instance names fit into one request. */
     private static final int MAX_BATCH_SIZE = 150;
 
     /**
-     * The delay before batching is tried again with a registry that did not support it. The registry may have been
-     * upgraded by then.
+     * How long to send separate heartbeats after the registry has reported that it does not support batches. Batching
+     * is then tried again, because the registry may have been upgraded.
      */
     private static final Duration UNSUPPORTED = Duration.ofMinutes(10);
 
     public interface Sender {
         /**
-         * Sends a batch, and returns the keys of the rejected instances, or null if the registry does not support
+         * Sends a batch, and returns the keys of the rejected instances. Returns null if the registry does not support
          * batches.
          *
          * @throws RegistryException if the request fails
@@ -43,10 +43,10 @@ public final class JointHeartbeats {
         Set<String> send(List<ServiceInstance> instances);
 
         /**
-         * Called when an abandoned instance is removed from the batch. Override this method if the lease would
-         * otherwise stay alive.
+         * Called when an abandoned instance is removed from the batch. Override this method if removal from the batch
+         * is not enough to make the instance expire.
          *
-         * @return false to keep the instance and be called again later
+         * @return false to keep the instance in the batch, in which case this method is called again later
          */
         default boolean end(ServiceInstance abandoned) {
             return true;
@@ -83,8 +83,8 @@ public final class JointHeartbeats {
         }
 
         /**
-         * Records a renewal request, and returns whether a heartbeat must be sent. No heartbeat is needed if a recent
-         * batch keeps the lease valid until the next request, allowing for 10% jitter.
+         * Records a renewal request, and returns whether a heartbeat must be sent. The heartbeat is skipped if a recent
+         * batch has already renewed the lease for long enough. The calculation allows for 10% jitter.
          */
         boolean isDue(long now) {
             Duration period =
@@ -118,8 +118,8 @@ public final class JointHeartbeats {
     }
 
     /**
-     * Sends a separate heartbeat for one instance. If the heartbeat fails, the batch keeps renewing the previous state
-     * of the instance.
+     * Sends a separate heartbeat for one instance. If the heartbeat fails, the instance stays in the batch with its
+     * previous state.
      */
     public void renewAlone(ServiceInstance instance, Runnable sending) {
         Kept before = remove(instance);

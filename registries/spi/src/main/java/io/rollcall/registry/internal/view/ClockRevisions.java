@@ -11,8 +11,8 @@ public final class ClockRevisions {
     private final long epochNanos;
 
     /**
-     * Creates a generator that starts at the wall-clock time, so its revisions are higher than those of earlier
-     * processes.
+     * Creates a generator. Its revisions start at the current wall-clock time, so they are higher than the revisions of
+     * earlier processes.
      */
     public ClockRevisions(TimeSource time) {
         this.time = time;

@@ -17,8 +17,8 @@ public final class ForeignInstance {
     private ForeignInstance() {}
 
     /**
-     * Returns {@code foreign} if it is a valid instance id. Otherwise, returns a sanitized form of the id followed by a
-     * hash. The mapping is stable, and different inputs produce different ids.
+     * Returns {@code foreign} if it is a valid instance id. For an invalid id, returns a sanitized form of the id
+     * followed by a hash. The same input always produces the same id, and different inputs produce different ids.
      */
     public static String id(String foreign) {
         if (isLegal(instance -> instance.id(foreign))) {
@@ -31,8 +31,8 @@ public final class ForeignInstance {
     }
 
     /**
-     * Adds the first 63 valid metadata entries of {@code foreign} to the builder, which leaves room for the weight. The
-     * remaining entries are dropped, because calls to the instance do not need them.
+     * Adds the first 63 valid metadata entries of {@code foreign} to the builder. An instance can have 64 entries, and
+     * one is reserved for the weight. Further entries are dropped, because calls to the instance do not need them.
      */
     public static void addMetadata(Map<String, String> foreign, ServiceInstance.Builder to) {
         foreign.entrySet().stream()

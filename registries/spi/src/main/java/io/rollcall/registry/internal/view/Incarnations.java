@@ -6,10 +6,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects when a registry such as Consul or etcd has lost or replaced its data. The registry's index normally only
- * increases. The index decreases if a server restarts without its data directory or restores a snapshot. Each decrease
- * starts a new incarnation of the service, numbered {@code "0"}, {@code "1"} and so on.
+ * increases. The index decreases if a server restarts without its data directory or restores a snapshot. The period
+ * between two decreases is called an incarnation. The incarnations of a service are numbered {@code "0"}, {@code "1"}
+ * and so on.
  *
- * <p>A lagging server also returns a lower index. A consistent read must therefore confirm each decrease.
+ * <p>A lower index can also come from a server that lags behind. A decrease therefore counts only after a consistent
+ * read has confirmed it.
  *
  * <p>This class is thread-safe. It tracks the 10,000 most recently queried services.
  */
@@ -17,9 +19,9 @@ public final class Incarnations {
     private final Map<String, HighestIndex> marks = new RecentlyUsed<>();
 
     /**
-     * The highest index seen for a service in its current incarnation.
+     * The highest index seen for a service since the registry last lost its data.
      *
-     * @param incarnation the incarnation number, starting at 0
+     * @param incarnation the incarnation number, which starts at 0 and increases with each data loss
      * @since 0.1
      */
     public record HighestIndex(int incarnation, long index) {
@@ -40,8 +42,8 @@ public final class Incarnations {
     }
 
     /**
-     * Returns the highest index seen for {@code service}, including the revision of {@code known}. The view may come
-     * from the backend of another endpoint.
+     * Records the revision of {@code known}, and returns the highest index seen for {@code service}. The {@code known}
+     * view may come from another endpoint of the registry.
      */
     public synchronized HighestIndex of(String service, @Nullable ServiceView known) {
         if (known != null) {
@@ -56,7 +58,10 @@ public final class Incarnations {
         return of(service);
     }
 
-    /** Starts a new incarnation of {@code service} because all of its instances disappeared at the same time. */
+    /**
+     * Records a suspected data loss by starting a new incarnation of {@code service}. Call this method if all instances
+     * of the service disappeared at the same time.
+     */
     public synchronized void restarted(String service) {
         HighestIndex mark = of(service);
         marks.put(service, new HighestIndex(mark.incarnation + 1, mark.index));
@@ -81,8 +86,8 @@ public final class Incarnations {
             return null;
         }
         if (now.incarnation != before.incarnation) {
-            // A concurrent response has already started a new incarnation. This response belongs to the new incarnation
-            // only if its index also decreased.
+            // A concurrent response has already detected a data loss and started a new incarnation. If the index of
+            // this response did not decrease, the response predates the data loss.
             return fell ? now.id() : before.id();
         }
         HighestIndex after = fell ? new HighestIndex(now.incarnation + 1, index) : now.raisedTo(index);

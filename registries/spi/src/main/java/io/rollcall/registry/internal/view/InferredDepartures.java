@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Infers why instances left a registry that reports no reason, such as etcd or Eureka. The SDK always drains an
- * instance before deregistering it. An instance that disappears without draining is therefore assumed to have an
- * expired lease. If all instances of a multi-instance service disappear together, no expiry is assumed, because the
- * registry may have lost its data.
+ * instance before deregistering it. If an instance disappears without draining, this class therefore assumes that its
+ * lease expired. The exception is a service with several instances that all disappear together, because the registry
+ * may have lost its data.
  *
- * <p>This class stores the latest view of each service. A new watch uses that view to classify the instances that left
- * while the connection was down. This class is thread-safe.
+ * <p>This class stores the latest view of each service. After a reconnect, the stored view is used to infer why
+ * instances left while the connection was down. This class is thread-safe.
  */
 public final class InferredDepartures {
     private static final int MAX = 1_000;
@@ -30,10 +30,10 @@ public final class InferredDepartures {
     }
 
     /**
-     * Returns a copy of {@code view} with the inferred departures.
+     * Returns a copy of {@code view} with the inferred departure reasons.
      *
-     * @param before the previous view, or null to use the latest stored view. A view from another incarnation is
-     *     ignored, because the registry has lost its data since then
+     * @param before the previous view, or null to use the latest stored view. The previous view is ignored if the
+     *     registry has lost its data since then
      */
     public synchronized ServiceView complete(ServiceView view, @Nullable ServiceView before) {
         ServiceView last = before == null ? latest.get(view.service()) : before;

@@ -1,6 +1,6 @@
 /**
- * Derives the revisions, incarnations and departure reasons that some registries do not provide. Start with
- * {@code Incarnations}.
+ * Derives information that some registries do not provide: revisions, the detection of data loss, and the reasons why
+ * instances left. Start with {@code Incarnations}.
  */
 @NullMarked
 package io.rollcall.registry.internal.view;

@@ -11,7 +11,7 @@ import java.util.Set;
  * A poll that fetches several services sequentially. If the registry rejects the request for one service, the other
  * services are still fetched.
  *
- * <p>This class is not thread-safe. Only the thread of one watch uses it.
+ * <p>This class is not thread-safe, and is used only by the thread of one watch.
  */
 public final class FetchingPoll implements PollingWatch.Poll {
     private final RegistryBackend backend;

@@ -20,8 +20,8 @@ public final class WatchEvents {
     }
 
     /**
-     * Publishes a view. If the listener throws an exception, the exception is reported as a failure of that service
-     * only.
+     * Publishes a view. If the listener throws an exception, a failure is reported for the view's service, and the
+     * watch continues.
      */
     public void changed(ServiceView view) {
         try {
@@ -55,7 +55,7 @@ public final class WatchEvents {
         return !over && listener.isInUse(service);
     }
 
-    /** Reports that changes of {@code service} are not watched while it is not in use. */
+    /** Reports that {@code service} is not watched at the moment, because the application is not using it. */
     public synchronized void paused(String service) {
         if (!over) {
             listener.paused(service);
