@@ -5,16 +5,16 @@ updates:
     schedule:
       interval: weekly
     groups:
-      # One pull request updates all build and test dependencies. Dependencies of users get one each.
+      # One pull request updates all build and test dependencies. Each runtime dependency gets its own pull request.
       build:
         dependency-type: development
       plugins:
         patterns: ['*-maven-plugin', 'org.apache.maven.plugins:*']
     ignore:
-      # 2.43 and newer need JDK 21; the build passes on 17.
+      # Error Prone 2.43 and later need JDK 21, but the build must work on JDK 17.
       - dependency-name: com.google.errorprone:error_prone_core
         versions: ['>=2.43']
-      # An update reformats every file: do it by hand, in a separate commit.
+      # A formatter update reformats every file, so update it by hand in a separate commit.
       - dependency-name: com.palantir.javaformat:palantir-java-format
       # docs/reference/versioning.md names the supported Spring versions.
       - dependency-name: org.springframework.*

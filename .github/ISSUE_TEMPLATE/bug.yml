@@ -1,15 +1,15 @@
 name: Bug
-description: Rollcall does something other than its documentation says.
+description: Rollcall does not behave as documented.
 labels: [bug]
 body:
   - type: markdown
     attributes:
-      value: Please do not report vulnerabilities here, but in private, in the **Security** tab.
+      value: Please do not report vulnerabilities here. Report them privately in the **Security** tab.
   - type: textarea
     id: what
     attributes:
       label: What happens, and what should happen
-      description: Include log messages and stack traces. `explain()` or `./rollcall explain` says why an instance was picked or not.
+      description: Include log messages and stack traces. `explain()` or `./rollcall explain` shows why an instance was selected or skipped.
     validations:
       required: true
   - type: textarea

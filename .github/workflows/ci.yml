@@ -16,8 +16,8 @@ jobs:
   verify:
     name: JDK ${{ matrix.jdk }}
     runs-on: ubuntu-latest
-    # Debian: tests unpack servers from the machine's own Debian mirror, and install Chromium.
-    # Docker turns IPv6 off, and tests listen on ::1.
+    # The job runs on Debian because tests unpack servers from Debian packages and install Chromium.
+    # The sysctl enables IPv6, which Docker disables, because tests listen on ::1.
     container:
       image: debian:bookworm
       options: --sysctl net.ipv6.conf.all.disable_ipv6=0
@@ -27,7 +27,7 @@ jobs:
       matrix:
         jdk: [17, 25]
     env:
-      HOME: /root # otherwise the shell and Java use different home folders
+      HOME: /root # Makes the shell and Java use the same home directory.
     defaults:
       run:
         shell: bash

@@ -11,7 +11,7 @@ permissions:
 jobs:
   nightly:
     runs-on: ubuntu-latest
-    # See ci.yml. Privileged: tests run in a Kubernetes cluster within the container.
+    # The container is privileged because tests start a Kubernetes cluster in it. ci.yml explains the other settings.
     container:
       image: debian:bookworm
       options: --privileged --sysctl net.ipv6.conf.all.disable_ipv6=0

@@ -17,9 +17,9 @@ tests:
           - exp_labels: {severity: critical, job: orders, instance: "a:1", service: order-service, instance_id: o-1}
             exp_annotations:
               summary: "order-service: o-1 is not registered"
-              description: "Callers do not find it. Does the registry answer a:1, and does it accept the token?"
+              description: "Callers cannot find this instance. Check that a:1 can reach the registry, and that the registry accepts the token."
 
-  - name: an instance that finds itself unhealthy
+  - name: an instance that fails its health checks
     interval: 15s
     input_series:
       - series: rollcall_registration_healthy{job="orders", instance="a:1", service="order-service", instance_id="o-1"}
@@ -32,10 +32,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: orders, instance: "a:1", service: order-service, instance_id: o-1}
             exp_annotations:
-              summary: "order-service: o-1 finds itself unhealthy"
-              description: "Its own health checks take it out of traffic. Its log has the reason."
+              summary: "order-service: o-1 is failing its health checks"
+              description: "The instance gets no traffic while its health checks fail. See the instance's log for the reason."
 
-  - name: heartbeats that fail, and what a registry in a test counts under the same name
+  - name: failing heartbeats, ignoring the mock registry's meter of the same name
     interval: 15s
     input_series:
       - series: rollcall_registry_heartbeats_total{job="orders", instance="a:1", service="order-service", outcome="success", error_type="none"}
@@ -52,8 +52,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: orders, instance: "a:1", service: order-service}
             exp_annotations:
-              summary: "order-service on a:1: 100% of its heartbeats fail"
-              description: "Its lease runs out soon, or has. The tag error_type of rollcall_registry_heartbeats_total says why."
+              summary: "order-service on a:1: 100% of heartbeats are failing"
+              description: "The instance's lease has expired or will expire soon. For the cause, see the error_type label of rollcall_registry_heartbeats_total."
 
   - name: heartbeats that stop without a failure
     interval: 15s
@@ -70,8 +70,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: orders, instance: "a:1"}
             exp_annotations:
-              summary: "a:1 of orders sends no heartbeat though it is registered"
-              description: "A process that hangs. Take a thread dump and look for threads named rollcall-."
+              summary: "a:1 of orders is registered but sends no heartbeats"
+              description: "The process appears to hang. Take a thread dump, and look at the threads whose names start with rollcall-."
 
   - name: a snapshot that is stale, and a watch that is down
     interval: 15s
@@ -90,17 +90,17 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: orders, instance: "a:1", service: user-service}
             exp_annotations:
-              summary: "a:1 heard of user-service 5m 0s ago"
-              description: "Calls go on with what was known. Does the registry answer? Raise the limit with discoveryTtl."
+              summary: "a:1 last refreshed the instances of user-service 5m 0s ago"
+              description: "Calls continue to use the cached instances. Check that the registry responds. If you raised discoveryTtl, raise this alert's threshold too."
       - alertname: RollcallWatchDown
         eval_time: 6m
         exp_alerts:
           - exp_labels: {severity: warning, job: orders, instance: "a:1"}
             exp_annotations:
-              summary: "a:1 of orders gets no changes pushed"
-              description: "It asks instead and hears later. Does a proxy in between cut long answers?"
+              summary: "a:1 of orders receives no pushed updates from the registry"
+              description: "The process polls the registry instead, so it sees changes later. Check whether a proxy closes long-lived responses."
 
-  - name: instances that are retained or suspects, and none
+  - name: services with and without retained or suspect instances
     interval: 15s
     input_series:
       - series: rollcall_discovery_retained{job="orders", instance="a:1", service="user-service"}
@@ -120,9 +120,9 @@ tests:
           - exp_labels: {severity: warning, job: orders, service: user-service}
             exp_annotations:
               summary: "orders calls 3 instances of user-service that the registry has not heard from"
-              description: "Do their heartbeats reach the registry? They are kept for a while only; explain names them."
+              description: "Check that the heartbeats of these instances reach the registry. Callers keep such instances only for a limited time. explain() lists the affected instances."
 
-  - name: calls to a service without an instance, and one that is not called
+  - name: services without instances, with and without calls
     interval: 15s
     input_series:
       - series: rollcall_loadbalancer_misses_total{job="orders", instance="a:1", service="user-service"}
@@ -137,8 +137,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: orders, service: user-service}
             exp_annotations:
-              summary: "orders finds no instance of user-service: calls fail"
-              description: "Is the name right? Are instances registered, up, and in the subset that the rules want?"
+              summary: "Calls from orders fail because no instance of user-service is available"
+              description: "Check the service name. Then check that instances are registered, are up, and match the subset that the routing rules select."
 
   - name: panic
     interval: 15s
@@ -153,8 +153,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: orders, instance: "a:1", service: user-service}
             exp_annotations:
-              summary: "a:1 calls ejected instances of user-service too"
-              description: "The other instances are overloaded, or there are none. Fix the failing instances, or add capacity."
+              summary: "a:1 is in panic mode and calls ejected instances of user-service"
+              description: "The healthy instances are overloaded or missing. Fix the failing instances, or add capacity."
 
   - name: an instance that stays degraded, and one that recovers
     interval: 15s
@@ -171,10 +171,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: orders, service: user-service, instance_id: u-3}
             exp_annotations:
-              summary: "orders avoids u-3 of user-service"
-              description: "It fails, is slow or rejects every request for 2 callers. Their explain() says why."
+              summary: "orders sends less traffic to the degraded instance u-3 of user-service"
+              description: "2 callers report that the instance fails, is slow or rejects every request. For the reason, run explain() in one of these callers."
 
-  - name: retries that come near their budget, and others that do not
+  - name: retries near the budget and well below it
     interval: 15s
     input_series:
       - series: rollcall_client_attempts_seconds_count{job="orders", instance="a:1", service="user-service", kind="first", outcome="success"}
@@ -193,10 +193,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: orders, service: user-service}
             exp_annotations:
-              summary: "orders: 18% more attempts on user-service than calls"
-              description: "The default budget ends at 20 %; failures reach callers from there on."
+              summary: "orders: retries and hedges add 18% to the requests to user-service"
+              description: "The default retry budget is 20%. When the budget is exhausted, failures reach the callers without a retry."
 
-  - name: illegal entries
+  - name: invalid registry entries
     interval: 15s
     input_series:
       - series: rollcall_discovery_refusals_total{job="orders", instance="a:1", service="user-service"}
@@ -211,5 +211,5 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: orders, service: user-service}
             exp_annotations:
-              summary: "The registry lists illegal instances of user-service"
-              description: "orders dropped them: a bad host, port or metadata. Its log has one of them. Who registers these?"
+              summary: "The registry lists invalid instances of user-service"
+              description: "orders ignored registry entries with an invalid host, port or metadata. The application's log shows one example. Find out who registers these entries."

@@ -1,5 +1,6 @@
-# Prometheus rules for processes that use Rollcall. See ../observability.md.
-# Labels job and instance are Prometheus' own: the process. service is the service that it registers or calls.
+# Prometheus alerting rules for processes that use Rollcall. See ../guides/observability.md.
+# Prometheus sets the labels job and instance, which identify the scraped process.
+# The label service names the service that the process registers or calls.
 groups:
   - name: rollcall
     rules:
@@ -10,7 +11,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.service }}: {{ $labels.instance_id }} is not registered"
-          description: "Callers do not find it. Does the registry answer {{ $labels.instance }}, and does it accept the token?"
+          description: "Callers cannot find this instance. Check that {{ $labels.instance }} can reach the registry, and that the registry accepts the token."
 
       - alert: RollcallInstanceUnhealthy
         expr: rollcall_registration_healthy == 0
@@ -18,8 +19,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.service }}: {{ $labels.instance_id }} finds itself unhealthy"
-          description: "Its own health checks take it out of traffic. Its log has the reason."
+          summary: "{{ $labels.service }}: {{ $labels.instance_id }} is failing its health checks"
+          description: "The instance gets no traffic while its health checks fail. See the instance's log for the reason."
 
       - alert: RollcallHeartbeatsFailing
         expr: |
@@ -30,8 +31,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.service }} on {{ $labels.instance }}: {{ $value | humanizePercentage }} of its heartbeats fail"
-          description: "Its lease runs out soon, or has. The tag error_type of rollcall_registry_heartbeats_total says why."
+          summary: "{{ $labels.service }} on {{ $labels.instance }}: {{ $value | humanizePercentage }} of heartbeats are failing"
+          description: "The instance's lease has expired or will expire soon. For the cause, see the error_type label of rollcall_registry_heartbeats_total."
 
       - alert: RollcallHeartbeatsStopped
         expr: |
@@ -42,8 +43,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} of {{ $labels.job }} sends no heartbeat though it is registered"
-          description: "A process that hangs. Take a thread dump and look for threads named rollcall-."
+          summary: "{{ $labels.instance }} of {{ $labels.job }} is registered but sends no heartbeats"
+          description: "The process appears to hang. Take a thread dump, and look at the threads whose names start with rollcall-."
 
       - alert: RollcallSnapshotStale
         expr: rollcall_discovery_snapshot_age_seconds > 120
@@ -51,8 +52,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} heard of {{ $labels.service }} {{ $value | humanizeDuration }} ago"
-          description: "Calls go on with what was known. Does the registry answer? Raise the limit with discoveryTtl."
+          summary: "{{ $labels.instance }} last refreshed the instances of {{ $labels.service }} {{ $value | humanizeDuration }} ago"
+          description: "Calls continue to use the cached instances. Check that the registry responds. If you raised discoveryTtl, raise this alert's threshold too."
 
       - alert: RollcallWatchDown
         expr: rollcall_discovery_watch_connected == 0
@@ -60,8 +61,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} of {{ $labels.job }} gets no changes pushed"
-          description: "It asks instead and hears later. Does a proxy in between cut long answers?"
+          summary: "{{ $labels.instance }} of {{ $labels.job }} receives no pushed updates from the registry"
+          description: "The process polls the registry instead, so it sees changes later. Check whether a proxy closes long-lived responses."
 
       - alert: RollcallInstancesNotHeardFrom
         expr: max by (job, service) (rollcall_discovery_retained + rollcall_discovery_suspects) > 0
@@ -70,7 +71,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.job }} calls {{ $value }} instances of {{ $labels.service }} that the registry has not heard from"
-          description: "Do their heartbeats reach the registry? They are kept for a while only; explain names them."
+          description: "Check that the heartbeats of these instances reach the registry. Callers keep such instances only for a limited time. explain() lists the affected instances."
 
       - alert: RollcallNoInstance
         expr: sum by (job, service) (rate(rollcall_loadbalancer_misses_total[2m])) > 0
@@ -78,8 +79,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.job }} finds no instance of {{ $labels.service }}: calls fail"
-          description: "Is the name right? Are instances registered, up, and in the subset that the rules want?"
+          summary: "Calls from {{ $labels.job }} fail because no instance of {{ $labels.service }} is available"
+          description: "Check the service name. Then check that instances are registered, are up, and match the subset that the routing rules select."
 
       - alert: RollcallPanic
         expr: rollcall_loadbalancer_panicking == 1
@@ -87,8 +88,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} calls ejected instances of {{ $labels.service }} too"
-          description: "The other instances are overloaded, or there are none. Fix the failing instances, or add capacity."
+          summary: "{{ $labels.instance }} is in panic mode and calls ejected instances of {{ $labels.service }}"
+          description: "The healthy instances are overloaded or missing. Fix the failing instances, or add capacity."
 
       - alert: RollcallInstanceDegraded
         expr: count by (job, service, instance_id) (max_over_time(rollcall_loadbalancer_degraded[2m]))
@@ -96,8 +97,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.job }} avoids {{ $labels.instance_id }} of {{ $labels.service }}"
-          description: "It fails, is slow or rejects every request for {{ $value }} callers. Their explain() says why."
+          summary: "{{ $labels.job }} sends less traffic to the degraded instance {{ $labels.instance_id }} of {{ $labels.service }}"
+          description: "{{ $value }} callers report that the instance fails, is slow or rejects every request. For the reason, run explain() in one of these callers."
 
       - alert: RollcallRetriesNearBudget
         expr: |
@@ -109,13 +110,13 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.job }}: {{ $value | humanizePercentage }} more attempts on {{ $labels.service }} than calls"
-          description: "The default budget ends at 20 %; failures reach callers from there on."
+          summary: "{{ $labels.job }}: retries and hedges add {{ $value | humanizePercentage }} to the requests to {{ $labels.service }}"
+          description: "The default retry budget is 20%. When the budget is exhausted, failures reach the callers without a retry."
 
       - alert: RollcallEntriesRefused
         expr: sum by (job, service) (increase(rollcall_discovery_refusals_total[10m])) > 0
         labels:
           severity: warning
         annotations:
-          summary: "The registry lists illegal instances of {{ $labels.service }}"
-          description: "{{ $labels.job }} dropped them: a bad host, port or metadata. Its log has one of them. Who registers these?"
+          summary: "The registry lists invalid instances of {{ $labels.service }}"
+          description: "{{ $labels.job }} ignored registry entries with an invalid host, port or metadata. The application's log shows one example. Find out who registers these entries."
