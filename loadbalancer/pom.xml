@@ -10,7 +10,7 @@
 
   <artifactId>rollcall-loadbalancer</artifactId>
   <name>Rollcall Load Balancer</name>
-  <description>Picks an instance: routes, eligibility, locality, strategies.</description>
+  <description>Client-side load balancer with routing rules, instance filtering, zone awareness and selection strategies.</description>
 
   <dependencies>
     <!-- Nullness annotations; no code. -->
@@ -18,7 +18,10 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- SemVer ranges such as 2.x and >=1.4 <2; MIT, no dependency but JSpecify. Used when a plan is compiled, never per pick. -->
+    <!--
+      Parses SemVer ranges such as 2.x and >=1.4 <2. The library is MIT-licensed and depends only on JSpecify. Ranges
+      are evaluated when routing is precomputed, not on each call.
+    -->
     <dependency>
       <groupId>org.semver4j</groupId>
       <artifactId>semver4j</artifactId>

@@ -10,7 +10,7 @@
 
   <artifactId>rollcall-mock-registry</artifactId>
   <name>Rollcall Mock Registry</name>
-  <description>The registry server in a test: HTTP over an in-memory map.</description>
+  <description>An in-memory HTTP registry server for tests.</description>
 
   <properties>
     <prometheus.version>1.5.0</prometheus.version>
@@ -21,7 +21,10 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- HTTP, routing and SSE without blocking threads; does not clash with the Jetty or Tomcat of the app under test. -->
+    <!--
+      Undertow provides non-blocking HTTP, routing and SSE. It does not conflict with Jetty or Tomcat in the application
+      under test.
+    -->
     <dependency>
       <groupId>io.undertow</groupId>
       <artifactId>undertow-core</artifactId>
@@ -30,7 +33,9 @@
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
-    <!-- /metrics: Prometheus' own client and text format; 0.4 MB in all, no dependency beyond itself. -->
+    <!--
+      The official Prometheus client and text format, for /metrics. These jars total 0.4 MB and need no other libraries.
+    -->
     <dependency>
       <groupId>io.prometheus</groupId>
       <artifactId>prometheus-metrics-core</artifactId>
@@ -58,7 +63,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Connections on which tests write whatever bytes they want: tests/registry-faults uses them too. -->
+      <!-- Shares the raw connection helpers, which let tests send arbitrary bytes, with tests/registry-faults. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -83,7 +88,7 @@
         </property>
       </activation>
       <dependencies>
-        <!-- Has tests wait long enough on a busy machine. -->
+        <!-- Extends the test timeouts for busy machines. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-testing</artifactId>
@@ -91,7 +96,10 @@
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
-        <!-- Every request and response of the tests is held against it; and its mappings are held to this registry. -->
+        <!--
+          Validates every request and response in the tests against the contract. The tests also compare the contract's
+          WireMock mappings with this registry.
+        -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-contract</artifactId>
@@ -102,7 +110,7 @@
           <artifactId>wiremock-standalone</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- For the validator, which would complain that it has nowhere to log to. -->
+        <!-- Prevents the validator's warning about a missing SLF4J provider. -->
         <dependency>
           <groupId>org.slf4j</groupId>
           <artifactId>slf4j-simple</artifactId>

@@ -10,7 +10,7 @@
 
   <artifactId>rollcall-sdk-core</artifactId>
   <name>Rollcall SDK</name>
-  <description>Registers, heartbeats, discovers, caches and watches; the OkHttp client that balances.</description>
+  <description>Service registration, heartbeats, cached discovery and watches, with a load-balancing OkHttp client.</description>
 
   <dependencies>
     <dependency>
@@ -25,17 +25,22 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- The transport, and the client that users get. okhttp-jvm: in Maven the artifact okhttp is an empty jar. -->
+    <!--
+      OkHttp is both the registry transport and the client that users get. Maven needs okhttp-jvm, because the okhttp
+      artifact is an empty jar.
+    -->
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
       <artifactId>okhttp-jvm</artifactId>
     </dependency>
-    <!-- Declared, as it is used directly, so that an older one of another dependency is less near. -->
+    <!--
+      This module uses Okio directly. Declaring it also makes Maven prefer this version to an older transitive version.
+    -->
     <dependency>
       <groupId>com.squareup.okio</groupId>
       <artifactId>okio-jvm</artifactId>
     </dependency>
-    <!-- JSON, in the generation that Spring Boot 4 uses. -->
+    <!-- Jackson 3, the same major version that Spring Boot 4 uses. -->
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
@@ -45,7 +50,7 @@
       <groupId>io.github.resilience4j</groupId>
       <artifactId>resilience4j-circuitbreaker</artifactId>
       <exclusions>
-        <!-- Empty since Kotlin 1.8; the library itself comes with OkHttp. -->
+        <!-- This artifact is empty since Kotlin 1.8. OkHttp already depends on the Kotlin standard library. -->
         <exclusion>
           <groupId>org.jetbrains.kotlin</groupId>
           <artifactId>kotlin-stdlib-jdk8</artifactId>
@@ -56,7 +61,7 @@
       <groupId>io.github.resilience4j</groupId>
       <artifactId>resilience4j-retry</artifactId>
       <exclusions>
-        <!-- Empty since Kotlin 1.8; the library itself comes with OkHttp. -->
+        <!-- This artifact is empty since Kotlin 1.8. OkHttp already depends on the Kotlin standard library. -->
         <exclusion>
           <groupId>org.jetbrains.kotlin</groupId>
           <artifactId>kotlin-stdlib-jdk8</artifactId>
@@ -67,13 +72,13 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- file: with YAML, for applications that have it by rollcall-rules or otherwise; JSON needs nothing. -->
+    <!-- Optional: the file: registry needs this library for YAML, but not for JSON. rollcall-rules includes it. -->
     <dependency>
       <groupId>org.snakeyaml</groupId>
       <artifactId>snakeyaml-engine</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Meters, for applications that have Micrometer. -->
+    <!-- Optional: Micrometer metrics. -->
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
@@ -90,13 +95,16 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- As Surefire runs them: tests use modules of the JDK that the SDK itself does not read. -->
+              <!--
+                Compile the tests on the class path, where Surefire runs them. They use JDK modules that the SDK does
+                not require.
+              -->
               <useModulePath>false</useModulePath>
             </configuration>
           </execution>
         </executions>
       </plugin>
-      <!-- The clock that tests move, and faults of whole registries: other modules' tests use them. -->
+      <!-- Shares the manual clock and the registry fault fixtures with the tests of other modules. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -120,7 +128,7 @@
         </property>
       </activation>
       <dependencies>
-        <!-- Programs and servers that tests start, and the house rules. -->
+        <!-- Starts the external programs and servers that tests need, and provides the shared architecture rules. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-testing</artifactId>
@@ -128,7 +136,7 @@
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
-        <!-- The contract that every backend keeps. -->
+        <!-- The contract tests that every backend must pass. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-registry-spi-test</artifactId>
@@ -144,13 +152,16 @@
           <artifactId>wiremock-standalone</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- A user's event streams through the balanced client. The SDK reads its own without it: Spring Cloud's BOM pins 4.12. -->
+        <!--
+          Tests a user's event streams with the load-balanced client. The SDK itself avoids okhttp-sse, because Spring
+          Cloud's BOM pins it to 4.12.
+        -->
         <dependency>
           <groupId>com.squareup.okhttp3</groupId>
           <artifactId>okhttp-sse</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- HTTP/2, WebSockets and what goes wrong with them, on real sockets. -->
+        <!-- Tests HTTP/2, WebSockets and their failures on real sockets. -->
         <dependency>
           <groupId>com.squareup.okhttp3</groupId>
           <artifactId>mockwebserver3</artifactId>
@@ -161,13 +172,16 @@
           <artifactId>awaitility</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- Its WireMock mappings, as a client meets them. -->
+        <!-- Tests the client against the contract's WireMock mappings. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-contract</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- Makes certificates, in tests only: what it reads, the JDK reads as well, and it cannot renew what it has read. -->
+        <!--
+          Creates test certificates. Production code does not use okhttp-tls, because the JDK reads the same formats and
+          okhttp-tls cannot reload certificates.
+        -->
         <dependency>
           <groupId>com.squareup.okhttp3</groupId>
           <artifactId>okhttp-tls</artifactId>
@@ -186,7 +200,7 @@
       </dependencies>
       <build>
         <plugins>
-          <!-- Jars that are too old, for the test of the check at start. -->
+          <!-- Copies outdated jars for testing the version check at startup. -->
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-dependency-plugin</artifactId>

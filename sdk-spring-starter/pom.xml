@@ -10,11 +10,12 @@
 
   <artifactId>rollcall-spring-boot-starter</artifactId>
   <name>Rollcall Spring Boot Starter</name>
-  <description>Auto-configuration for Spring Boot 4.0 to 4.2 over the SDK.</description>
+  <description>Rollcall auto-configuration for Spring Boot 4.0 to 4.2.</description>
 
   <properties>
-    <surefire.argLine>-Dorg.springframework.boot.logging.LoggingSystem=none</surefire.argLine> <!-- logback-test.xml -->
-    <!-- Of Spring Cloud 2025.1.2. -->
+    <!-- Logging is configured in logback-test.xml. -->
+    <surefire.argLine>-Dorg.springframework.boot.logging.LoggingSystem=none</surefire.argLine>
+    <!-- These versions belong to Spring Cloud 2025.1.2. -->
     <spring-cloud-commons.version>5.0.2</spring-cloud-commons.version>
     <spring-cloud-config.version>5.0.2</spring-cloud-config.version>
     <spring-cloud-openfeign.version>5.0.2</spring-cloud-openfeign.version>
@@ -24,7 +25,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- Before Boot's BOM, which would bring another JUnit than the other modules have. -->
+      <!-- Import this BOM before Spring Boot's BOM, so that the JUnit version matches the other modules. -->
       <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
@@ -39,7 +40,10 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- Of Spring Cloud 2025.1.2, whose BOM would also change the versions of OkHttp and resilience4j. -->
+      <!--
+        These versions belong to Spring Cloud 2025.1.2. Importing its BOM would also change the versions of OkHttp and
+        resilience4j.
+      -->
       <dependency>
         <groupId>org.springframework.cloud</groupId>
         <artifactId>spring-cloud-commons</artifactId>
@@ -78,7 +82,7 @@
       <dependency>
         <groupId>org.springframework.cloud</groupId>
         <artifactId>spring-cloud-gateway-server-webmvc</artifactId>
-        <version>5.1.0</version> <!-- Of Spring Cloud 2026.0.0, the first with WebSockets. -->
+        <version>5.1.0</version> <!-- From Spring Cloud 2026.0.0, the first to support WebSockets here. -->
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -88,12 +92,15 @@
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-sdk-core</artifactId>
     </dependency>
-    <!-- As near to the application as a library of its tests that brings an older one, and usually declared before it. -->
+    <!--
+      Declared directly so that an application's test library cannot downgrade Okio. At equal depth, Maven picks the
+      first declaration, which is usually the starter's.
+    -->
     <dependency>
       <groupId>com.squareup.okio</groupId>
       <artifactId>okio-jvm</artifactId>
     </dependency>
-    <!-- Reads the policies of services, from properties and from files of rules. -->
+    <!-- Reads service policies from properties and rule files. -->
     <dependency>
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-rules</artifactId>
@@ -105,23 +112,26 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
-      <!-- The oldest supported version, because Gradle takes the highest that any pom declares. The BOM decides what it brings here. -->
+      <!--
+        Declares the oldest supported version, because Gradle picks the highest version that any POM declares. In this
+        build, the BOM sets the versions of the transitive dependencies.
+      -->
       <version>4.0.0</version>
     </dependency>
 
-    <!-- Where the app has it, for development: the registry that is started if none is configured. -->
+    <!-- Optional, for development: the starter runs this mock registry if no registry is configured. -->
     <dependency>
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-mock-registry</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Where the app has one: the port that its web server listens on. -->
+    <!-- Optional: provides the port of the application's web server. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-web-server</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Where the app has servlets: the filter that reports its load. -->
+    <!-- Optional: the servlet filter that reports the application's load. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-servlet</artifactId>
@@ -132,7 +142,7 @@
       <artifactId>jakarta.servlet-api</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- Where the app has Actuator: the health of the registration. -->
+    <!-- Optional: the Actuator health indicator for the registration. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>
@@ -143,25 +153,25 @@
       <artifactId>spring-boot-actuator-autoconfigure</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Where the app has Micrometer: the meters. -->
+    <!-- Optional: Micrometer metrics. -->
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Where the app has it: hands what belongs to a thread, such as the headers that calls send on, to other threads. -->
+    <!-- Optional: passes thread-local context, such as propagated headers, to other threads. -->
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>context-propagation</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Where the app has Spring Cloud: its DiscoveryClient. -->
+    <!-- Optional: Spring Cloud's DiscoveryClient. -->
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-commons</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Where the app refreshes its environment: changes of the properties. -->
+    <!-- Optional: applies property changes when the application refreshes its environment. -->
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-context</artifactId>
@@ -172,13 +182,13 @@
       <artifactId>reactor-core</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Where the app has it: the balancer behind @LoadBalanced, @HttpExchange, Feign and Gateway is replaced by ours. -->
+    <!-- Optional: Rollcall replaces the load balancer behind @LoadBalanced, @HttpExchange, Feign and Gateway. -->
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-loadbalancer</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Where the app calls by them: the attempts of RestClient, RestTemplate, WebClient, Feign and both gateways. -->
+    <!-- Optional: integrates with each attempt of RestClient, RestTemplate, WebClient, Feign and both gateways. -->
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-web</artifactId>
@@ -229,7 +239,7 @@
       <artifactId>spring-webmvc</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Where that gateway has it: its WebSockets. -->
+    <!-- Optional: WebSocket support for the Web MVC gateway. -->
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-websocket</artifactId>
@@ -241,7 +251,7 @@
       <scope>provided</scope>
     </dependency>
 
-    <!-- Where it is, the settings of Eureka's client count. -->
+    <!-- If this backend is on the class path, the Eureka client's settings apply. -->
     <dependency>
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-backend-eureka</artifactId>
@@ -257,7 +267,7 @@
       <artifactId>spring-boot-test</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- A whole application with a web server and Actuator. -->
+    <!-- Tests start a complete application with a web server and Actuator. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-webmvc</artifactId>
@@ -268,7 +278,7 @@
       <artifactId>spring-boot-starter-actuator</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The clients that are balanced, and their servers. -->
+    <!-- The HTTP clients that tests load-balance, and the servers that they call. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-restclient</artifactId>
@@ -284,14 +294,14 @@
       <artifactId>spring-boot-starter-webflux</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Without it no Feign client starts. -->
+    <!-- Feign clients fail to start without this dependency. -->
     <dependency>
       <groupId>io.github.openfeign</groupId>
       <artifactId>feign-slf4j</artifactId>
       <version>${feign.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- Spring Cloud's own retries, which ours stand in for. -->
+    <!-- Enables Spring Cloud's retries, which Rollcall's retries replace. -->
     <dependency>
       <groupId>org.springframework.retry</groupId>
       <artifactId>spring-retry</artifactId>
@@ -305,7 +315,7 @@
       <resource>
         <directory>src/main/resources</directory>
       </resource>
-      <!-- Recipes, with the names and versions of this build. -->
+      <!-- Fills this build's artifact names and versions into the OpenRewrite recipes. -->
       <resource>
         <directory>src/main/rewrite</directory>
         <targetPath>META-INF/rewrite</targetPath>
@@ -318,10 +328,12 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <environmentVariables>
-            <!-- Its client is on the class path, and otherwise demands that each application of the tests, which may be a
-              process of its own, names a server. -->
+            <!--
+              The Spring Cloud Config client is on the class path. Unless it is disabled, every test application must
+              configure a config server, even in a child process.
+            -->
             <SPRING_CLOUD_CONFIG_ENABLED>false</SPRING_CLOUD_CONFIG_ENABLED>
-            <!-- A busy machine answers late. -->
+            <!-- Long timeouts keep the tests stable on a busy machine. -->
             <ROLLCALL_REQUESTTIMEOUT>1m</ROLLCALL_REQUESTTIMEOUT>
             <ROLLCALL_DISCOVERY_LOOKUPTIMEOUT>1m</ROLLCALL_DISCOVERY_LOOKUPTIMEOUT>
           </environmentVariables>
@@ -332,13 +344,13 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <annotationProcessorPaths combine.children="append">
-            <!-- Descriptions of rollcall.* for editors. -->
+            <!-- Generates IDE metadata for the rollcall.* properties. -->
             <path>
               <groupId>org.springframework.boot</groupId>
               <artifactId>spring-boot-configuration-processor</artifactId>
               <version>${spring-boot.version}</version>
             </path>
-            <!-- Conditions in a form that Boot can read without loading classes. -->
+            <!-- Generates metadata that lets Spring Boot evaluate conditions without loading classes. -->
             <path>
               <groupId>org.springframework.boot</groupId>
               <artifactId>spring-boot-autoconfigure-processor</artifactId>
@@ -353,13 +365,13 @@
         <configuration>
           <archive>
             <manifestEntries>
-              <!-- A name, no module-info: Spring Boot itself is not modular. -->
+              <!-- There is no module-info, because Spring Boot is not modular. -->
               <Automatic-Module-Name>io.rollcall.spring</Automatic-Module-Name>
             </manifestEntries>
           </archive>
         </configuration>
         <executions>
-          <!-- Instances that tests/spring-clients calls too. -->
+          <!-- Shares the test instances with tests/spring-clients. -->
           <execution>
             <id>test-fixtures</id>
             <goals>
@@ -372,7 +384,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
-          <!-- The class path: as modules, two of the optional libraries would have the same packages. -->
+          <!-- Use the class path. On the module path, two optional libraries would have a split package. -->
           <legacyMode>true</legacyMode>
         </configuration>
       </plugin>
@@ -381,7 +393,10 @@
 
   <profiles>
     <profile>
-      <!-- A build that skips tests makes no jar of them either: examples/run builds so. -->
+      <!--
+        These dependencies are in a profile because a build that skips tests, such as examples/run, creates no test
+        jars.
+      -->
       <id>tested</id>
       <activation>
         <property>
@@ -389,7 +404,7 @@
         </property>
       </activation>
       <dependencies>
-        <!-- Programs and servers that tests start, and the house rules. -->
+        <!-- Starts the external programs and servers that tests need, and provides the shared architecture rules. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-testing</artifactId>
@@ -402,7 +417,7 @@
           <artifactId>archunit-junit5</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- Child processes that are instances. -->
+        <!-- Runs service instances as child processes. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-sdk-core</artifactId>

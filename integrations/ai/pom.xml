@@ -11,7 +11,7 @@
 
   <artifactId>rollcall-ai</artifactId>
   <name>Rollcall AI</name>
-  <description>Several model servers behind Spring AI, LangChain4j and the SDKs of OpenAI and Anthropic.</description>
+  <description>Load balancing across AI model servers for Spring AI, LangChain4j, and the OpenAI and Anthropic SDKs.</description>
 
   <properties>
     <anthropic-java.version>3.26.0</anthropic-java.version>
@@ -23,7 +23,9 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- Before Boot's BOM, which would bring another Jackson and JUnit than the other modules have. -->
+      <!--
+        Import these BOMs before Spring Boot's BOM, so that the Jackson and JUnit versions match the other modules.
+      -->
       <dependency>
         <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
@@ -45,13 +47,13 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- The models' SDKs ask for 4.12. -->
+      <!-- Overrides OkHttp 4.12, which the model SDKs request. -->
       <dependency>
         <groupId>com.squareup.okhttp3</groupId>
         <artifactId>okhttp</artifactId>
         <version>${okhttp.version}</version>
       </dependency>
-      <!-- Spring AI's; the models' SDKs ask for 4. -->
+      <!-- Uses the version that Spring AI needs. The model SDKs request version 4. -->
       <dependency>
         <groupId>com.github.victools</groupId>
         <artifactId>jsonschema-generator</artifactId>
@@ -79,12 +81,18 @@
       <groupId>com.squareup.okhttp3</groupId>
       <artifactId>okhttp-jvm</artifactId>
     </dependency>
-    <!-- Empty from 5 on. Here it is nearer to an application than the 4.12 of the models' SDKs, and replaces it. -->
+    <!--
+      The okhttp artifact is empty since version 5. Maven picks the nearest version, so this declaration replaces the
+      OkHttp 4.12 that the model SDKs request.
+    -->
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
       <artifactId>okhttp</artifactId>
     </dependency>
-    <!-- For the same reason: openai-java brings 1.8, OkHttp 2.1, and Spring AI a kotlin-reflect that needs 2.3. -->
+    <!--
+      Declared so that Maven picks this Kotlin version. openai-java requests 1.8 and OkHttp requests 2.1, but Spring
+      AI's kotlin-reflect needs 2.3.
+    -->
     <dependency>
       <groupId>org.jetbrains.kotlin</groupId>
       <artifactId>kotlin-stdlib</artifactId>
@@ -94,7 +102,7 @@
       <artifactId>jspecify</artifactId>
     </dependency>
 
-    <!-- Where the application has it. -->
+    <!-- Optional: used only if the application has this SDK. -->
     <dependency>
       <groupId>com.anthropic</groupId>
       <artifactId>anthropic-java-core</artifactId>
@@ -180,13 +188,13 @@
         <configuration>
           <archive>
             <manifestEntries>
-              <!-- A name, no module-info: neither Spring nor the models' SDKs are modular. -->
+              <!-- There is no module-info, because Spring and the model SDKs are not modular. -->
               <Automatic-Module-Name>io.rollcall.ai</Automatic-Module-Name>
             </manifestEntries>
           </archive>
         </configuration>
         <executions>
-          <!-- The servers of its tests, for applications in tests/model-apps. -->
+          <!-- Shares this module's test servers with the applications in tests/model-apps. -->
           <execution>
             <id>test-fixtures</id>
             <goals>
@@ -207,7 +215,9 @@
 
   <profiles>
     <profile>
-      <!-- A build that skips tests makes no jar of them either: ./rollcall builds so. -->
+      <!--
+        These dependencies are in a profile because a build that skips tests, such as ./rollcall, creates no test jars.
+      -->
       <id>tested</id>
       <activation>
         <property>
@@ -215,7 +225,7 @@
         </property>
       </activation>
       <dependencies>
-        <!-- Real servers of models. -->
+        <!-- Starts real model servers. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-testing</artifactId>

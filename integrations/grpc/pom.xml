@@ -11,16 +11,17 @@
 
   <artifactId>rollcall-grpc</artifactId>
   <name>Rollcall gRPC</name>
-  <description>Discovery and balancing for grpc-java, and for Spring Boot's gRPC starters.</description>
+  <description>Service discovery and load balancing for grpc-java and Spring Boot's gRPC starters.</description>
 
   <properties>
     <grpc.newest>1.86.0</grpc.newest>
-    <surefire.argLine>-Dorg.springframework.boot.logging.LoggingSystem=none</surefire.argLine> <!-- logback-test.xml -->
+    <!-- Logging is configured in logback-test.xml. -->
+    <surefire.argLine>-Dorg.springframework.boot.logging.LoggingSystem=none</surefire.argLine>
   </properties>
 
   <dependencyManagement>
     <dependencies>
-      <!-- Before Boot's BOM, which would bring another JUnit than the other modules have. -->
+      <!-- Import this BOM before Spring Boot's BOM, so that the JUnit version matches the other modules. -->
       <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
@@ -28,7 +29,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- Has the oldest grpc-java that is tested; -Pall tests the newest, too. -->
+      <!-- This BOM selects the oldest grpc-java version that we test. -Pall also tests the newest version. -->
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>
@@ -45,8 +46,8 @@
       <artifactId>rollcall-sdk-core</artifactId>
     </dependency>
     <!--
-      Only the API, and not for applications: their transport, such as grpc-netty, brings it in its own version, from which
-      this one would take the place, as it is nearer.
+      Applications get grpc-api from their transport, such as grpc-netty. This dependency is optional so that Maven does
+      not replace the transport's version with ours.
     -->
     <dependency>
       <groupId>io.grpc</groupId>
@@ -58,14 +59,16 @@
       <artifactId>jspecify</artifactId>
     </dependency>
 
-    <!-- Where the app has it: gRPC's own health checks. -->
+    <!-- Optional: gRPC's standard health checks. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-services</artifactId>
       <optional>true</optional>
     </dependency>
 
-    <!-- Where the app has Boot's starters for gRPC, and Rollcall's. -->
+    <!--
+      Optional: auto-configuration for applications that use both Spring Boot's gRPC starters and the Rollcall starter.
+    -->
     <dependency>
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-spring-boot-starter</artifactId>
@@ -81,7 +84,7 @@
       <artifactId>spring-boot-grpc-server</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Where the app has Micrometer: the observations that Boot makes of each call. -->
+    <!-- Optional: supports the Micrometer observations that Spring Boot creates for each call. -->
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
@@ -98,7 +101,7 @@
       <artifactId>spring-boot-test</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- They bring grpc-netty and grpc-stub. -->
+    <!-- These starters include grpc-netty and grpc-stub. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-grpc-client</artifactId>
@@ -129,7 +132,7 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Certificates. -->
+    <!-- Creates test certificates. -->
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
       <artifactId>okhttp-tls</artifactId>
@@ -149,7 +152,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <annotationProcessorPaths combine.children="append">
-            <!-- Conditions in a form that Boot can read without loading classes. -->
+            <!-- Generates metadata that lets Spring Boot evaluate conditions without loading classes. -->
             <path>
               <groupId>org.springframework.boot</groupId>
               <artifactId>spring-boot-autoconfigure-processor</artifactId>
@@ -164,7 +167,7 @@
         <configuration>
           <archive>
             <manifestEntries>
-              <!-- A name, no module-info: neither grpc-java nor Spring Boot is modular. -->
+              <!-- There is no module-info, because grpc-java and Spring Boot are not modular. -->
               <Automatic-Module-Name>io.rollcall.grpc</Automatic-Module-Name>
             </manifestEntries>
           </archive>
@@ -182,7 +185,7 @@
         </property>
       </activation>
       <dependencies>
-        <!-- The house rules, and a real registry that pushes. -->
+        <!-- A real registry that pushes updates, and the shared architecture rules. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-backend-consul</artifactId>
@@ -198,7 +201,7 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- The tests without Spring once more, with the newest grpc-java. -->
+      <!-- Runs the non-Spring tests again with the newest grpc-java. -->
       <id>all</id>
       <build>
         <plugins>

@@ -11,15 +11,15 @@
 
   <artifactId>rollcall-contract</artifactId>
   <name>Rollcall Contract Kit</name>
-  <description>The wire contract as OpenAPI, as WireMock mappings, and as a test suite for registries.</description>
+  <description>The registry's HTTP contract as an OpenAPI document, WireMock mappings, and a test suite for registry implementations.</description>
 
-  <!-- For tests only, and below mock-registry: its tests are held to this. -->
+  <!-- This module is only for tests. The tests of mock-registry depend on it to check the contract. -->
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- The suite is a JUnit class to extend. -->
+    <!-- The test suite is a JUnit base class that users extend. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
@@ -30,7 +30,7 @@
       <artifactId>assertj-core</artifactId>
       <scope>compile</scope>
     </dependency>
-    <!-- Holds requests and responses against openapi.yaml, whose schemas are JSON Schema 2020-12. -->
+    <!-- Validates requests and responses against openapi.yaml, which uses JSON Schema 2020-12. -->
     <dependency>
       <groupId>com.networknt</groupId>
       <artifactId>json-schema-validator</artifactId>
@@ -50,7 +50,7 @@
       <resource>
         <directory>src/main/resources</directory>
       </resource>
-      <!-- The one source of the contract, which the registry serves, too. -->
+      <!-- Copies the contract from mock-registry, so that only one source file exists. -->
       <resource>
         <directory>../src/main/resources/io/rollcall/mock</directory>
         <includes>

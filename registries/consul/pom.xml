@@ -23,9 +23,9 @@
       <artifactId>jspecify</artifactId>
     </dependency>
     <!--
-      The SDK's own HTTP client and JSON, so that this module adds no library. The one Consul client that is kept,
-      org.kiwiproject:consul-client, brings Retrofit, Guava, Jackson 2 and, beside okhttp-jvm 5, OkHttp 4.12 with the
-      same classes (docs/project/decisions/0005).
+      Reuses the SDK's HTTP client and JSON library, so this module adds no dependencies. The only maintained Consul
+      client, org.kiwiproject:consul-client, needs Retrofit, Guava, Jackson 2 and OkHttp 4.12. OkHttp 4.12 duplicates
+      the classes of okhttp-jvm 5. See docs/project/decisions/0005.
     -->
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
@@ -50,7 +50,7 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Certificates for an agent that speaks TLS. -->
+    <!-- Creates certificates for a Consul agent that uses TLS. -->
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
       <artifactId>okhttp-tls</artifactId>
@@ -72,7 +72,7 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- As Surefire runs them. -->
+              <!-- Compile the tests on the class path, because Surefire runs them there. -->
               <useModulePath>false</useModulePath>
             </configuration>
           </execution>
@@ -83,7 +83,9 @@
 
   <profiles>
     <profile>
-      <!-- A build that skips tests makes no jar of them either: ./rollcall builds so. -->
+      <!--
+        These dependencies are in a profile because a build that skips tests, such as ./rollcall, creates no test jars.
+      -->
       <id>tested</id>
       <activation>
         <property>
@@ -91,7 +93,7 @@
         </property>
       </activation>
       <dependencies>
-        <!-- Programs and servers that tests start. -->
+        <!-- Starts the external programs and servers that tests need. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-testing</artifactId>
@@ -99,13 +101,13 @@
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
-        <!-- The contract that every backend keeps. -->
+        <!-- The contract tests that every backend must pass. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-registry-spi-test</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- The SDK over this backend, and its test fixtures. -->
+        <!-- Tests run the SDK with this backend, and use the SDK's test fixtures. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-sdk-core</artifactId>
@@ -118,7 +120,9 @@
           <artifactId>rollcall-sdk-core</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- Its proxy, which stands still on demand, and the ports that the test jar's instances hold. -->
+        <!--
+          Provides a proxy that can stall on demand, and the port reservations that the SDK's test instances need.
+        -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-mock-registry</artifactId>

@@ -23,14 +23,14 @@
       <artifactId>jspecify</artifactId>
     </dependency>
     <!--
-      SRV records with their TTL, truncation, aliases and the machine's name servers: the JDK gives no TTL. One jar without
-      dependencies but SLF4J.
+      dnsjava handles SRV records, truncated responses, aliases and the system's name servers. Unlike the JDK, it
+      exposes TTLs. It is a single jar that depends only on SLF4J.
     -->
     <dependency>
       <groupId>dnsjava</groupId>
       <artifactId>dnsjava</artifactId>
     </dependency>
-    <!-- The SDK's own, for the text of IPv6 addresses. -->
+    <!-- Formats IPv6 addresses. The SDK already depends on OkHttp. -->
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
       <artifactId>okhttp-jvm</artifactId>
@@ -93,7 +93,7 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- As Surefire runs them. -->
+              <!-- Compile the tests on the class path, because Surefire runs them there. -->
               <useModulePath>false</useModulePath>
             </configuration>
           </execution>
@@ -104,7 +104,9 @@
 
   <profiles>
     <profile>
-      <!-- A build that skips tests makes no jar of them either: ./rollcall builds so. -->
+      <!--
+        These dependencies are in a profile because a build that skips tests, such as ./rollcall, creates no test jars.
+      -->
       <id>tested</id>
       <activation>
         <property>
@@ -112,7 +114,7 @@
         </property>
       </activation>
       <dependencies>
-        <!-- Programs and servers that tests start. -->
+        <!-- Starts the external programs and servers that tests need. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-testing</artifactId>
@@ -120,13 +122,13 @@
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
-        <!-- The contract that every backend keeps. -->
+        <!-- The contract tests that every backend must pass. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-registry-spi-test</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- The SDK over this backend, and its test fixtures. -->
+        <!-- Tests run the SDK with this backend, and use the SDK's test fixtures. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-sdk-core</artifactId>
@@ -139,7 +141,9 @@
           <artifactId>rollcall-sdk-core</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- Its proxy, which stands still on demand, and the ports that the test jar's instances hold. -->
+        <!--
+          Provides a proxy that can stall on demand, and the port reservations that the SDK's test instances need.
+        -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-mock-registry</artifactId>

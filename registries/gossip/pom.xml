@@ -43,7 +43,7 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- As Surefire runs them. -->
+              <!-- Compile the tests on the class path, because Surefire runs them there. -->
               <useModulePath>false</useModulePath>
             </configuration>
           </execution>
@@ -54,7 +54,9 @@
 
   <profiles>
     <profile>
-      <!-- A build that skips tests makes no jar of them either: ./rollcall builds so. -->
+      <!--
+        These dependencies are in a profile because a build that skips tests, such as ./rollcall, creates no test jars.
+      -->
       <id>tested</id>
       <activation>
         <property>
@@ -62,7 +64,7 @@
         </property>
       </activation>
       <dependencies>
-        <!-- Programs and servers that tests start. -->
+        <!-- Starts the external programs and servers that tests need. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-testing</artifactId>
@@ -70,13 +72,13 @@
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
-        <!-- The contract that every backend keeps. -->
+        <!-- The contract tests that every backend must pass. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-registry-spi-test</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- The SDK over this backend, and its test fixtures. -->
+        <!-- Tests run the SDK with this backend, and use the SDK's test fixtures. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-sdk-core</artifactId>
@@ -89,7 +91,9 @@
           <artifactId>rollcall-sdk-core</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- Its proxy, which stands still on demand, and the ports that the test jar's instances hold. -->
+        <!--
+          Provides a proxy that can stall on demand, and the port reservations that the SDK's test instances need.
+        -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-mock-registry</artifactId>
@@ -98,7 +102,10 @@
       </dependencies>
       <build>
         <plugins>
-          <!-- A virtual network for tests and for ./rollcall simulate, which compiles it too; users do not get it. -->
+          <!--
+            Adds a virtual network for tests. ./rollcall simulate also compiles these sources, but they are not
+            published.
+          -->
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>build-helper-maven-plugin</artifactId>

@@ -23,8 +23,8 @@
       <artifactId>jspecify</artifactId>
     </dependency>
     <!--
-      The SDK's own HTTP client and JSON, so that this module adds no library: it reads one kind of resource, for which the
-      official client brings 43 MB and fabric8's 18.
+      Reuses the SDK's HTTP client and JSON library, so this module adds no dependencies. The module reads only one
+      resource type. The official Kubernetes client would add 43 MB, and fabric8 would add 18 MB.
     -->
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
@@ -34,7 +34,7 @@
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
-    <!-- Lines of a stream, as OkHttp reads them. -->
+    <!-- Reads streamed OkHttp responses line by line. -->
     <dependency>
       <groupId>com.squareup.okio</groupId>
       <artifactId>okio-jvm</artifactId>
@@ -44,13 +44,13 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Certificates for a server that speaks TLS. -->
+    <!-- Creates certificates for a server that uses TLS. -->
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
       <artifactId>okhttp-tls</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Reads kubectl's configuration, for applications that have it; within a cluster nothing needs it. -->
+    <!-- Reads kubeconfig files if the application has this library. Inside a cluster, the library is not needed. -->
     <dependency>
       <groupId>org.snakeyaml</groupId>
       <artifactId>snakeyaml-engine</artifactId>
@@ -108,7 +108,7 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- As Surefire runs them. -->
+              <!-- Compile the tests on the class path, because Surefire runs them there. -->
               <useModulePath>false</useModulePath>
             </configuration>
           </execution>
@@ -119,7 +119,9 @@
 
   <profiles>
     <profile>
-      <!-- A build that skips tests makes no jar of them either: ./rollcall builds so. -->
+      <!--
+        These dependencies are in a profile because a build that skips tests, such as ./rollcall, creates no test jars.
+      -->
       <id>tested</id>
       <activation>
         <property>
@@ -127,7 +129,7 @@
         </property>
       </activation>
       <dependencies>
-        <!-- Programs and servers that tests start. -->
+        <!-- Starts the external programs and servers that tests need. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-testing</artifactId>
@@ -135,13 +137,13 @@
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
-        <!-- The contract that every backend keeps. -->
+        <!-- The contract tests that every backend must pass. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-registry-spi-test</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- The SDK over this backend, and its test fixtures. -->
+        <!-- Tests run the SDK with this backend, and use the SDK's test fixtures. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-sdk-core</artifactId>
@@ -154,7 +156,9 @@
           <artifactId>rollcall-sdk-core</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- Its proxy, which stands still on demand, and the ports that the test jar's instances hold. -->
+        <!--
+          Provides a proxy that can stall on demand, and the port reservations that the SDK's test instances need.
+        -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-mock-registry</artifactId>

@@ -27,8 +27,8 @@
       <artifactId>jspecify</artifactId>
     </dependency>
     <!--
-      The SDK's own HTTP client and JSON, so that this module adds no library: nacos-client brings 24 jars and 20 MB, gRPC
-      among them. The few messages of gRPC that tell of changes are read over OkHttp's HTTP/2.
+      Reuses the SDK's HTTP client and JSON library, so this module adds no dependencies. nacos-client would add 24 jars
+      (20 MB), including gRPC. The module reads the few gRPC change notifications with OkHttp's HTTP/2 support.
     -->
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
@@ -47,14 +47,14 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Nacos' own client, which finds what this module registers, and the other way round. -->
+    <!-- Tests check that the official Nacos client and this module find each other's registrations. -->
     <dependency>
       <groupId>com.alibaba.nacos</groupId>
       <artifactId>nacos-client</artifactId>
       <version>${nacos-client.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- Plays servers without the newest API, and hostile ones. -->
+    <!-- Simulates malicious servers, and servers that lack the newest API. -->
     <dependency>
       <groupId>org.wiremock</groupId>
       <artifactId>wiremock-standalone</artifactId>
@@ -112,7 +112,7 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- As Surefire runs them. -->
+              <!-- Compile the tests on the class path, because Surefire runs them there. -->
               <useModulePath>false</useModulePath>
             </configuration>
           </execution>
@@ -123,7 +123,9 @@
 
   <profiles>
     <profile>
-      <!-- A build that skips tests makes no jar of them either: ./rollcall builds so. -->
+      <!--
+        These dependencies are in a profile because a build that skips tests, such as ./rollcall, creates no test jars.
+      -->
       <id>tested</id>
       <activation>
         <property>
@@ -131,7 +133,7 @@
         </property>
       </activation>
       <dependencies>
-        <!-- Programs and servers that tests start. -->
+        <!-- Starts the external programs and servers that tests need. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-testing</artifactId>
@@ -139,13 +141,13 @@
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
-        <!-- The contract that every backend keeps. -->
+        <!-- The contract tests that every backend must pass. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-registry-spi-test</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- The SDK over this backend, and its test fixtures. -->
+        <!-- Tests run the SDK with this backend, and use the SDK's test fixtures. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-sdk-core</artifactId>
@@ -158,7 +160,7 @@
           <artifactId>rollcall-sdk-core</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- It speaks Nacos' protocols, as Nacos' own client confirms in its tests. -->
+        <!-- The mock registry implements the Nacos protocols, and is tested with the official Nacos client. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-mock-registry</artifactId>

@@ -32,13 +32,13 @@
       <artifactId>assertj-core</artifactId>
       <scope>compile</scope>
     </dependency>
-    <!-- Registries differ in how soon a change can be read. -->
+    <!-- The tests poll, because registries differ in how soon a change becomes visible. -->
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
     </dependency>
 
-    <!-- The registry of the example in docs/registries/custom.md. -->
+    <!-- The database that the example in docs/registries/custom.md uses as its registry. -->
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>

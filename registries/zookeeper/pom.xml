@@ -35,9 +35,9 @@
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <!--
-      ZooKeeper's own client speaks a protocol that is published nowhere else. Of the 20 jars that it brings (9.7 MB),
-      most are Netty and its native TLS, which are loaded for TLS only: see docs/registries/zookeeper.md. The two jars share packages, so
-      this module is for the class path alone, and has no module-info.
+      Uses the official client, because ZooKeeper's protocol has no published specification. The client has 20 jars (9.7
+      MB), mostly Netty and its native TLS libraries, which only TLS connections load. See docs/registries/zookeeper.md.
+      ZooKeeper's two jars share packages, so this module has no module-info and works only on the class path.
     -->
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
@@ -67,7 +67,7 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Certificates for a server that speaks TLS. -->
+    <!-- Creates certificates for a server that uses TLS. -->
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
       <artifactId>okhttp-tls</artifactId>
@@ -78,7 +78,7 @@
       <artifactId>slf4j-simple</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- What ZooKeeper's server needs, which is in the client's jar, and what TLS needs. -->
+    <!-- Dependencies for TLS and for the ZooKeeper server, which is part of the client's jar. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
@@ -103,7 +103,9 @@
       <version>1.1.10.5</version>
       <scope>test</scope>
     </dependency>
-    <!-- Those who use the same nodes: Curator's service discovery, and Spring Cloud's over it. -->
+    <!--
+      Tests check compatibility with Curator's service discovery and Spring Cloud ZooKeeper, which use the same nodes.
+    -->
     <dependency>
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-x-discovery</artifactId>
@@ -132,7 +134,10 @@
 
   <build>
     <plugins>
-      <!-- What users get, for the test that runs with nothing else and bounds it. -->
+      <!--
+        Determines the dependencies that users get. A test runs with only these jars and checks that they stay within a
+        limit.
+      -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -158,7 +163,7 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- As Surefire runs them. -->
+              <!-- Compile the tests on the class path, because Surefire runs them there. -->
               <useModulePath>false</useModulePath>
             </configuration>
           </execution>
@@ -169,7 +174,9 @@
 
   <profiles>
     <profile>
-      <!-- A build that skips tests makes no jar of them either: ./rollcall builds so. -->
+      <!--
+        These dependencies are in a profile because a build that skips tests, such as ./rollcall, creates no test jars.
+      -->
       <id>tested</id>
       <activation>
         <property>
@@ -177,7 +184,7 @@
         </property>
       </activation>
       <dependencies>
-        <!-- Programs and servers that tests start. -->
+        <!-- Starts the external programs and servers that tests need. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-testing</artifactId>
@@ -185,13 +192,13 @@
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
-        <!-- The contract that every backend keeps. -->
+        <!-- The contract tests that every backend must pass. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-registry-spi-test</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- The SDK over this backend, and its test fixtures. -->
+        <!-- Tests run the SDK with this backend, and use the SDK's test fixtures. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-sdk-core</artifactId>
@@ -204,7 +211,9 @@
           <artifactId>rollcall-sdk-core</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- Its proxy, which stands still on demand, and the ports that the test jar's instances hold. -->
+        <!--
+          Provides a proxy that can stall on demand, and the port reservations that the SDK's test instances need.
+        -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-mock-registry</artifactId>

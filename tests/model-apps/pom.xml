@@ -11,11 +11,17 @@
   <artifactId>rollcall-model-apps</artifactId>
   <packaging>pom</packaging>
   <name>Applications with Models</name>
-  <description>The class paths of applications that call models, each with a pom as users write it, and the test that runs the examples of docs/integrations/ai-models.md there.</description>
+  <description>
+    Typical user POMs of applications that call AI models, and a test that runs the examples of
+    docs/integrations/ai-models.md on each class path.
+  </description>
 
   <profiles>
     <profile>
-      <!-- Nothing but tests: a build without them need not fetch Spring AI and the SDKs. -->
+      <!--
+        These modules contain only tests. A build that skips tests does not need to download Spring AI and the model
+        SDKs.
+      -->
       <id>tested</id>
       <activation>
         <property>

@@ -13,7 +13,10 @@
   <artifactId>first-user</artifactId>
   <version>1</version>
   <name>First User</name>
-  <description>What somebody writes on the day of a release. No module of the build: run, beside it, builds it.</description>
+  <description>
+    A typical user project that checks a release. The script "run" builds this project, which is not a module of the
+    main build.
+  </description>
 
   <dependencyManagement>
     <dependencies>

@@ -12,7 +12,10 @@
   <groupId>com.example</groupId>
   <artifactId>wiremock-examples</artifactId>
   <version>1</version>
-  <description>The examples of docs/getting-started/wiremock.md, in a project as users have it. The Gradle builds here use the same sources.</description>
+  <description>
+    The examples of docs/getting-started/wiremock.md in a typical user project. The Gradle builds in this directory use
+    the same sources.
+  </description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -11,15 +11,15 @@
 
   <artifactId>rollcall-relay</artifactId>
   <name>Rollcall Relay</name>
-  <description>The registry of a site at the edge, over any other registry: it works while the line is cut.</description>
+  <description>A local registry for an edge site. It relays any upstream registry, and keeps working while the site is offline.</description>
 
   <dependencies>
-    <!-- What faces the registry upstream. -->
+    <!-- The client for the upstream registry. -->
     <dependency>
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-sdk-core</artifactId>
     </dependency>
-    <!-- What faces the site. -->
+    <!-- The registry server for the local site. -->
     <dependency>
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-mock-registry</artifactId>
@@ -70,7 +70,7 @@
         </property>
       </activation>
       <dependencies>
-        <!-- Programs and servers that tests start. -->
+        <!-- Starts the external programs and servers that tests need. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-testing</artifactId>
@@ -78,7 +78,7 @@
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
-        <!-- Instances that serve HTTP. -->
+        <!-- Provides test instances that serve HTTP. -->
         <dependency>
           <groupId>io.rollcall</groupId>
           <artifactId>rollcall-sdk-core</artifactId>

@@ -12,7 +12,7 @@
   <groupId>com.example</groupId>
   <artifactId>eureka-server</artifactId>
   <version>1</version>
-  <description>A real Eureka server, as teams run it, for the tests of Rollcall's backend.</description>
+  <description>A real Eureka server with a typical setup, for testing Rollcall's Eureka backend.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -41,7 +41,10 @@
   <build>
     <finalName>app</finalName>
     <plugins>
-      <!-- Not repackaged but beside its class path, in target/lib: it is started often, and starts with a fifth less. -->
+      <!--
+        The jar loads its dependencies from target/lib instead of being repackaged. This cuts the startup cost by 20%,
+        and tests start the server often.
+      -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -13,7 +13,7 @@
   <description>Compiles the examples of docs/integrations/ai-models.md on the class path of each application, and runs them.</description>
 
   <dependencies>
-    <!-- The servers. -->
+    <!-- Provides the test model servers. -->
     <dependency>
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-ai</artifactId>
@@ -26,7 +26,7 @@
       <artifactId>jspecify</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The applications: built before this module, and not on its class path. -->
+    <!-- Makes Maven build the applications before this module. They are not on the class path. -->
     <dependency>
       <groupId>com.example</groupId>
       <artifactId>sdks-first</artifactId>
@@ -89,7 +89,7 @@
         <executions>
           <execution>
             <id>default-test</id>
-            <!-- When the applications' class paths are known. -->
+            <!-- Run the tests in this later phase, when the applications' class paths are known. -->
             <phase>integration-test</phase>
           </execution>
         </executions>

@@ -6,7 +6,7 @@
   <artifactId>sdks-last</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
-  <description>The SDKs of models behind Rollcall, without any BOM.</description>
+  <description>An application that declares the model SDKs after Rollcall, without a BOM.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -13,7 +13,7 @@
   <artifactId>spring-ai-first</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
-  <description>Spring AI before Rollcall.</description>
+  <description>An application that declares Spring AI before Rollcall.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>

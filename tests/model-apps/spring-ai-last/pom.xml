@@ -13,7 +13,7 @@
   <artifactId>spring-ai-last</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
-  <description>Spring AI behind Rollcall.</description>
+  <description>An application that declares Spring AI after Rollcall.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -13,7 +13,7 @@
   <artifactId>tools</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
-  <description>The project of docs/integrations/ai-tools.md.</description>
+  <description>The example project of docs/integrations/ai-tools.md.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>

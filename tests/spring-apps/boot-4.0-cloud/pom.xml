@@ -12,12 +12,14 @@
   <groupId>com.example</groupId>
   <artifactId>boot-4.0-cloud</artifactId>
   <version>1</version>
-  <description>The oldest Spring Boot and Spring Cloud; the BOM of Spring Cloud first.</description>
+  <description>
+    An application with the oldest supported Spring Boot and Spring Cloud. It imports Spring Cloud's BOM first.
+  </description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
-    <!-- Packaged each time: a jar whose own classes did not change would keep the Rollcall of the build before. -->
+    <!-- Always repackage. Otherwise, an unchanged application would keep the Rollcall jars of the previous build. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>
 
@@ -73,7 +75,10 @@
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-spring-boot-starter</artifactId>
     </dependency>
-    <!-- Unused here: that they find what they need in the libraries of this Spring Boot is read from their classes. -->
+    <!--
+      The application does not use these modules. A test inspects their classes to check that they are compatible with
+      the libraries of this Spring Boot version.
+    -->
     <dependency>
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-backend-consul</artifactId>

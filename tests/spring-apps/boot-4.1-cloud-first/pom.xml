@@ -12,12 +12,15 @@
   <groupId>com.example</groupId>
   <artifactId>boot-4.1-cloud-first</artifactId>
   <version>1</version>
-  <description>The BOM of Spring Cloud first, and its OkHttp 4.12 behind Rollcall's.</description>
+  <description>
+    An application that imports Spring Cloud's BOM first. Spring Cloud's OkHttp 4.12 comes after Rollcall's OkHttp on
+    the class path.
+  </description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
-    <!-- Packaged each time: a jar whose own classes did not change would keep the Rollcall of the build before. -->
+    <!-- Always repackage. Otherwise, an unchanged application would keep the Rollcall jars of the previous build. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>
 

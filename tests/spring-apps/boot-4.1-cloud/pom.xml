@@ -12,14 +12,17 @@
   <groupId>com.example</groupId>
   <artifactId>boot-4.1-cloud</artifactId>
   <version>1</version>
-  <description>Spring Boot and Spring Cloud with Rollcall's BOM first; also processed ahead of time.</description>
+  <description>
+    An application with Spring Boot and Spring Cloud that imports Rollcall's BOM first. It is also built with Spring
+    AOT.
+  </description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
-    <!-- Packaged each time: a jar whose own classes did not change would keep the Rollcall of the build before. -->
+    <!-- Always repackage. Otherwise, an unchanged application would keep the Rollcall jars of the previous build. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
-    <!-- The application starts once to generate code, which is over before the JVM's second compiler has gained anything. -->
+    <!-- The application starts briefly to generate code, and exits before the C2 compiler would pay off. -->
     <spring-boot.aot.jvmArguments>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</spring-boot.aot.jvmArguments>
   </properties>
 

@@ -12,12 +12,15 @@
   <groupId>com.example</groupId>
   <artifactId>boot-4.1-estate</artifactId>
   <version>1</version>
-  <description>Beside the clients of Eureka, Consul, ZooKeeper and Nacos, a config server and Spring Boot Admin, as the estates have in which Rollcall arrives.</description>
+  <description>
+    An application that adds Rollcall to an existing setup with Eureka, Consul, ZooKeeper and Nacos clients, a config
+    server and Spring Boot Admin.
+  </description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
-    <!-- Packaged each time: a jar whose own classes did not change would keep the Rollcall of the build before. -->
+    <!-- Always repackage. Otherwise, an unchanged application would keep the Rollcall jars of the previous build. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>
 
@@ -115,7 +118,10 @@
           </excludes>
         </configuration>
       </plugin>
-      <!-- Not repackaged but beside its class path, in target/lib: it is started often, and starts with a fifth less. -->
+      <!--
+        The jar loads its dependencies from target/lib instead of being repackaged. This cuts the startup cost by 20%,
+        and tests start the server often.
+      -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

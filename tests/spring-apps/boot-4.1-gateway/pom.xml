@@ -12,12 +12,15 @@
   <groupId>com.example</groupId>
   <artifactId>boot-4.1-gateway</artifactId>
   <version>1</version>
-  <description>A gateway, which also calls by itself, with Spring's own balancer and Rollcall, one of which is switched off: ./rollcall measure clients and restart compare them.</description>
+  <description>
+    A gateway that also makes its own calls, using either Spring Cloud LoadBalancer or Rollcall. The clients and restart
+    scenarios of ./rollcall measure compare the two.
+  </description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
-    <!-- Packaged each time: a jar whose own classes did not change would keep the Rollcall of the build before. -->
+    <!-- Always repackage. Otherwise, an unchanged application would keep the Rollcall jars of the previous build. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>
 
@@ -53,7 +56,7 @@
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-starter-openfeign</artifactId>
     </dependency>
-    <!-- Spring Cloud LoadBalancer advises to use it for its cache. -->
+    <!-- Spring Cloud LoadBalancer recommends Caffeine for its cache. -->
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>caffeine</artifactId>

@@ -12,12 +12,12 @@
   <groupId>com.example</groupId>
   <artifactId>boot-4.1-new-okhttp</artifactId>
   <version>1</version>
-  <description>The application with OkHttp 4.12, and in its pom the lines that Rollcall printed.</description>
+  <description>The OkHttp 4.12 application, fixed with the POM lines from Rollcall's message.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
-    <!-- Packaged each time: a jar whose own classes did not change would keep the Rollcall of the build before. -->
+    <!-- Always repackage. Otherwise, an unchanged application would keep the Rollcall jars of the previous build. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>
 

@@ -12,12 +12,15 @@
   <groupId>com.example</groupId>
   <artifactId>boot-4.1-old-okhttp</artifactId>
   <version>1</version>
-  <description>OkHttp 4.12 before Rollcall's: a RestClient is balanced over another library.</description>
+  <description>
+    An application in which OkHttp 4.12 comes before Rollcall's OkHttp. Its load-balanced RestClient uses a different
+    HTTP library.
+  </description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
-    <!-- Packaged each time: a jar whose own classes did not change would keep the Rollcall of the build before. -->
+    <!-- Always repackage. Otherwise, an unchanged application would keep the Rollcall jars of the previous build. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>
 

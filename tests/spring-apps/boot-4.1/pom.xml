@@ -12,12 +12,12 @@
   <groupId>com.example</groupId>
   <artifactId>boot-4.1</artifactId>
   <version>1</version>
-  <description>Spring Boot without Spring Cloud, with the newest resilience4j.</description>
+  <description>An application with Spring Boot and the newest resilience4j, without Spring Cloud.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
-    <!-- Packaged each time: a jar whose own classes did not change would keep the Rollcall of the build before. -->
+    <!-- Always repackage. Otherwise, an unchanged application would keep the Rollcall jars of the previous build. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>
 
@@ -43,7 +43,7 @@
       <artifactId>rollcall-spring-boot-starter</artifactId>
       <version>0.1.0-SNAPSHOT</version>
     </dependency>
-    <!-- For the application's own tests, with an okio that is too old for Rollcall. -->
+    <!-- A test dependency of the application that requests an Okio version too old for Rollcall. -->
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
       <artifactId>okhttp</artifactId>

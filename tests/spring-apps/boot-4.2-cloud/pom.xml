@@ -12,12 +12,12 @@
   <groupId>com.example</groupId>
   <artifactId>boot-4.2-cloud</artifactId>
   <version>1</version>
-  <description>Spring Boot and Spring Cloud of the newest line.</description>
+  <description>An application with the newest Spring Boot and Spring Cloud.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
-    <!-- Packaged each time: a jar whose own classes did not change would keep the Rollcall of the build before. -->
+    <!-- Always repackage. Otherwise, an unchanged application would keep the Rollcall jars of the previous build. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>
 

@@ -12,12 +12,15 @@
   <groupId>com.example</groupId>
   <artifactId>boot-4.2-eureka</artifactId>
   <version>1</version>
-  <description>Beside Eureka's client: the first state of docs/guides/migrating.md, with the newest line.</description>
+  <description>
+    An application that runs Rollcall alongside the Eureka client on the newest Spring Boot. This is the first stage of
+    docs/guides/migrating.md.
+  </description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
-    <!-- Packaged each time: a jar whose own classes did not change would keep the Rollcall of the build before. -->
+    <!-- Always repackage. Otherwise, an unchanged application would keep the Rollcall jars of the previous build. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>
 

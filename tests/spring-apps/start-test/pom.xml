@@ -10,7 +10,7 @@
 
   <artifactId>rollcall-spring-apps-start-test</artifactId>
   <name>Start of Spring Applications</name>
-  <description>Starts the applications and the example as processes beside a registry.</description>
+  <description>Starts the test applications and the example as separate processes with a registry.</description>
 
   <properties>
     <rewrite.version>8.89.0</rewrite.version>
@@ -22,7 +22,7 @@
       <artifactId>rollcall-mock-registry</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Child processes, and the check of what jars use of each other. -->
+    <!-- Provides child processes and the binary compatibility check for jars. -->
     <dependency>
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-sdk-core</artifactId>
@@ -37,7 +37,7 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- A fleet without Spring, which moves from Eureka to Consul. -->
+    <!-- Needed for the test that migrates non-Spring services from Eureka to Consul. -->
     <dependency>
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-backend-consul</artifactId>
@@ -53,7 +53,7 @@
       <artifactId>rollcall-sdk-core</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- ZooKeeper's own server, in the test's process. -->
+    <!-- Runs a real ZooKeeper server in the test JVM. -->
     <dependency>
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-test</artifactId>
@@ -70,7 +70,7 @@
       <artifactId>jspecify</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Runs the starters' recipes; with its parser for each JDK of the nightly build. -->
+    <!-- Runs the starters' OpenRewrite recipes. Each JDK of the nightly build needs its own parser. -->
     <dependency>
       <groupId>org.openrewrite</groupId>
       <artifactId>rewrite-maven</artifactId>
@@ -95,7 +95,7 @@
       <version>${rewrite.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- The applications: built before this module, and not on its class path. -->
+    <!-- Makes Maven build the applications before this module. They are not on the class path. -->
     <dependency>
       <groupId>com.example</groupId>
       <artifactId>boot-3.5-cloud</artifactId>
@@ -275,7 +275,7 @@
         <executions>
           <execution>
             <id>default-test</id>
-            <!-- When the applications are packaged. -->
+            <!-- Run the tests in this later phase, after the applications are packaged. -->
             <phase>integration-test</phase>
           </execution>
         </executions>

@@ -11,10 +11,14 @@
 
   <artifactId>rollcall-spring-boot3-applications-test</artifactId>
   <name>Rollcall Spring Boot 3 Applications Test</name>
-  <description>Each client and gateway of Spring among failing instances, and the endpoints, with Spring Boot 3.5. Not published.</description>
+  <description>
+    Tests the endpoints, and every Spring client and gateway against failing instances, on Spring Boot 3.5. Not
+    published.
+  </description>
 
   <properties>
-    <surefire.argLine>-Dorg.springframework.boot.logging.LoggingSystem=none</surefire.argLine> <!-- logback-test.xml -->
+    <!-- Logging is configured in logback-test.xml. -->
+    <surefire.argLine>-Dorg.springframework.boot.logging.LoggingSystem=none</surefire.argLine>
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-cloud.version>2025.0.3</spring-cloud.version>
     <micrometer.version>1.15.12</micrometer.version>
@@ -22,7 +26,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- Before Boot's BOM, which would bring another JUnit than the other modules have. -->
+      <!-- Import this BOM before Spring Boot's BOM, so that the JUnit version matches the other modules. -->
       <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
@@ -54,7 +58,7 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- The tests, and what they use, without Boot 4. -->
+    <!-- Reuses the tests and their fixtures, without the Spring Boot 4 dependencies. -->
     <dependency>
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-spring-applications-test</artifactId>
@@ -100,7 +104,7 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- The registries whose clients' settings count. -->
+    <!-- Backends for which Rollcall also reads the settings of the registry's own Spring client. -->
     <dependency>
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-backend-eureka</artifactId>
@@ -116,7 +120,7 @@
       <artifactId>rollcall-backend-nacos</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The clients that are balanced, and their servers. -->
+    <!-- The HTTP clients that tests load-balance, and the servers that they call. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-web</artifactId>
@@ -202,7 +206,7 @@
             </goals>
             <configuration>
               <environmentVariables>
-                <!-- WebFlux's gateway refuses to start beside servlets. -->
+                <!-- The WebFlux gateway fails to start in a servlet application. -->
                 <SPRING_CLOUD_GATEWAY_SERVER_WEBFLUX_ENABLED>false</SPRING_CLOUD_GATEWAY_SERVER_WEBFLUX_ENABLED>
               </environmentVariables>
               <includes combine.self="override">
