@@ -24,7 +24,6 @@ jobs:
     steps:
       - name: Tools
         run: apt-get -qq update && apt-get -qq install -y --no-install-recommends ca-certificates git iproute2 maven openssl procps
-      - uses: mamba-org/setup-micromamba@v3
       - uses: actions/checkout@v6
       - uses: actions/setup-java@v5
         with:
@@ -34,8 +33,8 @@ jobs:
             25
             17
           cache: maven
-      - name: micromamba, which fetches the servers of models
-        uses: mamba-org/setup-micromamba@v2
+      - name: Install micromamba, which downloads the model servers
+        uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none

@@ -10,7 +10,7 @@ import java.util.zip.CRC32;
  * Encodes and decodes UDP packets. A packet has up to four nested layers: encryption (outermost), CRC, compression, and
  * a compound message that bundles several messages. Each layer is optional and occurs at most once.
  *
- * <p>This class is thread-safe.
+ * <p>This class is thread-safe, except that only one thread may read.
  */
 record Packets(Keyring keys) {
     /** The maximum packet size that memberlist sends, in bytes. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A parsed registry URL with a registry-specific scheme, such as {@code consul://10.0.0.5:8500?dc=dc1}. Unknown and
- * repeated query parameters are rejected. This class works with any protocol and is immutable.
+ * repeated query parameters are rejected, unless a parameter takes a list. This class works with any protocol and is immutable.
  *
  * <p>Exception messages start with {@code registry:}. The messages include parameter names but not parameter values,
  * which may be secrets.
