@@ -15,26 +15,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Balancers with fixed chance and virtual time, and what they do over many requests. */
+/** Creates load balancers with a fixed seed and virtual time, and measures how they distribute requests. */
 public final class Balancers {
     private Balancers() {}
 
-    /** With this strategy, over these instances. */
+    /** Creates a load balancer with the given strategy and instances. */
     public static LoadBalancer of(Strategy strategy, List<ServiceInstance> instances) {
         return of(strategy, instances, new VirtualTime());
     }
 
-    /** With this strategy, over these instances, at this time. */
+    /** Creates a load balancer with the given strategy, instances and clock. */
     public static LoadBalancer of(Strategy strategy, List<ServiceInstance> instances, TimeSource time) {
         return of(ServicePolicy.builder().strategy(strategy), instances, time);
     }
 
-    /** With this policy, over these instances. */
+    /** Creates a load balancer with the given policy and instances. */
     public static LoadBalancer of(ServicePolicy.Builder policy, List<ServiceInstance> instances) {
         return of(policy, instances, new VirtualTime());
     }
 
-    /** With this policy, over these instances, at this time. */
+    /** Creates a load balancer with the given policy, instances and clock. */
     public static LoadBalancer of(ServicePolicy.Builder policy, List<ServiceInstance> instances, TimeSource time) {
         LoadBalancer balancer = LoadBalancer.builder(Fleet.SERVICE)
                 .policy(policy.build())
@@ -45,7 +45,7 @@ public final class Balancers {
         return balancer;
     }
 
-    /** How often each instance is chosen, in the order of {@code instances}. */
+    /** Returns how often each instance is chosen, in the order of {@code instances}. */
     public static long[] counts(LoadBalancer balancer, List<ServiceInstance> instances, int requests) {
         Map<String, Integer> index = new HashMap<>();
         instances.forEach(instance -> index.put(instance.id(), index.size()));
@@ -56,7 +56,7 @@ public final class Balancers {
         return counts;
     }
 
-    /** How often each instance that is chosen at all is chosen, by id. */
+    /** Returns how often each instance is chosen, by id. Omits instances that are never chosen. */
     public static Map<String, Integer> shares(LoadBalancer balancer, int requests) {
         Map<String, Integer> shares = new TreeMap<>();
         for (int i = 0; i < requests; i++) {
@@ -65,7 +65,7 @@ public final class Balancers {
         return shares;
     }
 
-    /** The id of the instance for each of the keys {@code k0}, {@code k1}, … */
+    /** Returns the id of the chosen instance for each of the keys {@code k0}, {@code k1}, … */
     public static List<String> owners(LoadBalancer balancer, int keys) {
         List<String> owners = new ArrayList<>(keys);
         for (int i = 0; i < keys; i++) {
@@ -74,7 +74,7 @@ public final class Balancers {
         return owners;
     }
 
-    /** Selections for {@code request} without an outcome. */
+    /** Starts calls for {@code request} and returns their selections without reporting an outcome. */
     public static List<Selection> begin(LoadBalancer balancer, RequestContext request, int calls) {
         List<Selection> begun = new ArrayList<>();
         for (int i = 0; i < calls; i++) {

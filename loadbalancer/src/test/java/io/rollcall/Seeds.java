@@ -12,18 +12,18 @@ import org.junit.jupiter.params.provider.ArgumentsSource;
 import org.junit.jupiter.params.support.ParameterDeclarations;
 
 /**
- * Runs a property once for each of {@link #value()} seeds. Each run gets a generator of its own seed, so that a failure
- * names the case that shows it.
+ * Runs a property test once for each of {@link #value()} seeds. Each run gets its own random generator, so a failure
+ * reports the seed that reproduces it.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @ParameterizedTest(name = "{0}")
 @ArgumentsSource(Seeds.Provider.class)
 public @interface Seeds {
 
-    /** How many. */
+    /** The number of seeds. */
     int value() default 100;
 
-    /** Hands out the generators. */
+    /** Provides one generator per seed. */
     final class Provider implements ArgumentsProvider {
         @Override
         public Stream<? extends Arguments> provideArguments(
@@ -34,7 +34,7 @@ public @interface Seeds {
         }
     }
 
-    /** One case: numbers that follow from its seed. */
+    /** One test case, which generates random values from its seed. */
     final class Case {
         private final long seed;
         private final SplittableRandom random;
@@ -44,17 +44,17 @@ public @interface Seeds {
             this.random = new SplittableRandom(seed);
         }
 
-        /** The seed, to hand on. */
+        /** Returns the seed of this case. */
         public long seed() {
             return seed;
         }
 
-        /** A number from {@code least} to {@code most}, both inclusive. */
+        /** Returns a random number from {@code least} to {@code most}, both inclusive. */
         public int between(int least, int most) {
             return random.nextInt(least, most + 1);
         }
 
-        /** Either, as likely. */
+        /** Returns true or false with equal probability. */
         public boolean flip() {
             return random.nextBoolean();
         }

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
 
-/** Pearson's chi-square test: whether counts may come from what was expected. */
+/** Pearson's chi-square test, which checks whether observed counts fit an expected distribution. */
 public final class Statistics {
-    /** The normal quantile of 0.999: one right outcome of a thousand would be refused, but seeds are fixed. */
+    /** The 0.999 normal quantile. It rejects 0.1% of correct results, but fixed seeds keep the tests stable. */
     private static final double Z = 3.09;
 
     private Statistics() {}
 
-    /** Fails unless {@code counts} fit {@code weights}, at the level of 0.1 %. */
+    /** Fails unless {@code counts} fit {@code weights} at a significance level of 0.1%. */
     public static void assertFits(long[] counts, double[] weights) {
         double total = Arrays.stream(counts).sum();
         double sum = Arrays.stream(weights).sum();
@@ -25,7 +25,7 @@ public final class Statistics {
                 .isLessThan(critical(counts.length - 1));
     }
 
-    /** By the cube root approximation of Wilson and Hilferty. */
+    /** Returns the critical value, using the Wilson-Hilferty approximation. */
     private static double critical(int degrees) {
         double v = 2.0 / (9 * degrees);
         return degrees * Math.pow(1 - v + Z * Math.sqrt(v), 3);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What callers know of instances at addresses where they must not be called. */
+/** Tests how callers handle instances outside the allowed networks. */
 class AllowedInstancesTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 
@@ -54,7 +54,7 @@ class AllowedInstancesTest {
     @Test
     @DisplayName(
             "F43 an instance outside of the allowed networks is left out, counted and explained, pushed or fetched")
-    void instancesOutsideAreLeftOut() {
+    void excludesInstancesOutsideAllowedNetworks() {
         try (Rollcall owner = Rollcall.connect(registry.uri());
                 Rollcall caller = builder().allowedNetworks("10.0.0.0/8").build()) {
             Registration in = owner.register(user("in", "10.0.0.1"));
@@ -65,7 +65,7 @@ class AllowedInstancesTest {
 
             DiscoveredService users = caller.service("users");
             users.awaitInstances(2, SOON);
-            // The response of the first fetch may arrive after the first push, and is in force until something changes.
+            // The first fetch response may arrive after the first push, and then stays active until the next change.
             in.update(instance -> instance.weight(7));
             await().atMost(SOON).until(() -> users.snapshot().source() == Source.PUSH);
 
@@ -82,7 +82,7 @@ class AllowedInstancesTest {
 
     @Test
     @DisplayName("F43 link-local addresses are refused by default, and allowed where their network is named")
-    void linkLocalIsAllowedWhereItIsNamed() {
+    void allowsLinkLocalAddressOnlyIfListed() {
         lists("{\"instanceId\":\"a\",\"ip\":\"169.254.169.254\",\"port\":80,\"status\":\"UP\"}");
         try (Rollcall caller = builder().build();
                 Rollcall switched = builder().allowedNetworks("169.254.0.0/16").build()) {
@@ -121,7 +121,7 @@ class AllowedInstancesTest {
 
     @Test
     @DisplayName("F43 of a thousand refused entries the first are kept")
-    void refusedEntriesAreBounded() {
+    void limitsNumberOfRejectedEntries() {
         lists("{},".repeat(1_000) + "{\"instanceId\":\"c\",\"ip\":\"10.0.0.1\",\"port\":80,\"status\":\"UP\"}");
         try (Rollcall caller = builder().build()) {
             assertThat(caller.service("users").snapshot().refused()).hasSize(32);
@@ -161,7 +161,7 @@ class AllowedInstancesTest {
         }
     }
 
-    /** All that the registry answers from now on: a list of {@code users}, and no watch. */
+    /** From now on, the registry only returns this list for {@code users} and serves no watch. */
     private void lists(String entries) {
         registry.faults().on().respond(503).untilCleared();
         registry.faults()

@@ -49,7 +49,7 @@ class ApiExamplesTest {
     }
 
     @Test
-    void aService() {
+    void registersService() {
         try (Rollcall rollcall = Rollcall.connect(url)) {
             Registration me = rollcall.register(ServiceInstance.named("order-service")
                     .port(8080)
@@ -66,7 +66,7 @@ class ApiExamplesTest {
     }
 
     @Test
-    void aRegistryThatIsSecuredAndMayBeDown(@TempDir Path directory) throws IOException {
+    void connectsToSecuredRegistryThatMayBeDown(@TempDir Path directory) throws IOException {
         Path token = Files.writeString(directory.resolve("token"), "t");
         HeldCertificate own = new HeldCertificate.Builder().build();
         Path pem = Files.writeString(directory.resolve("all.pem"), own.certificatePem() + own.privateKeyPkcs8Pem());
@@ -84,7 +84,7 @@ class ApiExamplesTest {
     }
 
     @Test
-    void aCaller() throws IOException {
+    void callsService() throws IOException {
         try (Rollcall rollcall = withUserService()) {
             OkHttpClient http = rollcall.httpClient();
             try (Response response = http.newCall(new Request.Builder()
@@ -97,7 +97,7 @@ class ApiExamplesTest {
     }
 
     @Test
-    void aCallerOfAnyProtocol() {
+    void callsServiceOverAnyProtocol() {
         String userId = "42";
         try (Rollcall rollcall = withUserService()) {
             ServiceInstance instance = rollcall.service("user-service").choose();
@@ -111,7 +111,7 @@ class ApiExamplesTest {
     }
 
     @Test
-    void aPolicy() {
+    void configuresPolicy() {
         try (Rollcall rollcall = Rollcall.builder()
                 .registry(url)
                 .service(
@@ -140,7 +140,7 @@ class ApiExamplesTest {
     }
 
     @Test
-    void healthChecksAndAListener() {
+    void addsHealthChecksAndListener() {
         Database db = new Database();
         List<String> events = new CopyOnWriteArrayList<>();
         RollcallListener listener = new RollcallListener() {
@@ -170,7 +170,7 @@ class ApiExamplesTest {
     }
 
     @Test
-    void aCheckOfOneServiceOfSeveral() {
+    void addsHealthCheckForOneOfSeveralServices() {
         Database ordersDb = new Database();
         Database ldap = new Database();
         ServiceInstance orders = ServiceInstance.named("orders").port(8080).build();
@@ -187,7 +187,7 @@ class ApiExamplesTest {
         }
     }
 
-    /** A dependency of a user, in all forms that a check can have. */
+    /** An application dependency with one method for each form of health check. */
     private static final class Database {
         boolean ping() throws SQLException {
             return true;

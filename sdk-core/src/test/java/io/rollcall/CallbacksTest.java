@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What an application may do in its own code that the SDK calls. */
+/** Tests what application callbacks may do when the SDK invokes them. */
 class CallbacksTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 
@@ -57,7 +57,7 @@ class CallbacksTest {
     }
 
     @Test
-    void stagesCompleteThoughAllThreadsForThemHangAtTheEnd() {
+    void completesStagesOnCloseAlthoughAllCallbackThreadsHang() {
         Rollcall rollcall = connected(new RollcallListener() {});
         CountDownLatch hanging = new CountDownLatch(2);
         for (int port = 1; port <= 2; port++) {
@@ -72,7 +72,7 @@ class CallbacksTest {
     }
 
     @Test
-    void listenerMaySubscribeToEachFollowedService() throws InterruptedException {
+    void listenerMaySubscribeToEachWatchedService() throws InterruptedException {
         CountDownLatch changed = new CountDownLatch(1);
         Rollcall rollcall =
                 connected(followed((own, service) -> own.service(service).onChange(change -> changed.countDown())));
@@ -84,7 +84,7 @@ class CallbacksTest {
     }
 
     @Test
-    void listenersThatFollowEachOthersServicesDoNotWaitForEachOther() {
+    void listenersWatchingEachOthersServicesDoNotDeadlock() {
         CyclicBarrier both = new CyclicBarrier(2);
         Rollcall rollcall = connected(followed((own, service) -> {
             await().atMost(SOON).until(() -> both.await() >= 0);
@@ -99,7 +99,7 @@ class CallbacksTest {
     }
 
     @Test
-    void eachServiceIsFollowedOnceHoweverManyAskForItAtOnce() {
+    void watchesServiceOnceForConcurrentCallers() {
         List<String> followed = Collections.synchronizedList(new ArrayList<>());
         Rollcall rollcall = connected(followed((own, service) -> followed.add(service)));
 
@@ -112,7 +112,7 @@ class CallbacksTest {
     }
 
     @Test
-    void waitsMayBeEndless() {
+    void acceptsUnboundedTimeouts() {
         Duration endless = ChronoUnit.FOREVER.getDuration();
         Rollcall rollcall = connected(new RollcallListener() {});
 
@@ -123,7 +123,7 @@ class CallbacksTest {
     }
 
     @Test
-    void closedConnectionSaysSoInsteadOfLettingOneWait() {
+    void failsInsteadOfBlockingAfterClose() {
         Rollcall rollcall = connected(new RollcallListener() {});
         registry.stop();
         DiscoveredService users = rollcall.service("users");
@@ -142,7 +142,7 @@ class CallbacksTest {
     }
 
     @Test
-    void stagesFailWithTheRegistrysExceptionItself() {
+    void failsStagesWithOriginalRegistryException() {
         Rollcall rollcall = connected(new RollcallListener() {});
         registry.stop();
 

@@ -19,13 +19,13 @@ import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** What users notice of a registry that can do less than others. */
+/** Tests the behavior with a registry that lacks some capabilities. */
 class CapabilitiesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String USERS = "static:user-service=10.0.0.1:8080,10.0.0.2:8080";
 
     @Test
-    void registeringWhereThatIsImpossibleFailsAtOnceAndSaysWhatToDo() {
+    void failsFastWithAdviceIfRegistrationIsUnsupported() {
         try (Rollcall rollcall = Rollcall.connect(USERS)) {
             assertThat(rollcall.capabilities()).doesNotContain(Capability.REGISTRATION);
             assertThatThrownBy(() -> rollcall.register(
@@ -39,7 +39,7 @@ class CapabilitiesTest {
     }
 
     @Test
-    void explanationSaysWhetherInstancesArePolledFor() {
+    void explainsWhetherInstancesArePolled() {
         try (Rollcall rollcall = Rollcall.connect(USERS)) {
             assertThat(rollcall.service("user-service").explain().toString())
                     .startsWith("user-service: 2 instances at revision 1 (polled, since the registry does not push, ");
@@ -54,7 +54,7 @@ class CapabilitiesTest {
     }
 
     @Test
-    void readinessIsTheHealthOfTheProcessWhereItDoesNotRegister() throws Exception {
+    void readinessEqualsProcessHealthWithoutRegistration() throws Exception {
         Result[] db = {Result.down("refused")};
         try (Rollcall rollcall = Rollcall.builder()
                 .registry(USERS)

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What {@code Rollcall.close()} waits for, and what it does if nobody waits for it. */
+/** Tests what {@code Rollcall.close()} waits for, and what happens if its caller stops waiting. */
 class ClosingTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final Executor OWN_THREAD = task -> new Thread(task).start();
@@ -69,7 +69,7 @@ class ClosingTest {
 
     @ParameterizedTest(name = "F62 calls go on while the process ends, and new ones are made: {0}")
     @EnumSource(Client.class)
-    void callsOfAProcessThatEnds(Client client) throws Exception {
+    void closeWaitsForCallsInFlight(Client client) throws Exception {
         Rollcall rollcall = connected(SOON);
         CompletableFuture<String> first = supplyAsync(() -> client.get(rollcall), OWN_THREAD);
         await().atMost(SOON).until(() -> slow.requests().size() == 1);
@@ -87,7 +87,7 @@ class ClosingTest {
 
     @Test
     @DisplayName("F62 a response that arrived is handed over though the client's threads have ended")
-    void lastResponseOfTheJdkClient() {
+    void deliversJdkClientResponseAfterClientThreadsExit() {
         Rollcall rollcall = connected(SOON);
         Executor threads = rollcall.javaHttpClient().executor().orElseThrow();
 
@@ -97,7 +97,7 @@ class ClosingTest {
     }
 
     @Test
-    void callsAreCancelledWhenTheirTimeIsOver() {
+    void cancelsCallsAfterTimeout() {
         Rollcall rollcall = connected(Duration.ZERO);
         CompletableFuture<String> served = supplyAsync(() -> Client.OWN.get(rollcall), OWN_THREAD);
         await().atMost(SOON).until(() -> slow.requests().size() == 1);
@@ -109,7 +109,7 @@ class ClosingTest {
 
     @Test
     @DisplayName("F63 an interrupted thread returns at once from close(), and the instance is removed all the same")
-    void interruptedClose() {
+    void interruptedCloseReturnsImmediatelyAndStillDeregisters() {
         Rollcall rollcall = Rollcall.connect(registry.uri());
         Registration registration = rollcall.register(
                 ServiceInstance.named("orders").host("127.0.0.1").port(9).build());

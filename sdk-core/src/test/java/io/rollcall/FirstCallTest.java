@@ -11,7 +11,7 @@ import okhttp3.Response;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a process does not load for its first call. */
+/** Checks that a process loads no unnecessary classes for its first call. */
 @Tag("process")
 class FirstCallTest {
 
@@ -26,7 +26,9 @@ class FirstCallTest {
         }
     }
 
-    /** The JVM makes a record's equals and hashCode when they are first called, which takes longer than the plan. */
+    /**
+     * The JVM generates a record's equals and hashCode on first use, which is slower than building the routing plan.
+     */
     @Test
     void needsNoGeneratedMethodsOfRecords() {
         try (MockRegistry registry =

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Starts on a class path with libraries that are too old, as other dependencies may put them there. */
+/** Starts Rollcall with outdated libraries on the classpath, as transitive dependencies can cause. */
 class IncompatibleLibraryTest {
     private static final Path TOO_OLD = Path.of("target", "too-old");
 
@@ -34,7 +34,7 @@ class IncompatibleLibraryTest {
             okio-jvm-3.9.0.jar                    | okio: 3.9.0          | okio-jvm 3.13 or newer        | okio-jvm
             resilience4j-circuitbreaker-1.7.1.jar | resilience4j: 1.7.1  | -retry 2.2 or newer           | resilience4j-bom
             """)
-    void aLibraryThatIsTooOldIsNamedAtStart(String jar, String problem, String expected, String artifact)
+    void reportsOutdatedLibraryAtStartup(String jar, String problem, String expected, String artifact)
             throws Exception {
         String message = startWith(jar);
 
@@ -51,7 +51,7 @@ class IncompatibleLibraryTest {
 
     @Test
     @DisplayName("F35 all libraries that are too old are named at once")
-    void allAreNamedAtOnce() throws Exception {
+    void reportsAllOutdatedLibrariesTogether() throws Exception {
         assertThat(startWith("okio-jvm-3.9.0.jar", "resilience4j-circuitbreaker-1.7.1.jar"))
                 .contains("okio: 3.9.0", "okio-jvm</artifactId>", "\nresilience4j: ", "resilience4j-bom</artifactId>")
                 .doesNotContain("jackson");
@@ -64,7 +64,7 @@ class IncompatibleLibraryTest {
             okhttp-jvm-5.3.2.jar                  | okhttp: 5.3.2
             okhttp-4.12.0.jar  okio-jvm-3.9.0.jar | okio: 3.9.0
             """)
-    void anOldOkHttpServesTheRegistry(String jars, String problem) throws Exception {
+    void registersAndDiscoversWithOlderOkHttp(String jars, String problem) throws Exception {
         try (MockRegistry registry = MockRegistry.start()) {
             String message = startWith(registry.uri().toString(), jars.split(" +"));
 
@@ -83,7 +83,7 @@ class IncompatibleLibraryTest {
     }
 
     @Test
-    void theOldAnnotationsOfJackson2BomsAreNotNeeded() throws Exception {
+    void worksWithOldAnnotationsOfJackson2Boms() throws Exception {
         assertThat(startWith("jackson-annotations-2.17.2.jar")).endsWith(" started");
     }
 
@@ -93,7 +93,7 @@ class IncompatibleLibraryTest {
                 .doesNotThrowAnyException();
     }
 
-    /** What a start fails with. */
+    /** Starts Rollcall with these jars, and returns the failure message. */
     private static String startWith(String... jars) throws Exception {
         return startWith("http://localhost:9", jars);
     }
@@ -112,7 +112,7 @@ class IncompatibleLibraryTest {
         }
     }
 
-    /** This test's class path with {@code jars} first, and without other versions of the same artifacts. */
+    /** Returns the test classpath with {@code jars} first and without other versions of the same artifacts. */
     private static URLClassLoader with(String... jars) {
         Set<String> artifacts =
                 Arrays.stream(jars).map(IncompatibleLibraryTest::artifact).collect(Collectors.toSet());
@@ -139,11 +139,11 @@ class IncompatibleLibraryTest {
         }
     }
 
-    /** Run inside the other class loader. */
+    /** Runs inside the isolated class loader. */
     public static final class Start {
         private Start() {}
 
-        /** The failure of a start, or of the client for calls. */
+        /** Returns the failure from starting Rollcall or from creating its HTTP client. */
         public static String at(String registry) {
             try (Rollcall rollcall = Rollcall.connect(registry)) {
                 if (registry.endsWith(":1")) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Calls by other clients than Rollcall's, here the JDK's, while one of two instances breaks its connections. */
+/** Tests calls through a third-party client (the JDK's) while one of two instances drops its connections. */
 class OtherClientsTest {
     private static final int CALLS = 20;
 
@@ -50,7 +50,7 @@ class OtherClientsTest {
     }
 
     @Test
-    void noneFailsThatMayBeRepeated() throws IOException {
+    void noRetryableCallFails() throws IOException {
         for (int i = 0; i < CALLS; i++) {
             String reply = users.call(
                     CallRequest.http("GET", "/"),
@@ -61,7 +61,7 @@ class OtherClientsTest {
     }
 
     @Test
-    void noneFailsOfAClientThatDoesNotBlock() {
+    void noCallFailsWithAsyncClient() {
         for (int i = 0; i < CALLS; i++) {
             assertThat(users.callAsync(
                             CallRequest.http("GET", "/"),
@@ -74,7 +74,7 @@ class OtherClientsTest {
     }
 
     @Test
-    void whatMayHaveBeenProcessedIsNotSentAgain() {
+    void doesNotRetryRequestThatMayHaveBeenProcessed() {
         CallRequest toBroken = chosen("u-2");
 
         assertThatThrownBy(() -> users.call(toBroken, attempt -> client.send(to(attempt), BodyHandlers.ofString())))
@@ -85,7 +85,7 @@ class OtherClientsTest {
     }
 
     @Test
-    void theSenderMaySayWhatItsProtocolMeans() throws IOException {
+    void senderCanClassifyOutcomesOfItsProtocol() throws IOException {
         String reply = users.call(chosen("u-2"), attempt -> {
             String id = attempt.instance().id();
             if (id.equals("u-2")) {

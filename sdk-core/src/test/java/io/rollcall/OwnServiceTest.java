@@ -15,14 +15,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What {@link RollcallBuilder#ownService} changes. */
+/** Tests the effect of {@link RollcallBuilder#ownService}. */
 class OwnServiceTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final List<ServiceInstance> FLEET = instances("orders", 20);
     private static final List<ServiceInstance> USERS = instances("users", 20);
 
     @Test
-    void subsetsAreEvenOverTheInstancesOfTheOwnService() {
+    void spreadsSubsetsEvenlyOverInstancesOfCallingService() {
         ServicePolicy policy = IntStream.range(0, FLEET.size())
                 .mapToObj(i -> policyOf("orders-" + i))
                 .filter(own -> !chosenBy(alone(own)).equals(chosenBy(inFleet(own))))

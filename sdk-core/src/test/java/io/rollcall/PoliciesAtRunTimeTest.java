@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Policies that change while services are followed. */
+/** Tests policies that change while services are being watched. */
 class PoliciesAtRunTimeTest {
     private final MockRegistry registry = MockRegistry.start();
     private final Rollcall rollcall = builder()
@@ -25,7 +25,7 @@ class PoliciesAtRunTimeTest {
     }
 
     @Test
-    void servicesThatAreFollowedAndThoseFollowedLaterGetTheNewPolicies() {
+    void appliesNewPoliciesToCurrentAndFutureServices() {
         DiscoveredService users = rollcall.service("users");
 
         ServicePolicy prod = ServicePolicy.builder().require(Subset.env("prod")).build();
@@ -57,7 +57,7 @@ class PoliciesAtRunTimeTest {
     }
 
     @Test
-    void theServicesThatAreFollowedAreListed() {
+    void listsWatchedServices() {
         assertThat(rollcall.followed()).isEmpty();
 
         rollcall.service("users");

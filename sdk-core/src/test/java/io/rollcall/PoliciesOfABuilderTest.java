@@ -7,7 +7,7 @@ import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.route.Subset;
 import org.junit.jupiter.api.Test;
 
-/** What a builder of Rollcall does with a policy that was set before. */
+/** Tests how the Rollcall builder combines a policy change with a previously set policy. */
 class PoliciesOfABuilderTest {
     private final RollcallBuilder builder = Rollcall.builder().closeOnShutdown(false);
 
@@ -31,7 +31,7 @@ class PoliciesOfABuilderTest {
     }
 
     @Test
-    void aPolicyGivenAsAValueReplacesTheOneBefore() {
+    void policyValueReplacesPreviousPolicy() {
         builder.service("users", policy -> policy.require(Subset.env("prod")))
                 .service("users", ServicePolicy.defaults());
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class RegistrationChecksOnSocketsTest {
     private static final Duration SOON = ofSeconds(60);
     private static final int CHECKS = 6;
-    /** Late results in a row, of a check that gets no thread. A busy machine makes a few. */
+    /** The number of consecutive late results that indicates thread starvation. A busy machine causes only a few. */
     private static final int STARVED = 20;
 
     private final MockRegistry registry =
@@ -58,7 +58,7 @@ class RegistrationChecksOnSocketsTest {
 
     @Test
     @DisplayName("F11 checks of one service that hang and ignore interrupts take out that service and no other")
-    void hungChecksAffectTheirServiceAlone() {
+    void hungChecksAffectOnlyTheirService() {
         Registration users = register("users", own -> own.healthCheck("ldap", () -> true));
         users.awaitUp(SOON);
         Registration orders = register("orders", own -> {

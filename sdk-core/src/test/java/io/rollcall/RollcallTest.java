@@ -52,7 +52,7 @@ class RollcallTest {
     }
 
     @Test
-    void whatOneProcessRegistersAnotherCalls() throws IOException {
+    void callsInstanceRegisteredByAnotherProcess() throws IOException {
         HttpInstance server = serve("u-1");
         connected().register(server.instance().version("1.4.0").build()).awaitUp(SOON);
 
@@ -64,7 +64,7 @@ class RollcallTest {
     }
 
     @Test
-    void findsTheServiceThatAUrlNamesForClientsOfOthers() {
+    void resolvesServiceFromUrlForThirdPartyClients() {
         Rollcall caller = connected();
 
         assertThat(caller.serviceOf(URI.create("https://user-service/users/42")))
@@ -74,9 +74,9 @@ class RollcallTest {
         assertThat(caller.serviceOf(URI.create("lb://user-service/"))).isEmpty();
     }
 
-    /** Callers retain what expires together, for 30 s. */
+    /** Callers normally retain instances that expire together for 30 s. */
     @Test
-    void whatATestEndsHasEndedForCallers() {
+    void callersDropInstancesThatTestExpires() {
         try (MockRegistry silent = MockRegistry.builder().refreshCallers(false).start();
                 Rollcall caller = Patient.to(silent.uri()).build()) {
             for (int i = 0; i < 5; i++) {
@@ -97,7 +97,7 @@ class RollcallTest {
 
     @Test
     @DisplayName("F78 the first call waits for a look-up that takes long, as in a small container")
-    void firstCallWaitsForASlowLookUp() {
+    void firstCallWaitsForSlowLookup() {
         connected().register(instance("u-1")).awaitUp(SOON);
         Duration slow = Duration.ofMillis(2_100);
         registry.faults().on(Operation.INSTANCES, Operation.EVENTS).delay(slow).untilCleared();
@@ -178,7 +178,7 @@ class RollcallTest {
 
     @Test
     @DisplayName("F08 F12 a registry restarted empty gets all registrations back, and no call fails meanwhile")
-    void emptyRestartLosesNoInstanceAndNoCall() throws Exception {
+    void losesNoInstanceOrCallWhenRegistryRestartsEmpty() throws Exception {
         MockRegistry quick = started(MockRegistry.builder()
                 .refreshCallers(false)
                 .heartbeat(Duration.ofSeconds(1))
@@ -206,7 +206,7 @@ class RollcallTest {
     }
 
     @Test
-    void lookUpWithoutARegistryFailsAndSucceedsLater() {
+    void lookupFailsWithoutRegistryAndSucceedsLater() {
         registry.stop();
         DiscoveredService service = connected().service("user-service");
         assertThatThrownBy(service::choose)
@@ -238,7 +238,7 @@ class RollcallTest {
     }
 
     @Test
-    void unknownSchemesAreRefusedWithTheKnownOnes() {
+    void rejectsUnknownSchemeAndListsKnownSchemes() {
         assertThatThrownBy(() -> Rollcall.connect("gopher://user:secret@localhost"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll("gopher", "[file, http, https, static]")
@@ -254,16 +254,16 @@ class RollcallTest {
                 .hasMessage("registry: \"…@registry-1?…\" (expected: a URL, such as http://localhost:8848)");
     }
 
-    /** Otherwise each call would fail. */
+    /** An illegal header name would make every call fail. */
     @Test
-    void illegalHeaderNamesAreRefused() {
+    void rejectsIllegalHeaderNames() {
         assertThatThrownBy(() -> Rollcall.builder().deadlineHeaders("x-deadline", "x deadline"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("deadlineHeaders: \"x deadline\" (expected: a header name");
     }
 
     @Test
-    void illegalServiceNamesAreRefused() {
+    void rejectsIllegalServiceNames() {
         Rollcall rollcall = connected();
 
         assertThatThrownBy(() -> rollcall.service("a/b"))
@@ -273,7 +273,7 @@ class RollcallTest {
 
     @Test
     @DisplayName("F24 close() ends every thread of the SDK")
-    void closeEndsEveryThread() {
+    void closeStopsEveryThread() {
         StartedThreads threads = new StartedThreads();
         threads.by(() -> registerCallAndClose(threads));
 
@@ -311,7 +311,7 @@ class RollcallTest {
 
     private Rollcall connected() {
         return opened(Patient.to(registry.uri())
-                .discoveryTtl(Duration.ofMinutes(5)) // Changes come by push.
+                .discoveryTtl(Duration.ofMinutes(5)) // Changes are pushed.
                 .drainDelay(Duration.ZERO)
                 .build());
     }

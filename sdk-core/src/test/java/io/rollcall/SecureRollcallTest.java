@@ -63,7 +63,7 @@ class SecureRollcallTest {
     }
 
     @Test
-    void credentialsInUrlAndBuilderAreRefused() {
+    void rejectsCredentialsInBothUrlAndBuilder() {
         assertThatThrownBy(() -> Rollcall.builder()
                         .registry("http://ann:pass@localhost")
                         .token("t")
@@ -75,7 +75,7 @@ class SecureRollcallTest {
 
     @Test
     @DisplayName("F34 an app that starts while the registry is down calls the instances that an earlier run knew")
-    void aStartFromDisk() {
+    void startsFromDiskSnapshotIfRegistryIsDown() {
         Rollcall provider = Rollcall.connect(registry.uri());
         provider.register(instance("u-1"));
         try (Rollcall first = withSnapshots()) {
@@ -103,7 +103,7 @@ class SecureRollcallTest {
     }
 
     @Test
-    void credentialsOfTwoKindsAreRefused() {
+    void rejectsTwoKindsOfCredentials() {
         RollcallBuilder builder = Rollcall.builder().token("t-1");
 
         assertThatThrownBy(() -> builder.basic("ann", "s3cret"))
@@ -131,7 +131,7 @@ class SecureRollcallTest {
     }
 
     @Test
-    void listenersReceiveRequestsAndRefusedEntries() {
+    void listenersReceiveRequestsAndRejectedEntries() {
         registry.faults().on().respond(200, """
                 {"serviceName":"users","revision":1,"instances":[{"ip":"evil/@host"},{},7]}""").untilCleared();
         List<Object> events = new CopyOnWriteArrayList<>();
@@ -158,7 +158,7 @@ class SecureRollcallTest {
     }
 
     @Test
-    void entriesOfTheListOfServicesConcernNoService() {
+    void attributesServiceListEntriesToNoService() {
         registry.faults().on(Operation.SERVICES).respond(200, """
                 {"services":[{"name":"users"},{"name":"no/name"}]}""").untilCleared();
         List<EntriesRefusedEvent> events = new CopyOnWriteArrayList<>();

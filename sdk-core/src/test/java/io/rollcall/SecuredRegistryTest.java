@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The mock registry with a certificate and a token, and the SDK's client with its options for both. */
+/** Tests the SDK against a mock registry that uses TLS and requires a token. */
 class SecuredRegistryTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 
@@ -55,7 +55,7 @@ class SecuredRegistryTest {
     }
 
     @Test
-    void registersAndFollowsWhatChanges() {
+    void registersAndWatchesChanges() {
         assertThat(registry.uri()).hasScheme("https");
         try (Rollcall provider = client().token("s3cret").build();
                 Rollcall caller = client().token("s3cret").build()) {
@@ -69,7 +69,7 @@ class SecuredRegistryTest {
 
             registry.restart();
 
-            // On a busy machine, enough requests fail meanwhile for a pause.
+            // On a busy machine, enough requests may have failed by now to cause a backoff.
             await().atMost(SOON)
                     .ignoreExceptionsInstanceOf(RegistryException.class)
                     .untilAsserted(() -> assertThat(caller.services()).containsExactly("orders"));
@@ -77,7 +77,7 @@ class SecuredRegistryTest {
     }
 
     @Test
-    void withoutTheTokenNothingIsTold() {
+    void revealsNothingWithoutToken() {
         assertThatThrownBy(() -> {
                     try (Rollcall caller = client().token("wrong").build()) {
                         caller.services();

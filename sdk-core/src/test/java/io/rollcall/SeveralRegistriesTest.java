@@ -29,7 +29,7 @@ import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Two registries at once, over sockets: one fails, and nobody who has the other notices. */
+/** Uses two registries over real sockets. If one registry fails, clients of the other must be unaffected. */
 class SeveralRegistriesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -58,7 +58,7 @@ class SeveralRegistriesTest {
     }
 
     @Test
-    void instanceIsRegisteredInBothAndOneOfThemCountsOnce() {
+    void registersInBothRegistriesAndDeduplicates() {
         List<State> states = new CopyOnWriteArrayList<>();
         try (Rollcall rollcall = both().listener(new RollcallListener() {
                     @Override
@@ -98,9 +98,9 @@ class SeveralRegistriesTest {
         }
     }
 
-    /** docs/guides/zones.md has these lines. */
+    /** docs/guides/zones.md shows this code. */
     @Test
-    void whenARegionIsLostWithItsRegistryTheOtherOneAnswers() throws IOException {
+    void usesOtherRegistryWhenRegionIsLost() throws IOException {
         try (HttpInstance far = HttpInstance.start("user-service", "u-2");
                 Rollcall rollcall = Rollcall.builder()
                         .registry(wayToOld.uri().toString())
@@ -162,7 +162,7 @@ class SeveralRegistriesTest {
     }
 
     @Test
-    void processTellsWhichRegistriesItReads() {
+    void reportsWhichRegistriesItReads() {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         String secret = fresh.uri().toString().replace("//", "//ann:s3cret@");
         try (Rollcall rollcall = Rollcall.builder()
@@ -181,7 +181,7 @@ class SeveralRegistriesTest {
     }
 
     @Test
-    void listCanBeTheFirstRegistryAndAnotherTakeTheRegistrations() {
+    void combinesStaticListWithRegistryForRegistrations() {
         try (Rollcall rollcall = Rollcall.builder()
                 .registry("static:order-service=10.0.0.1:8080")
                 .alsoRegisterIn(fresh.uri().toString())

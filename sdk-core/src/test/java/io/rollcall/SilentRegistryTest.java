@@ -32,7 +32,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The first call to a service while its registry accepts connections and says nothing: its own limits end it. */
+/** Checks that the first call to a service obeys its own timeouts if the registry connects but never responds. */
 @Timeout(60)
 class SilentRegistryTest {
     private static final Duration LIMIT = Duration.ofMillis(300);
@@ -58,7 +58,7 @@ class SilentRegistryTest {
     }
 
     @Test
-    void theTimeoutOfAnOkHttpCallEndsIt() {
+    void okHttpCallTimeoutEndsWait() {
         OkHttpClient client =
                 rollcall.httpClient().newBuilder().callTimeout(LIMIT).build();
 
@@ -68,7 +68,7 @@ class SilentRegistryTest {
     }
 
     @Test
-    void soDoesItsCaller() {
+    void cancellingCallEndsWait() {
         Call call = rollcall.httpClient().newCall(to("orders"));
         CompletableFuture<IOException> failure = new CompletableFuture<>();
         call.enqueue(new Callback() {
@@ -93,7 +93,7 @@ class SilentRegistryTest {
     }
 
     @Test
-    void soDoesThePolicy() {
+    void policyTimeoutEndsWait() {
         assertThatThrownBy(() -> rollcall.httpClient().newCall(to("bounded")).execute())
                 .isInstanceOf(SocketTimeoutException.class)
                 .hasCauseInstanceOf(ServiceCallException.class)
@@ -105,7 +105,7 @@ class SilentRegistryTest {
     }
 
     @Test
-    void soDoesTheDeadlineOfTheRequestBeingServed() {
+    void incomingDeadlineEndsWait() {
         try (Deadline.Scope served = Deadline.in(LIMIT).open()) {
             assertThatThrownBy(() -> rollcall.httpClient().newCall(to("orders")).execute())
                     .isInstanceOf(SocketTimeoutException.class)
@@ -120,7 +120,7 @@ class SilentRegistryTest {
     }
 
     @Test
-    void soDoesTheTimeoutOfTheJdksClient() {
+    void jdkClientTimeoutEndsWait() {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://orders/"))
                 .timeout(LIMIT)
                 .build();
@@ -132,7 +132,7 @@ class SilentRegistryTest {
 
     @Test
     @DisplayName("a host that is not in DNS may be a service that only the registry knows")
-    void alsoWhileTheRegistryIsAskedForNames() {
+    void endsWaitWhileRegistryIsQueriedForNames() {
         OkHttpClient client = rollcall.httpClient()
                 .newBuilder()
                 .callTimeout(LIMIT)
@@ -147,7 +147,7 @@ class SilentRegistryTest {
     }
 
     @Test
-    void anInterruptEndsEachWaitAtOnce() throws InterruptedException {
+    void interruptEndsEachWaitImmediately() throws InterruptedException {
         interrupted(() -> rollcall.services(), RegistryException.class);
         interrupted(() -> rollcall.service("orders").choose(), RegistryException.class);
         interrupted(() -> rollcall.httpClient().newCall(to("orders")).execute(), IOException.class);

@@ -11,7 +11,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The contract kit's mappings as users have them: with WireMock's own extension. */
+/** Uses the contract kit's mappings as users do, through WireMock's own extension. */
 class StubbedRegistryTest {
     /** WireMock takes seconds for its first responses on a busy machine. */
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

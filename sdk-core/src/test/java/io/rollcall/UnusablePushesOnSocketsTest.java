@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** A registry that pushes nothing usable about one service, on real sockets: the others do not notice. */
+/** Checks over real sockets that unusable events for one service do not affect other services. */
 class UnusablePushesOnSocketsTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 
@@ -57,7 +57,7 @@ class UnusablePushesOnSocketsTest {
         threads.shutdownNow();
     }
 
-    /** Every 50 ms something unusable about one service and something usable about the other. */
+    /** Every 50 ms, sends an unusable event for one service and a valid event for the other service. */
     private void stream(HttpExchange exchange) throws IOException {
         streams.incrementAndGet();
         try (exchange) {
@@ -87,7 +87,7 @@ class UnusablePushesOnSocketsTest {
         }
     }
 
-    /** One instance, whose id is the revision. */
+    /** Returns a list with one instance, whose id is the revision. */
     private String list(String service) {
         int now = revision.get();
         return "{\"serviceName\":\"" + service + "\",\"incarnation\":\"one\",\"revision\":" + now
@@ -97,7 +97,7 @@ class UnusablePushesOnSocketsTest {
 
     @Test
     @DisplayName("F37 one service's unusable events cost neither the watch nor another service a change")
-    void othersDoNotNotice() {
+    void unusableEventsDoNotAffectOtherServices() {
         RollcallListener listener = new RollcallListener() {
             @Override
             public void onWatchFailed(WatchFailedEvent event) {

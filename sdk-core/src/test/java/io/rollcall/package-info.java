@@ -1,4 +1,4 @@
-/** The entry point, end to end. */
+/** End-to-end tests of the Rollcall entry point. */
 @NullMarked
 package io.rollcall;
 

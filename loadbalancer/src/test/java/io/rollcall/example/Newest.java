@@ -7,7 +7,7 @@ import io.rollcall.loadbalancer.strategy.Candidates;
 import io.rollcall.loadbalancer.strategy.Picker;
 import io.rollcall.loadbalancer.strategy.Strategy;
 
-/** A user's own strategy, as the documentation shows it. */
+/** The custom strategy that the documentation uses as an example. */
 public record Newest() implements Strategy {
     @Override
     public String name() {

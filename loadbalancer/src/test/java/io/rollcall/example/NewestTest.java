@@ -30,7 +30,7 @@ class NewestTest {
     }
 
     @Test
-    void isNamedBesideTheBuiltIn() {
+    void isListedWithBuiltInStrategies() {
         assertThat(Strategies.names()).contains("newest", "peak-ewma");
         assertThat(Strategies.named("newest")).isInstanceOf(Newest.class);
     }

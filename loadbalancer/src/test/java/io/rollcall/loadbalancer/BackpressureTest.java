@@ -21,12 +21,12 @@ class BackpressureTest {
     }
 
     @Test
-    void sendsNothingBackWhileHealthyInstancesCope() {
+    void sendsNoCallsBackToSuspectsWhileHealthyInstancesCope() {
         assertThat(averageShare(60, false, share -> 3 * USUAL_SECONDS)).isZero();
     }
 
     @Test
-    void sendsBackWhatHealthyInstancesCannotServe() {
+    void sendsExcessLoadBackToSuspects() {
         // Half of the fleet is suspect, and the rest alone would have a load of 150%.
         DoubleUnaryOperator queue = share -> {
             queueSeconds = Math.max(0, queueSeconds + (1.5 / (1 + share) - 1) * TICK_SECONDS);

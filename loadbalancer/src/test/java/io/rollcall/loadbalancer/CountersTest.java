@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Calls in flight, counted by many threads while the fleet changes under them. */
+/** Tests the in-flight counters while many threads make calls and the instance list changes. */
 class CountersTest {
     private static final int CALLERS = 4;
     private static final int CALLS = 20_000;
@@ -45,7 +45,7 @@ class CountersTest {
                 .allMatch(figure -> figure.figures().endsWith("0 in flight"));
     }
 
-    /** Begins and ends calls, and leaves a few open. */
+    /** Starts and completes calls, and leaves a few in flight. */
     private static List<Selection> callOften(LoadBalancer balancer) {
         List<Selection> open = new ArrayList<>();
         for (int i = 0; i < CALLS; i++) {

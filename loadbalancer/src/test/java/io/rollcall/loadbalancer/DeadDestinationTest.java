@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of calls whose destination, or preferred zone, does not respond. */
+/** Tests calls whose route destination or preferred zone does not respond. */
 class DeadDestinationTest {
     private static final ServiceInstance V2 =
             Fleet.instance("v2").version("2.0.0").build();
@@ -45,7 +45,7 @@ class DeadDestinationTest {
 
     @Test
     @DisplayName("F45 a dead destination gives way to its fallback")
-    void aDeadDestinationGivesWayToItsFallback() {
+    void usesFallbackIfDestinationIsDead() {
         LoadBalancer balancer = balancer(Route.to(version("2.x")).orElse(version("1.x")), BOTH);
 
         assertThat(succeeded(balancer, Set.of("v2"), 100)).isEqualTo(100);
@@ -55,7 +55,7 @@ class DeadDestinationTest {
 
     @Test
     @DisplayName("F45 so it does without a retry, once it is ejected")
-    void onceEjectedNoRetryIsNeeded() {
+    void usesFallbackWithoutRetryAfterEjection() {
         LoadBalancer balancer = balancer(Route.to(version("2.x")).orElse(version("1.x")), BOTH);
 
         assertThat(succeeded(balancer, Set.of("v2"), 100, 1, i -> RequestContext.empty()))
@@ -64,7 +64,7 @@ class DeadDestinationTest {
 
     @Test
     @DisplayName("F45 the dead share of a split goes to the live one")
-    void theDeadShareOfASplitGoesToTheLiveOne() {
+    void movesShareOfDeadSplitDestinationToLiveDestination() {
         ServiceInstance v1 = THREE_V1.get(0);
         LoadBalancer balancer =
                 balancer(Route.split().add(10, version("2.x")).add(90, version("1.x")), List.of(v1, V2));
@@ -74,7 +74,7 @@ class DeadDestinationTest {
 
     @Test
     @DisplayName("F45 users that stick to a dead destination go to the live one, and the others stay")
-    void usersOfADeadDestinationGoToTheLiveOne() {
+    void movesStickyUsersOfDeadDestination() {
         Route sticky =
                 Route.split().add(50, version("1.x")).add(50, version("2.x")).stickyBy("user-id");
         LoadBalancer balancer = balancer(sticky, List.of(THREE_V1.get(0), V2));
@@ -124,7 +124,7 @@ class DeadDestinationTest {
 
     @Test
     @DisplayName("F45 without a fallback, a retry goes to the next route that matches, then to any instance")
-    void aRetryGoesOnToTheNextRouteAndToAnyInstance() {
+    void retriesOnNextRouteAndThenOnAnyInstance() {
         List<ServiceInstance> three = List.of(
                 V2, THREE_V1.get(0), Fleet.instance("v3").version("3.0.0").build());
         LoadBalancer balancer = Balancers.of(
@@ -140,7 +140,7 @@ class DeadDestinationTest {
 
     @Test
     @DisplayName("F45 a strict route stays strict")
-    void aStrictRouteStaysStrict() {
+    void strictRouteNeverLeavesItsDestination() {
         LoadBalancer balancer = balancer(Route.to(version("2.x")).strict(), BOTH);
 
         assertThat(succeeded(balancer, Set.of("v2"), 20)).isZero();
@@ -164,7 +164,7 @@ class DeadDestinationTest {
     }
 
     @Test
-    void aStrictRouteTellsDestinationsApartThatReadAlike() {
+    void strictRouteDistinguishesDestinationsWithSameDescription() {
         ServiceInstance number = Fleet.instance("number").version("1.4.0").build();
         ServiceInstance word = Fleet.instance("word").version("1.x").build();
         Route strict = Route.split()
@@ -179,7 +179,7 @@ class DeadDestinationTest {
 
     @Test
     @DisplayName("F45 a dead canary costs no more than its share")
-    void aDeadCanaryCostsNoMoreThanItsShare() {
+    void deadCanaryAffectsOnlyItsShare() {
         LoadBalancer balancer = Balancers.of(
                 ServicePolicy.builder()
                         .strategy(Strategies.roundRobin())
@@ -193,7 +193,7 @@ class DeadDestinationTest {
 
     @Test
     @DisplayName("F45 only when no destination is healthy are ejected instances used")
-    void onlyWhenNoDestinationIsHealthyAreEjectedInstancesUsed() {
+    void usesEjectedInstancesOnlyIfNoDestinationIsHealthy() {
         LoadBalancer balancer = balancer(Route.to(version("2.x")).orElse(version("1.x")), BOTH);
         eject(balancer, "v2");
         eject(balancer, "v1-0");
@@ -208,7 +208,7 @@ class DeadDestinationTest {
 
     @Test
     @DisplayName("F45 a dead preferred zone gives way to a live one, without outlier detection")
-    void aDeadPreferredZoneGivesWay() {
+    void leavesDeadPreferredZone() {
         List<ServiceInstance> fleet = with(Fleet.in("b", 2), Fleet.in("a", 1).get(0));
         LoadBalancer balancer = Balancers.of(
                 ServicePolicy.builder()
@@ -222,7 +222,7 @@ class DeadDestinationTest {
 
     @Test
     @DisplayName("F45 a preferred zone without a healthy instance gives way even in panic")
-    void aPreferredZoneGivesWayInPanic() {
+    void leavesUnhealthyPreferredZoneInPanicMode() {
         List<ServiceInstance> fleet = with(Fleet.in("a", 3), Fleet.in("b", 1).get(0));
         LoadBalancer balancer = balancer(
                 ServicePolicy.builder()
@@ -237,7 +237,7 @@ class DeadDestinationTest {
 
     @Test
     @DisplayName("F45 explain names the destination that gave way")
-    void explainNamesTheDestinationThatGaveWay() {
+    void explainNamesSkippedDestination() {
         LoadBalancer balancer = balancer(Route.to(version("2.x")).orElse(version("1.x")), BOTH);
         eject(balancer, "v2");
 
@@ -248,7 +248,7 @@ class DeadDestinationTest {
 
     @Test
     @DisplayName("F45 a route that gave way altogether is named too")
-    void explainNamesARouteThatGaveWay() {
+    void explainNamesSkippedRoute() {
         LoadBalancer balancer = balancer(Route.to(version("2.x")), BOTH);
         eject(balancer, "v2");
 
@@ -309,7 +309,7 @@ class DeadDestinationTest {
         return succeeded(balancer, dead, calls, 3, i -> RequestContext.empty());
     }
 
-    /** Calls with up to {@code most} attempts, of which those to {@code dead} fail to connect. */
+    /** Makes calls with up to {@code most} attempts each. Attempts to {@code dead} fail to connect. */
     private int succeeded(
             LoadBalancer balancer, Set<String> dead, int calls, int most, IntFunction<RequestContext> request) {
         int succeeded = 0;
@@ -331,7 +331,7 @@ class DeadDestinationTest {
         return succeeded;
     }
 
-    /** The instances that one request tries until there are no more. */
+    /** Returns the instances in the order in which one request tries them. */
     private static List<String> order(LoadBalancer balancer) {
         List<String> order = new ArrayList<>();
         Optional<Selection> attempt = Optional.of(balancer.select(RequestContext.empty()));

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** When only draining and starting instances are left. */
+/** Tests selection when only draining and starting instances are left. */
 class DrainingTest {
     private static final ServiceInstance DRAINING = Fleet.instance("draining")
             .version("2.0.0")
@@ -28,7 +28,7 @@ class DrainingTest {
 
     @Test
     @DisplayName("F53 a draining instance beats none")
-    void aDrainingInstanceBeatsNone() {
+    void usesDrainingInstanceIfNoneIsUp() {
         LoadBalancer balancer = Balancers.of(ServicePolicy.builder(), List.of(DRAINING, STARTING));
 
         assertThat(Balancers.shares(balancer, 20)).containsOnlyKeys("draining");
@@ -39,7 +39,7 @@ class DrainingTest {
 
     @Test
     @DisplayName("F53 an instance that is up beats a draining one")
-    void anInstanceThatIsUpBeatsADrainingOne() {
+    void prefersUpInstanceToDrainingInstance() {
         LoadBalancer balancer = Balancers.of(ServicePolicy.builder(), List.of(DRAINING, UP));
 
         assertThat(Balancers.shares(balancer, 20)).containsOnlyKeys("up");
@@ -47,7 +47,7 @@ class DrainingTest {
 
     @Test
     @DisplayName("F53 as soon as one is up, it takes all calls")
-    void asSoonAsOneIsUpItTakesAll() {
+    void stopsUsingDrainingInstancesOnceOneIsUp() {
         LoadBalancer balancer = Balancers.of(ServicePolicy.builder(), List.of(DRAINING, STARTING));
 
         balancer.update(
@@ -58,7 +58,7 @@ class DrainingTest {
 
     @Test
     @DisplayName("F53 a route gives way to another destination before it uses a draining instance")
-    void aRouteGivesWayBeforeItUsesADrainingInstance() {
+    void prefersOtherDestinationToDrainingInstance() {
         Route route = Route.to(version("2.x"));
 
         assertThat(Balancers.of(ServicePolicy.builder().route(route), List.of(DRAINING, UP))
@@ -73,7 +73,7 @@ class DrainingTest {
 
     @Test
     @DisplayName("F53 a policy can do without")
-    void aPolicyCanDoWithout() {
+    void policyCanDisableUseOfDrainingInstances() {
         LoadBalancer balancer = Balancers.of(ServicePolicy.builder().drainingAsLastResort(false), List.of(DRAINING));
 
         assertThatThrownBy(balancer::choose)
@@ -83,7 +83,7 @@ class DrainingTest {
 
     @Test
     @DisplayName("F53 weight 0 means no new traffic, draining or not")
-    void weight0IsNoNewTraffic() {
+    void skipsDrainingInstanceWithWeightZero() {
         LoadBalancer balancer = Balancers.of(
                 ServicePolicy.builder(), List.of(DRAINING.toBuilder().weight(0).build()));
 

@@ -21,7 +21,7 @@ class EarnedShareTest {
     private final LoadBalancer balancer = Balancers.of(Strategies.roundRobin(), Fleet.of(10), time);
 
     @Test
-    void aColdInstanceGetsHardlyACallUntilItIsAsFastAsTheOthers() {
+    void limitsCallsToColdInstanceUntilItIsFast() {
         call(20, instance -> USUAL);
         balancer.update(Fleet.of(11));
 
@@ -46,7 +46,7 @@ class EarnedShareTest {
     }
 
     @Test
-    void aCallerWithFewCallsGivesTheFullShareAtOnce() {
+    void givesFullShareImmediatelyAtLowCallRate() {
         for (int i = 0; i < 20; i++) {
             call(1, instance -> 2_000);
         }
@@ -66,9 +66,9 @@ class EarnedShareTest {
         assertThat(Balancers.shares(balancer, 10_000).get("i9")).isLessThan(1_300);
     }
 
-    /** There are no latencies to learn from. */
+    /** A caller that only chooses instances reports no latencies that slow start could use. */
     @Test
-    void whoeverOnlyChoosesGivesMoreEachSecond() {
+    void raisesShareEachSecondIfCallerOnlyChooses() {
         List<Integer> perSecond = new ArrayList<>();
         for (int second = 0; second < 16; second++) {
             if (second == 10) {
@@ -87,7 +87,7 @@ class EarnedShareTest {
         return instance.id().equals("i10");
     }
 
-    /** Calls one after the other, each as long as {@code millis} says; the newcomer's part of them. */
+    /** Makes sequential calls with the latency from {@code millis}, and returns the new instance's share. */
     private double call(int seconds, ToLongFunction<ServiceInstance> millis) {
         long end = time.nanoTime() + Duration.ofSeconds(seconds).toNanos();
         long ticked = time.nanoTime();

@@ -30,7 +30,7 @@ class EligibilityTest {
     @ParameterizedTest
     @MethodSource("strategies")
     @DisplayName("F25 weight 0 gets no traffic")
-    void weight0IsNoNewTraffic(String strategy) {
+    void skipsInstanceWithWeightZero(String strategy) {
         List<ServiceInstance> fleet = Fleet.weights(0, 1, 0, 1);
         LoadBalancer balancer = Balancers.of(Strategies.named(strategy), fleet);
         long[] counts = Balancers.counts(balancer, fleet, 500);
@@ -41,7 +41,7 @@ class EligibilityTest {
     @ParameterizedTest
     @MethodSource("strategies")
     @DisplayName("F25 if all weights are 0, no instance is eligible")
-    void allWeights0IsNoInstance(String strategy) {
+    void findsNoInstanceIfAllWeightsAreZero(String strategy) {
         LoadBalancer balancer = Balancers.of(Strategies.named(strategy), Fleet.weights(0, 0, 0));
 
         assertThatThrownBy(balancer::choose)
@@ -54,7 +54,7 @@ class EligibilityTest {
     @EnumSource(
             value = InstanceStatus.class,
             names = {"STARTING", "DOWN"})
-    void onlyUpGetsTraffic(InstanceStatus status) {
+    void selectsOnlyUpInstances(InstanceStatus status) {
         ServiceInstance not = Fleet.instance("not").status(status).build();
         LoadBalancer balancer = Balancers.of(ServicePolicy.builder(), List.of(not));
 
@@ -64,7 +64,7 @@ class EligibilityTest {
     }
 
     @Test
-    void withoutASnapshotTheMessageSaysWhatToDo() {
+    void suggestsNextStepIfSnapshotIsMissing() {
         assertThatThrownBy(() -> LoadBalancer.of("users").choose())
                 .isInstanceOfSatisfying(
                         NoInstanceException.class, e -> assertThat(e.service()).isEqualTo("users"))

@@ -65,7 +65,7 @@ class ExplainTest {
     }
 
     @Test
-    void listsWhatEachStageLeftOutAndWhy() {
+    void listsExcludedInstancesAndReasonsPerStage() {
         Explanation why = explain();
 
         assertThat(why.instances()).isEqualTo(6);
@@ -90,7 +90,7 @@ class ExplainTest {
     }
 
     @Test
-    void readsAsAPageOfText() {
+    void formatsExplanationAsText() {
         List<String> lines = explain().toString().lines().toList();
 
         assertThat(lines.get(0)).isEqualTo("user-service: 6 instances at revision 41 (push, 0.8 s old)");
@@ -112,7 +112,7 @@ class ExplainTest {
     }
 
     @Test
-    void saysWhichInstancesAreThereOnTrust() {
+    void listsUnconfirmedInstances() {
         List<ServiceInstance> six =
                 IntStream.rangeClosed(1, 6).mapToObj(ExplainTest::user).toList();
         UnconfirmedInstances unconfirmed =
@@ -135,7 +135,7 @@ class ExplainTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"round-robin", "smooth-weighted-round-robin"})
-    void explainingTakesNoTurnOfAStrategy(String strategy) {
+    void explainDoesNotAdvanceStrategy(String strategy) {
         for (List<ServiceInstance> fleet : List.of(Fleet.of(2), Fleet.weights(2, 1))) {
             assertThatExplainingTellsTheNextChoice(
                     Balancers.of(ServicePolicy.builder().strategy(strategy), fleet), fleet.size());
@@ -143,7 +143,7 @@ class ExplainTest {
     }
 
     @Test
-    void explainingTakesNoTurnOfASplitRoute() {
+    void explainDoesNotAdvanceSplitRoute() {
         Route halves = Route.split().add(1, version("1.x")).add(1, version("2.x"));
         List<ServiceInstance> fleet = List.of(
                 Fleet.instance("old").version("1.0.0").build(),
@@ -154,7 +154,7 @@ class ExplainTest {
     }
 
     @Test
-    void explainingTakesNoTurnOfAZone() {
+    void explainDoesNotAdvanceZoneRotation() {
         List<ServiceInstance> fleet = new ArrayList<>(Fleet.in("a", 2));
         fleet.addAll(Fleet.in("b", 6));
         LoadBalancer spilling =

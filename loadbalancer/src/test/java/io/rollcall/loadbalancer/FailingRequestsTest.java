@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Requests that all instances fail to serve, beside others that some of them serve. */
+/** Tests requests that fail on every instance, mixed with requests that succeed on some instances. */
 class FailingRequestsTest {
     private static final int ATTEMPTS = 3;
     private static final RequestContext REPORT = request("GET /report", 0);
@@ -50,7 +50,7 @@ class FailingRequestsTest {
         "GET /users/# x-tenant=7 | GET /report/# x-tenant=1, GET /report/# x-tenant=7"
     })
     @DisplayName("F89 retries of requests that fail everywhere stop, and those of others go on")
-    void whatFailsEverywhereIsNotSentAgain(String healthy, String broken) {
+    void suppressesRetriesOfRequestThatFailsEverywhere(String healthy, String broken) {
         String[] others = healthy.split(" \\| ");
         int sentForBroken = 0;
         for (int i = 0; i < 1_000; i++) {
@@ -67,7 +67,7 @@ class FailingRequestsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"GATEWAY_ERROR", "TIMEOUT", "CONNECTION_ERROR"})
-    void failuresOfOneMomentMayBeOverWithIt(Outcome failure) {
+    void doesNotSuppressRetriesAfterSingleBurstOfFailures(Outcome failure) {
         failOften(REPORT, failure);
         assertThat(isInVain(REPORT)).isFalse();
 
@@ -77,15 +77,15 @@ class FailingRequestsTest {
     }
 
     @Test
-    void quotaIsSpentForLonger() {
+    void suppressesRetriesAfterSingleBurstOfRejections() {
         failOften(REPORT, Outcome.OVERLOADED);
 
         assertThat(isInVain(REPORT)).isTrue();
     }
 
     @Test
-    @SuppressWarnings("NullAway") // Spring's headers do not keep to it.
-    void headerMayLackAValue() {
+    @SuppressWarnings("NullAway") // Spring's headers can have null values.
+    void toleratesHeaderWithoutValue() {
         RequestContext request = RequestContext.of("x-user", null);
 
         failOften(request, Outcome.OVERLOADED);
@@ -94,7 +94,7 @@ class FailingRequestsTest {
     }
 
     @Test
-    void firstSuccessBringsRetriesBack() {
+    void resumesRetriesAfterFirstSuccess() {
         failOften(REPORT, Outcome.OVERLOADED);
 
         balancer.select(REPORT).succeeded();
@@ -103,7 +103,7 @@ class FailingRequestsTest {
     }
 
     @Test
-    void someAreSentAgainEveryFewSeconds() {
+    void allowsOccasionalRetryWhileSuppressed() {
         failOften(REPORT, Outcome.OVERLOADED);
 
         time.advance(Duration.ofSeconds(5));
@@ -115,7 +115,7 @@ class FailingRequestsTest {
     }
 
     @Test
-    void whereOneOfFiveInstancesAnswersRetriesFindIt() {
+    void retriesFindOnlyWorkingInstanceOfFive() {
         balancer = balancer(5);
         for (int i = 0; i < 300; i++) {
             call(request("GET /users/#", i), (instance, attempt) -> false);
@@ -126,7 +126,7 @@ class FailingRequestsTest {
             call(request("GET /users/#", i), (instance, attempt) -> instance.equals("i0"));
         }
 
-        assertThat(served).isGreaterThan(550); // Three different ones of five.
+        assertThat(served).isGreaterThan(550); // The call tried three different instances out of five.
     }
 
     @ParameterizedTest
@@ -193,7 +193,7 @@ class FailingRequestsTest {
     }
 
     @Test
-    void requestsOfOneKindDoNotFillTheMemory() {
+    void boundsMemoryForSimilarRequests() {
         FailingRequests failing = new FailingRequests();
 
         for (int i = 0; i < 10_000; i++) {
@@ -208,7 +208,7 @@ class FailingRequestsTest {
     }
 
     @Test
-    void requestsAreNotReadWhileNoneFails() {
+    void doesNotInspectRequestsWhileNoneFails() {
         RequestContext unread = name -> {
             throw new AssertionError("read " + name);
         };
@@ -217,7 +217,7 @@ class FailingRequestsTest {
         balancer.select(unread).failed();
     }
 
-    /** Sends a request as the SDK does, each time 50 ms after the last one. */
+    /** Sends a request as the SDK does, 50 ms after the previous request. */
     private void call(RequestContext request, BiPredicate<String, Integer> serves) {
         Optional<Selection> selection = Optional.of(balancer.select(request));
         for (int attempt = 1; selection.isPresent(); attempt++) {
@@ -245,7 +245,7 @@ class FailingRequestsTest {
         return first.next().orElseThrow();
     }
 
-    /** At two instances. */
+    /** Fails the request on two instances. */
     private void fail(RequestContext request, Outcome outcome) {
         Selection first = balancer.select(request);
         first.complete(outcome);
@@ -272,7 +272,7 @@ class FailingRequestsTest {
         return made;
     }
 
-    /** Such as {@code GET /users/# x-tenant=7}. */
+    /** Parses a request description such as {@code GET /users/# x-tenant=7}. */
     private static RequestContext request(String described, int id) {
         String number = Integer.toString(id);
         String name =

@@ -22,9 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * How many calls fail in a minute, and who is ejected: instances that fail a part of their calls, in turns or together.
- */
+/** Tests instances that fail some of their calls. Checks the failures per minute and the ejections. */
 class FailureRatesTest {
     private static final int MINUTE = 60_000;
 
@@ -37,7 +35,7 @@ class FailureRatesTest {
     @ParameterizedTest(name = "{0} instances, {1} calls/s")
     @CsvSource({"2, 120", "3, 120", "4, 120", "5, 120", "10, 120", "2, 12", "3, 12", "4, 12", "3, 2000"})
     @DisplayName("F57 an instance that fails two of three calls is ejected after about twenty calls")
-    void oneThatFailsTwoOfThreeIsEjected(int instances, int perSecond) {
+    void ejectsInstanceThatFailsTwoOfThreeCalls(int instances, int perSecond) {
         int failed = failedInAMinute(
                 instances,
                 perSecond,
@@ -51,7 +49,7 @@ class FailureRatesTest {
     @ParameterizedTest(name = "{0} instances")
     @ValueSource(ints = {2, 3, 4, 10})
     @DisplayName("F57 while all instances fail alike, none is ejected")
-    void whileAllFailAlikeNobodyIsEjected(int instances) {
+    void ejectsNoInstanceIfAllFailEqually(int instances) {
         for (double share : new double[] {0.01, 0.1, 0.3, 0.5, 0.9}) {
             int failed =
                     failedInAMinute(instances, 500, (instance, call) -> chance.unit() < share, Duration.ofMillis(100));
@@ -64,7 +62,7 @@ class FailureRatesTest {
     @ParameterizedTest(name = "{0} instances")
     @ValueSource(ints = {2, 3, 4})
     @DisplayName("F57 an instance that fails a little more often than the others is kept")
-    void oneThatFailsALittleMoreStays(int instances) {
+    void keepsInstanceWithSlightlyHigherFailureRate(int instances) {
         failedInAMinute(
                 instances,
                 500,
@@ -77,7 +75,7 @@ class FailureRatesTest {
     @ParameterizedTest(name = "{0} instances")
     @ValueSource(ints = {2, 3, 4, 10})
     @DisplayName("F57 after a common dependency failed for 20 s, no instance is ejected")
-    void whatAllNeedFails(int instances) {
+    void ejectsNoInstanceAfterSharedDependencyFails(int instances) {
         failedInAMinute(instances, 500, (instance, call) -> tens() / 2 == 1, Duration.ofMillis(250));
 
         assertThat(out).isEmpty();
@@ -86,7 +84,7 @@ class FailureRatesTest {
     @ParameterizedTest(name = "{0} instances, {1} calls/s")
     @CsvSource({"2, 100", "3, 100", "5, 100", "10, 100", "3, 5", "3, 1000"})
     @DisplayName("F57 when errors move to another instance, that one is ejected, and the first one returns")
-    void whenErrorsMoveTheInstancesChangePlaces(int instances, int perSecond) {
+    void movesEjectionWhenErrorsMoveToAnotherInstance(int instances, int perSecond) {
         int failed = failedInAMinute(
                 instances, perSecond, (instance, call) -> instance.equals("i" + tens() % 2), Duration.ofMillis(250));
 
@@ -111,7 +109,7 @@ class FailureRatesTest {
 
     @Test
     @DisplayName("F57 two instances that fail alike are not ejected in turns")
-    void notInTurns() {
+    void doesNotAlternateEjectionsOfEquallyFailingInstances() {
         LoadBalancer balancer = LoadBalancer.builder(Fleet.SERVICE)
                 .clock(time)
                 .listener(listener())
@@ -126,12 +124,12 @@ class FailureRatesTest {
         assertThat(ejected).isEmpty();
     }
 
-    /** How many times ten seconds have passed. */
+    /** Returns the number of elapsed 10-second periods. */
     private long tens() {
         return (time.currentTimeMillis() - start) / 10_000;
     }
 
-    /** @param fails whether an instance fails its so-manieth call */
+    /** @param fails whether an instance fails its n-th call */
     private int failedInAMinute(int instances, int perSecond, BiPredicate<String, Integer> fails, Duration tick) {
         LoadBalancer balancer = LoadBalancer.builder(Fleet.SERVICE)
                 .clock(time)

@@ -25,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Slow instances, instances that reject requests, hash keys and preferred zones. The instance {@code i0} is the odd
- * one.
+ * Tests health scores with slow instances, rejected requests, hash keys and preferred zones. The outlier is always
+ * {@code i0}.
  */
 class HealthScoresTest {
     private final VirtualTime time = new VirtualTime();

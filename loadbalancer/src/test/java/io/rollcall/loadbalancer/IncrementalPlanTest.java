@@ -22,12 +22,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A plan takes over from the one before what a change does not concern. */
+/** Checks that a new routing plan reuses the unaffected parts of the previous plan. */
 class IncrementalPlanTest {
 
     @ParameterizedTest
     @CsvSource({"1, false", "2, false", "3, false", "4, true", "5, true"})
-    void afterAnyChangesThePlanIsAsIfItWereTheFirst(long seed, boolean allServe) {
+    void incrementalPlanEqualsPlanBuiltFromScratch(long seed, boolean allServe) {
         ServicePolicy.Builder policy = ServicePolicy.builder()
                 .strategy(Strategies.maglev(options -> options.tableSize(1_021)))
                 .require(Subset.env("prod"))

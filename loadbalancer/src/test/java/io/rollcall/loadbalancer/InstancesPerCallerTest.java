@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class InstancesPerCallerTest {
 
     @Test
-    void aCallerUsesTheSameFewEachTime() {
+    void callerUsesStableSubset() {
         Set<String> once = subset("caller-1", Fleet.of(50), List.of(), 5);
 
         assertThat(once).hasSize(5).isEqualTo(subset("caller-1", Fleet.of(50), List.of(), 5));
@@ -27,12 +27,12 @@ class InstancesPerCallerTest {
     }
 
     @Test
-    void aServiceNoLargerThanTheSubsetIsUsedWhole() {
+    void usesAllInstancesIfServiceFitsInSubset() {
         assertThat(subset("caller-1", Fleet.of(4), List.of(), 5)).hasSize(4);
     }
 
     @Test
-    void anInstanceThatGoesCostsItsUsersOneEach() {
+    void replacesOnlyRemovedInstanceInSubsets() {
         List<ServiceInstance> fewer = new ArrayList<>(Fleet.of(50));
         ServiceInstance gone = fewer.remove(17);
         for (int caller = 0; caller < 20; caller++) {
@@ -44,7 +44,7 @@ class InstancesPerCallerTest {
     }
 
     @Test
-    void aKnownFleetSharesInstancesEvenly() {
+    void spreadsKnownCallersEvenlyOverInstances() {
         List<ServiceInstance> callers = Fleet.in("caller", 100);
         Map<String, Integer> users = new HashMap<>();
         for (ServiceInstance caller : callers) {
@@ -53,12 +53,12 @@ class InstancesPerCallerTest {
             chosen.forEach(id -> users.merge(id, 1, Integer::sum));
         }
 
-        // 100 callers × 6 over 30 instances: 20 each, and 5 % above that is the bound.
+        // 100 callers with 6 of 30 instances each give 20 callers per instance. The limit is 5% above that.
         assertThat(users.values()).hasSize(30).allMatch(count -> count <= 21);
     }
 
     @Test
-    void hardlyAnyConnectionOfAKnownFleetMovesWhenAnInstanceOrACallerGoes() {
+    void movesFewConnectionsWhenInstanceOrKnownCallerLeaves() {
         List<ServiceInstance> callers = Fleet.in("caller", 200);
         List<ServiceInstance> stayed = callers.subList(1, 200);
         List<ServiceInstance> instances = Fleet.of(100);
@@ -70,7 +70,7 @@ class InstancesPerCallerTest {
             callerGone += added(before, subset(caller.id(), instances, stayed, 10));
         }
 
-        // Of 1,990 connections, 20 were to the instance that has gone.
+        // The removed instance had 20 of the 1,990 connections.
         assertThat(instanceGone).isLessThan(100);
         assertThat(callerGone).isLessThan(100);
     }

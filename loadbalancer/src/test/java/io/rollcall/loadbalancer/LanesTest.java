@@ -47,14 +47,14 @@ class LanesTest {
     }
 
     @Test
-    void aRequestStaysInItsLaneWhateverTheServicesRoutesSay() {
+    void keepsRequestInItsLaneRegardlessOfRoutes() {
         assertThat(reached(balancer, PREVIEW)).containsExactly("lane");
         assertThat(reached(balancer(Route.to(version("1.x")).strict(), OLD, LANE), PREVIEW))
                 .containsExactly("lane");
     }
 
     @Test
-    void otherRequestsNeverReachALane() {
+    void keepsRequestsWithoutLaneOutOfLanes() {
         assertThat(reached(balancer, RequestContext.empty())).containsExactlyInAnyOrder("old", "canary");
         assertThat(reached(balancer, RequestContext.of("x-lane", "pr-2"))).containsExactlyInAnyOrder("old", "canary");
         assertThat(reached(balancer(Route.to(version("2.x")), OLD, LANE), RequestContext.empty()))
@@ -62,7 +62,7 @@ class LanesTest {
     }
 
     @Test
-    void aServiceThatOnlyHasLanesFailsOtherRequests() {
+    void failsRequestWithoutLaneIfAllInstancesAreInLanes() {
         LoadBalancer lanes = balancer(SPLIT, LANE);
 
         assertThatExceptionOfType(NoInstanceException.class)
@@ -91,7 +91,7 @@ class LanesTest {
         assertThat(second.next()).isEmpty();
     }
 
-    /** The header's routes, and the same written by hand. */
+    /** Returns the routes generated for the header, and equivalent hand-written routes. */
     static Stream<Arguments> policies() {
         Subset common = Subset.metadata("lane").absent();
         return Stream.of(
@@ -145,7 +145,7 @@ class LanesTest {
     }
 
     @Test
-    void aHeaderForACanaryHoldsOutsideOfLanes() {
+    void appliesCanaryHeaderOutsideLanes() {
         LoadBalancer canary =
                 balancer(Route.when(attribute("x-canary").is("true")).to(version("2.x")), OLD, CANARY, LANE);
 

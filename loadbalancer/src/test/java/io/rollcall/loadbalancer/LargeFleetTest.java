@@ -28,10 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What happens to many instances at once does not compile a plan for each. */
+/** Checks that a change to many instances does not recompile the routing plan once per instance. */
 class LargeFleetTest {
     private static final int SIZE = 1_000;
-    /** Of {@value #SIZE}, half of which change. */
+    /** A small number compared with the {@value #SIZE} instances, half of which change. */
     private static final int FEW = 150;
 
     private final VirtualTime time = new VirtualTime();
@@ -39,7 +39,7 @@ class LargeFleetTest {
 
     private boolean areBack;
 
-    /** All but the example that only ever chooses one instance. */
+    /** Returns all strategies except the example strategy, which always picks the same instance. */
     static Stream<String> strategies() {
         return Strategies.names().stream().filter(name -> !name.equals("newest"));
     }
@@ -66,7 +66,7 @@ class LargeFleetTest {
         return Integer.parseInt(instance.id().substring(1)) % 2 == 1;
     }
 
-    /** How many calls each dead instance gets. */
+    /** Returns how many calls each dead instance receives. */
     private static Map<String, Integer> refusals(LoadBalancer balancer, int calls) {
         Map<String, Integer> refusals = new TreeMap<>();
         for (int call = 0; call < calls; call++) {
@@ -93,7 +93,7 @@ class LargeFleetTest {
     }
 
     @Test
-    void thoseThatReturnShareOnePlan() {
+    void returningInstancesShareOnePlanRebuild() {
         LoadBalancer balancer = balancer("round-robin", Fleet.of(SIZE));
         refusals(balancer, 3 * SIZE);
         areBack = true;
@@ -121,7 +121,7 @@ class LargeFleetTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
-    void whoDrainsOrLeavesGetsNoCallFromThenOn(String strategy) {
+    void stopsCallingDrainingOrRemovedInstanceImmediately(String strategy) {
         List<ServiceInstance> fleet = new ArrayList<>(Fleet.of(SIZE));
         LoadBalancer balancer = balancer(strategy, fleet);
         for (int i = 0; i < SIZE / 4; i++) {
@@ -143,7 +143,7 @@ class LargeFleetTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
-    void explanationsNameNobodyWhoLeaves(String strategy) {
+    void explanationOmitsLeavingInstances(String strategy) {
         List<ServiceInstance> fleet = new ArrayList<>(Fleet.of(SIZE));
         LoadBalancer balancer = balancer(strategy, fleet);
         RequestContext request = RequestContext.keyed("k");
@@ -156,7 +156,7 @@ class LargeFleetTest {
     }
 
     @Test
-    void aNewInstanceIsChosenAtOnceAlthoughOthersLeave() {
+    void choosesNewInstanceImmediatelyWhileOthersLeave() {
         List<ServiceInstance> fleet = new ArrayList<>(Fleet.of(SIZE));
         LoadBalancer balancer = balancer("round-robin", fleet);
         fleet.remove(0);
@@ -168,7 +168,7 @@ class LargeFleetTest {
     }
 
     @Test
-    void theChosenInstanceIsFoundWhoeverCameOrWent() {
+    void findsChosenInstanceAfterMembershipChanges() {
         List<ServiceInstance> fleet = new ArrayList<>(Fleet.of(SIZE));
         LoadBalancer balancer = balancer("random", fleet);
         ServiceInstance gone = fleet.get(7);
@@ -186,7 +186,7 @@ class LargeFleetTest {
     }
 
     @Test
-    void manyThreadsAvoidTheDeadTogether() {
+    void avoidsDeadInstancesFromManyThreads() {
         LoadBalancer balancer = balancer("least-request", Fleet.of(SIZE));
         Map<String, Integer> refusals = new ConcurrentHashMap<>();
         IntStream.range(0, 8)

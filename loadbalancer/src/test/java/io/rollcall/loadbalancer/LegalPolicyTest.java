@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every legal policy compiles, whatever the weights; and if a strategy fails all the same, the update is not lost. */
+/** Checks that every valid policy compiles with any weights, and that a failing strategy loses no update. */
 class LegalPolicyTest {
     private static final double[] LEAST_SHARES = {0, 0, Double.MIN_VALUE, 1e-300, 1e-12, 1e-4, 0.05, 0.1, 1};
     private static final double[] AGGRESSIONS = {1e-3, 0.5, 1, 2, 1e6, Double.MAX_VALUE};
@@ -37,7 +37,7 @@ class LegalPolicyTest {
 
     private final VirtualTime time = new VirtualTime();
 
-    /** All but the example of a strategy of one's own, which always picks the same. */
+    /** Returns all strategies except the example strategy, which always picks the same instance. */
     static List<String> strategies() {
         return Strategies.names().stream()
                 .filter(name -> !name.equals("newest"))
@@ -95,7 +95,7 @@ class LegalPolicyTest {
     @ParameterizedTest
     @MethodSource("strategies")
     @DisplayName("F48 a lone newcomer takes what there is, though its share is 0")
-    void aLoneNewcomerServes(String strategy) {
+    void selectsOnlyInstanceDespiteZeroSlowStartShare(String strategy) {
         LoadBalancer balancer = balancer(fromNothing(strategy));
         balancer.update(List.of(Fleet.instance("old").build()));
 
@@ -107,7 +107,7 @@ class LegalPolicyTest {
     @ParameterizedTest
     @MethodSource("strategies")
     @DisplayName("F48 a newcomer beside others gets nothing at a share of 0, and its part later")
-    void aNewcomerBesideOthersStartsFromNothing(String strategy) {
+    void startsNewInstanceAtZeroShareIfOthersExist(String strategy) {
         LoadBalancer balancer = balancer(fromNothing(strategy));
         balancer.update(List.of(Fleet.instance("old").build()));
 
@@ -123,7 +123,7 @@ class LegalPolicyTest {
 
     @Test
     @DisplayName("F48 a strategy that fails is replaced by chance, named in explain, and the vanished instance leaves")
-    void aStrategyThatFailsIsReplaced() {
+    void fallsBackToRandomIfStrategyFails() {
         LoadBalancer balancer =
                 balancer(ServicePolicy.builder().strategy(new Failing()).build());
         balancer.update(
@@ -161,7 +161,7 @@ class LegalPolicyTest {
                 .build();
     }
 
-    /** Cannot be compiled. */
+    /** A strategy that fails to compile. */
     private static final class Failing implements Strategy {
         @Override
         public String name() {

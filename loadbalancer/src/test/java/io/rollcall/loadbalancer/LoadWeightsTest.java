@@ -20,13 +20,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Three instances, of which i1 can serve twice as much as i0, and i2 three times as much. */
+/** Uses three instances. Instance i1 has twice the capacity of i0, and i2 has three times the capacity. */
 class LoadWeightsTest {
     private static final int CALLS_PER_SECOND = 120;
 
     private final VirtualTime time = new VirtualTime();
     private final Map<String, Integer> lastSecond = new HashMap<>();
-    /** What an instance reports that served so many calls in the last second. */
+    /** Computes an instance's load report from the number of calls it served in the last second. */
     private BiFunction<String, Double, Map<String, Double>> report =
             (id, calls) -> Map.of("rps_fractional", calls, "application_utilization", calls / capacity(id));
 
@@ -48,7 +48,7 @@ class LoadWeightsTest {
         balancer.update(Fleet.of(3));
     }
 
-    /** Each call is answered with the load of the last second. */
+    /** Makes calls whose responses report the load of the last second. */
     private void callFor(int seconds) {
         for (int second = 0; second < seconds; second++) {
             Map<String, Integer> served = new HashMap<>();
@@ -93,7 +93,7 @@ class LoadWeightsTest {
     }
 
     @Test
-    void withoutARateThisCallersOwnCallsCount() {
+    void usesLocalCallRateIfReportHasNoRate() {
         balance("smooth-weighted-round-robin", LoadWeights.by("named_metrics.gpu"));
         report = (id, calls) -> Map.of("named_metrics.gpu", calls / capacity(id));
 
@@ -113,7 +113,7 @@ class LoadWeightsTest {
     }
 
     @Test
-    void instanceThatClaimsTooMuchCountsForTwoAndAHalfOrdinaryOnes() {
+    void capsWeightAtTwoAndAHalfTimesTypicalWeight() {
         report = (id, calls) -> id.equals("i2")
                 ? Map.of("rps_fractional", 1e9, "application_utilization", 1e-9)
                 : Map.of("rps_fractional", calls, "application_utilization", calls / 100);
@@ -124,7 +124,7 @@ class LoadWeightsTest {
     }
 
     @Test
-    void oldReportsAreForgotten() {
+    void expiresOldReports() {
         callFor(15);
 
         report = (id, calls) -> Map.of();
@@ -137,7 +137,7 @@ class LoadWeightsTest {
     }
 
     @Test
-    void turnedOffAllAreEqualAgain() {
+    void restoresEqualWeightsWhenDisabled() {
         callFor(15);
 
         balancer.setPolicy(
@@ -148,7 +148,7 @@ class LoadWeightsTest {
     }
 
     @Test
-    void metricHasAName() {
+    void requiresMetricName() {
         assertThatThrownBy(() -> LoadWeights.by("a b")).hasMessageContaining("named_metrics.queue");
     }
 }

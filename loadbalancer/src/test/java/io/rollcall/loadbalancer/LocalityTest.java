@@ -23,14 +23,14 @@ import org.junit.jupiter.api.Test;
 class LocalityTest {
 
     @Test
-    void allStayWhereTheZoneHasItsShare() {
+    void keepsCallsInZoneWithEnoughCapacity() {
         assertThat(ZoneSpill.shares(Locality.in("a"), Map.of("a", 4.0, "b", 4.0), Map.of("a", 0.5, "b", 0.5)))
                 .containsExactly(entry("a", 1.0));
     }
 
     @Test
-    void whatTheZoneCannotCarryGoesWhereThereIsCapacityToSpare() {
-        // Envoy's example: a has 20 % of capacity and 50 % of callers; b has 30 % to spare, c nothing.
+    void sendsExcessCallsToZonesWithSpareCapacity() {
+        // Envoy's example: zone a has 20% of the capacity and 50% of the callers. Zone b has 30% spare, c has none.
         Map<String, Double> shares = ZoneSpill.shares(
                 Locality.in("a"), Map.of("a", 2.0, "b", 6.0, "c", 2.0), Map.of("a", 0.5, "b", 0.3, "c", 0.2));
 
@@ -40,11 +40,11 @@ class LocalityTest {
     }
 
     @Test
-    void theFallbackOrderIsFilledBeforeOthers() {
+    void fillsFallbackZonesFirst() {
         Map<String, Double> capacity = Map.of("a", 1.0, "b", 3.0, "c", 6.0);
         Map<String, Double> callers = Map.of("a", 0.5, "b", 0.1, "c", 0.4);
 
-        // a carries 0.1 of 0.5; b has 0.2 to spare and takes all of it first, c takes the other 0.2.
+        // Zone a serves 0.1 of its 0.5. Zone b is filled first with its spare 0.2, and c gets the remaining 0.2.
         Map<String, Double> shares =
                 ZoneSpill.shares(Locality.builder().zone("a").fallback("b").build(), capacity, callers);
 
@@ -54,7 +54,7 @@ class LocalityTest {
     }
 
     @Test
-    void aZoneWithoutInstancesSendsAllElsewhere() {
+    void sendsAllCallsToOtherZonesIfLocalZoneIsEmpty() {
         Map<String, Double> shares = ZoneSpill.shares(Locality.in("a"), Map.of("b", 1.0, "c", 1.0), Map.of("a", 1.0));
 
         assertThat(shares).containsOnly(entry("b", 0.5), entry("c", 0.5));
@@ -88,7 +88,7 @@ class LocalityTest {
     }
 
     @Test
-    void aZoneThatLosesHalfItsInstancesKeepsWhatTheOthersCanCarry() {
+    void keepsCallsThatRemainingHalfOfZoneCanServe() {
         LoadBalancer balancer = balancer(Locality.in("a"));
         balancer.setCallers(fleet(Fleet.in("a", 8), Fleet.in("b", 8), Fleet.in("c", 4)));
         balancer.update(fleet(Fleet.in("a", 10), Fleet.in("b", 6), Fleet.in("c", 4)));
@@ -96,13 +96,13 @@ class LocalityTest {
 
         balancer.update(fleet(Fleet.in("a", 5), Fleet.in("b", 6), Fleet.in("c", 4)));
 
-        // A third of capacity for 0.4 of the callers; b is full, and only c has room.
+        // Zone a has a third of the capacity and 40% of the callers. Zone b is full, so only c has spare capacity.
         assertThat(zoneShare(balancer, "a")).isCloseTo(5 / 6.0, within(0.02));
         assertThat(zoneShare(balancer, "b")).isZero();
     }
 
     @Test
-    void aZoneThatWasEmptyReturnsAndOnlyItsOwnCallersGoThere() {
+    void sendsOnlyLocalCallersToRecoveredZone() {
         VirtualTime time = new VirtualTime();
         List<ServiceInstance> others = fleet(Fleet.in("a", 3), Fleet.in("b", 3));
         List<ServiceInstance> all = fleet(others, Fleet.in("c", 3));
@@ -129,7 +129,7 @@ class LocalityTest {
         assertThat(last).isEqualTo(100);
     }
 
-    /** How many of so many calls go to {@code zone}; all succeed. */
+    /** Makes successful calls, and returns how many go to {@code zone}. */
     private static int callsTo(String zone, LoadBalancer caller, int calls) {
         int there = 0;
         for (int i = 0; i < calls; i++) {
@@ -149,7 +149,7 @@ class LocalityTest {
     }
 
     @Test
-    void ejectedInstancesCarryNothing() {
+    void excludesEjectedInstancesFromZoneCapacity() {
         LoadBalancer balancer = balancer(Locality.in("a"));
         balancer.update(fleet(Fleet.in("a", 3), Fleet.in("b", 3), Fleet.in("c", 3)));
         assertThat(zoneShare(balancer, "a")).isEqualTo(1);
@@ -158,7 +158,7 @@ class LocalityTest {
         balancer.select(RequestContext.empty(), failing).orElseThrow().failed();
         balancer.select(RequestContext.empty(), failing).orElseThrow().failed();
 
-        // 2 of 8 where a third of the callers are: three quarters stay.
+        // The zone has 2 of 8 instances and a third of the callers, so 75% of its calls stay local.
         assertThat(zoneShare(balancer, "a")).isCloseTo(0.75, within(0.02));
     }
 

@@ -99,7 +99,7 @@ class OutlierDetectionTest {
     }
 
     @Test
-    void twoConnectionsThatFailAreEnough() {
+    void ejectsAfterTwoConnectionFailures() {
         LoadBalancer balancer = balancer(4, defaults -> {});
 
         report(balancer, "i0", Outcome.CONNECTION_ERROR, 2);
@@ -181,7 +181,7 @@ class OutlierDetectionTest {
 
     @Test
     @DisplayName("F49 ejections end when outlier detection is switched off")
-    void ejectionsEndWhenOutlierDetectionIsSwitchedOff() {
+    void endsEjectionsWhenOutlierDetectionIsDisabled() {
         LoadBalancer balancer = balancer(4, defaults -> {});
         report(balancer, "i0", Outcome.SERVER_ERROR, 4);
 
@@ -195,7 +195,7 @@ class OutlierDetectionTest {
 
     @Test
     @DisplayName("F49 ejections are shortened with their policy")
-    void ejectionsAreShortenedWithTheirPolicy() {
+    void shortensEjectionsWhenPolicyChanges() {
         LoadBalancer balancer = balancer(4, defaults -> {});
         report(balancer, "i0", Outcome.SERVER_ERROR, 4);
 
@@ -210,7 +210,7 @@ class OutlierDetectionTest {
 
     @Test
     @DisplayName("F49 when fewer may be ejected at once, some return")
-    void whenFewerMayBeEjectedSomeReturn() {
+    void restoresInstancesWhenMaxEjectedIsLowered() {
         LoadBalancer balancer = balancer(10, defaults -> {});
         reportUntilEjected(balancer, "i0");
         reportUntilEjected(balancer, "i1");
@@ -224,7 +224,7 @@ class OutlierDetectionTest {
 
     @Test
     @DisplayName("F49 what the client ejected stays ejected when outlier detection is switched off")
-    void whatTheClientEjectedStaysEjected() {
+    void keepsManualEjectionWhenOutlierDetectionIsDisabled() {
         LoadBalancer balancer = balancer(4, defaults -> {});
         Selection selection = balancer.select(RequestContext.empty());
         String id = selection.instance().id();
@@ -239,7 +239,7 @@ class OutlierDetectionTest {
     }
 
     @Test
-    void whoHearsOfAnEjectionSeesNoLaterCallThere() {
+    void stopsSelectingInstanceBeforeReportingItsEjection() {
         Map<String, Set<String>> calledAt = new LinkedHashMap<>();
         List<LoadBalancer> balancer = new ArrayList<>();
         balancer.add(balancer(4, ServicePolicy.defaults(), new LoadBalancerListener() {
@@ -262,7 +262,7 @@ class OutlierDetectionTest {
                         entry("ejected", Set.of("i1", "i2", "i3")), entry("returned", Set.of("i0", "i1", "i2", "i3")));
     }
 
-    /** Whom other threads call while this one notifies a listener. */
+    /** Returns the instances that other threads call while this thread notifies a listener. */
     private static Set<String> calledMeanwhile(LoadBalancer balancer) {
         return CompletableFuture.supplyAsync(
                         () -> Balancers.shares(balancer, 400).keySet())

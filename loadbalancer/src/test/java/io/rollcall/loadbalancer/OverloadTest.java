@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Instances that refuse calls because they are full, and quotas that all of them enforce. */
+/** Tests instances that reject calls because of overload, and quotas that all instances enforce. */
 class OverloadTest {
     private static final int CALLS = 6_000;
     private static final int ATTEMPTS = 3;
@@ -32,7 +32,7 @@ class OverloadTest {
     private int refusals;
     private int attempts;
 
-    /** All but that of a test, which has no use for shares: it picks the newest instance. */
+    /** Returns all strategies except the test strategy that ignores shares and picks the newest instance. */
     static Stream<Strategy> strategies() {
         return Strategies.names().stream()
                 .filter(name -> !name.equals("newest"))
@@ -42,7 +42,7 @@ class OverloadTest {
     @ParameterizedTest
     @MethodSource("strategies")
     @DisplayName("F82 a full instance gets hardly a call, and no call ends there while others have room")
-    void fullInstanceGetsHardlyACall(Strategy strategy) {
+    void sendsFewCallsToOverloadedInstance(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(3), time);
 
         call(balancer, (instance, heavy) -> instance.equals("i0"));
@@ -70,7 +70,7 @@ class OverloadTest {
     }
 
     @Test
-    void oneWithRoomServesForTwoFullOnes() {
+    void shiftsLoadOfTwoOverloadedInstancesToThird() {
         LoadBalancer balancer = Balancers.of(Strategies.leastRequest(), Fleet.of(3), time);
 
         call(balancer, (instance, heavy) -> !instance.equals("i2"));
@@ -80,7 +80,7 @@ class OverloadTest {
     }
 
     @Test
-    void instanceThatAcceptsAgainGetsItsShareBack() {
+    void restoresShareWhenInstanceAcceptsCallsAgain() {
         LoadBalancer balancer = Balancers.of(Strategies.leastRequest(), Fleet.of(3), time);
         call(balancer, (instance, heavy) -> instance.equals("i0"));
 
@@ -92,7 +92,7 @@ class OverloadTest {
     }
 
     @Test
-    void retryAfterClosesWhoRefusesNearlyAll() {
+    void honorsRetryAfterIfInstanceRejectsNearlyAllCalls() {
         LoadBalancer balancer = Balancers.of(Strategies.roundRobin(), Fleet.of(3), time);
         retryAfter = Duration.ofSeconds(60);
 
@@ -108,7 +108,7 @@ class OverloadTest {
     }
 
     @Test
-    void retryAfterOfAFewRefusalsClosesNobody() {
+    void ignoresRetryAfterIfInstanceRejectsFewCalls() {
         LoadBalancer balancer = Balancers.of(Strategies.roundRobin(), Fleet.of(3), time);
         retryAfter = Duration.ofSeconds(60);
         int[] calls = {0};
@@ -121,7 +121,7 @@ class OverloadTest {
     @ParameterizedTest
     @MethodSource("strategies")
     @DisplayName("F82 a quota of the caller changes no share, and hardly a call is sent twice")
-    void quotaOfTheCallerChangesNothing(Strategy strategy) {
+    void keepsSharesIfCallerExceedsQuota(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(3), time);
         retryAfter = Duration.ofSeconds(60);
 
@@ -135,7 +135,7 @@ class OverloadTest {
     @ParameterizedTest
     @MethodSource("strategies")
     @DisplayName("F82 a quota of one user changes no share, though one instance has all of the user's calls")
-    void quotaOfAUserChangesNothing(Strategy strategy) {
+    void keepsSharesIfUserExceedsQuota(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(3), time);
 
         call(balancer, (instance, heavy) -> heavy);
@@ -147,7 +147,7 @@ class OverloadTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
-    void fullInstanceIsToldFromAQuota(Strategy strategy) {
+    void distinguishesOverloadFromQuota(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(3), time);
 
         call(balancer, (instance, heavy) -> heavy || instance.equals("i0"));
@@ -163,7 +163,7 @@ class OverloadTest {
     }
 
     @Test
-    void refusalsEjectNobody() {
+    void doesNotEjectForRejections() {
         LoadBalancer balancer = Balancers.of(Strategies.roundRobin(), Fleet.of(2), time);
 
         for (int i = 0; i < 100; i++) {
@@ -173,7 +173,7 @@ class OverloadTest {
         assertThatAllShareAlike(balancer);
     }
 
-    /** The requests of one of three instances, beside an equal share. */
+    /** Returns the requests of one of the three instances, relative to an equal share. */
     private double share(String id) {
         return received.getOrDefault(id, 0) * 3.0 / attempts;
     }
@@ -184,7 +184,7 @@ class OverloadTest {
                 .containsOnly((double) Fleet.of(1).get(0).weight());
     }
 
-    /** A call each 5 ms, every fifth by one heavy user; refused ones are sent again as the SDK does. */
+    /** Makes a call every 5 ms, 20% of them from one heavy user. Retries rejected calls as the SDK does. */
     private void call(LoadBalancer balancer, BiPredicate<String, Boolean> refuses) {
         for (int i = 0; i < CALLS; i++) {
             boolean heavy = i % 5 == 0;

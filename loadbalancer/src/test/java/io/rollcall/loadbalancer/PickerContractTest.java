@@ -21,18 +21,18 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** A picker returns one of its candidates; what it returns instead is the strategy's fault, and named so. */
+/** A picker must return one of its candidates. Any other result is reported as an error of the strategy. */
 class PickerContractTest {
     private static final List<ServiceInstance> TWO = Fleet.of(2);
 
     @Test
-    void nullIsRefused() {
+    void rejectsNullPick() {
         refused(candidates -> request -> nothing(), "null");
     }
 
     @Test
-    @SuppressWarnings("NullAway") // the point
-    void nullInPlaceOfAPickerIsRefused() {
+    @SuppressWarnings("NullAway") // The null is deliberate.
+    void rejectsNullPicker() {
         LoadBalancer balancer = Balancers.of(strategy(candidates -> null), TWO);
 
         assertThat(balancer.explain(RequestContext.empty()).toString())
@@ -40,12 +40,12 @@ class PickerContractTest {
     }
 
     @Test
-    void aCandidateOfAnotherClassIsRefused() {
+    void rejectsCandidateOfAnotherClass() {
         refused(candidates -> request -> new Decorated(candidates.list().get(0)), Decorated.class.getName());
     }
 
     @Test
-    void aCandidateOfAnotherServiceIsRefused() {
+    void rejectsCandidateOfAnotherService() {
         List<Candidate> kept = new ArrayList<>();
         Strategy keepsOne = strategy(candidates -> {
             kept.addAll(candidates.list());
@@ -61,7 +61,7 @@ class PickerContractTest {
     }
 
     @Test
-    void aCandidateThatTheRouteExcludesIsRefused() {
+    void rejectsCandidateExcludedByRoute() {
         List<Candidate> kept = new ArrayList<>();
         Strategy keepsOne = strategy(candidates -> {
             candidates.list().stream()
@@ -128,12 +128,12 @@ class PickerContractTest {
         };
     }
 
-    @SuppressWarnings("NullAway") // the point
+    @SuppressWarnings("NullAway") // The null is deliberate.
     private static Candidate nothing() {
         return null;
     }
 
-    /** What a strategy must not return, though it may look at it. */
+    /** A wrapped candidate, which a strategy may inspect but must not return. */
     private record Decorated(Candidate inner) implements Candidate {
         @Override
         public ServiceInstance instance() {

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class RecentLatenciesTest {
 
     @Test
-    void aPercentileIsRightWithinAnEighth() {
+    void estimatesPercentileWithinOneEighth() {
         RecentLatencies latencies = new RecentLatencies();
         for (int i = 1; i <= 1_000; i++) {
             latencies.record(i * 1_000L);
@@ -18,7 +18,7 @@ class RecentLatenciesTest {
     }
 
     @Test
-    void fewCallsSayNothing() {
+    void hasNoPercentileWithFewCalls() {
         RecentLatencies latencies = new RecentLatencies();
         for (int i = 0; i < 99; i++) {
             latencies.record(1);
@@ -28,7 +28,7 @@ class RecentLatenciesTest {
     }
 
     @Test
-    void thePastFades() {
+    void decaysOldSamples() {
         RecentLatencies latencies = new RecentLatencies();
         for (int i = 0; i < 30_000; i++) {
             latencies.record(1_000_000);

@@ -12,7 +12,7 @@ class RetryBudgetTest {
     private final VirtualTime time = new VirtualTime();
 
     @Test
-    void retriesStayAShareOfCalls() {
+    void limitsRetriesToShareOfCalls() {
         RetryBudget budget = budget(0.2, 0);
 
         calls(budget, 1_000);
@@ -21,7 +21,7 @@ class RetryBudgetTest {
     }
 
     @Test
-    void aFewPerSecondAreAlwaysGranted() {
+    void alwaysAllowsMinimumRetriesPerSecond() {
         RetryBudget budget = budget(0.2, 3);
 
         for (int second = 0; second < 20; second++) {
@@ -31,14 +31,14 @@ class RetryBudgetTest {
     }
 
     @Test
-    void theFewOfThreeSecondsMayFallIntoOne() {
+    void allowsThreeSecondsOfMinimumRetriesInOneSecond() {
         RetryBudget budget = budget(0.2, 3);
 
         assertThat(granted(budget, 1_000)).isEqualTo(9);
     }
 
     @Test
-    void whatTenSecondsSavedUpIsNotSpentInOne() {
+    void doesNotSpendTenSecondsOfBudgetInOneSecond() {
         RetryBudget budget = budget(0.2, 0);
         for (int second = 0; second < 10; second++) {
             calls(budget, 100);
@@ -50,7 +50,7 @@ class RetryBudgetTest {
     }
 
     @Test
-    void aBurstMaySpendWhatWasSavedUp() {
+    void allowsBurstFromAccumulatedBudget() {
         RetryBudget budget = budget(0.2, 3);
         calls(budget, 10);
 
@@ -59,7 +59,7 @@ class RetryBudgetTest {
     }
 
     @Test
-    void callsOfLongAgoNoLongerCount() {
+    void ignoresOldCalls() {
         RetryBudget budget = budget(0.2, 0);
         calls(budget, 1_000);
 

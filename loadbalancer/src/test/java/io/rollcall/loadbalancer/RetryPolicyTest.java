@@ -12,7 +12,7 @@ class RetryPolicyTest {
     private static final Duration TICK = Duration.ofMillis(10);
 
     @Test
-    void defaultsAreCareful() {
+    void hasConservativeDefaults() {
         RetryPolicy policy = RetryPolicy.defaults();
 
         assertThat(policy.attempts()).isEqualTo(3);
@@ -24,7 +24,7 @@ class RetryPolicyTest {
     }
 
     @Test
-    void everythingCanBeChosen() {
+    void setsEveryOption() {
         RetryPolicy policy = RetryPolicy.builder()
                 .onStatus(429, 503)
                 .onTimeout(false)
@@ -40,7 +40,7 @@ class RetryPolicyTest {
     }
 
     @Test
-    void nonsenseIsRefusedByName() {
+    void rejectsInvalidValuesAndNamesOption() {
         RetryPolicy.Builder builder = RetryPolicy.builder();
 
         assertThatThrownBy(() -> builder.onStatus(200)).hasMessage("onStatus: 200 (expected: 400 to 599)");

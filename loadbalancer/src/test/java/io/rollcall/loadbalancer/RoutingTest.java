@@ -52,7 +52,7 @@ class RoutingTest {
     }
 
     @Test
-    void theFirstRouteThatMatchesARequestDecides() {
+    void usesFirstMatchingRoute() {
         ServicePolicy.Builder policy = route(canary("2.x")).route(Route.to(version("1.x")));
 
         assertThat(reached(policy, CANARY)).containsExactly("new");
@@ -60,12 +60,12 @@ class RoutingTest {
     }
 
     @Test
-    void whatNoRouteMatchesGoesToAny() {
+    void usesAnyInstanceIfNoRouteMatches() {
         assertThat(reached(route(canary("2.x")), RequestContext.empty())).hasSize(3);
     }
 
     @Test
-    void theRequestCanNameTheValueOfTheMetadata() {
+    void matchesMetadataAgainstRequestAttribute() {
         ServicePolicy.Builder policy = route(Route.to(metadata("env").sameAs("X-Env")));
 
         assertThat(reached(policy, RequestContext.of("x-env", "staging"))).containsExactly("staging");
@@ -75,7 +75,7 @@ class RoutingTest {
     }
 
     @Test
-    void whatTheRequestNamesIsPartOfTheRoute() {
+    void treatsRequestValueAsPartOfRoute() {
         ServicePolicy.Builder policy = route(Route.when(attribute("x-canary").is("true"))
                 .to(metadata("env").sameAs("x-env").and(metadata("zone").sameAs("x-zone")))
                 .orElse(version("1.x"))
@@ -89,7 +89,7 @@ class RoutingTest {
     }
 
     @Test
-    void onlyRoutesCanCompareWithTheRequest() {
+    void allowsRequestComparisonOnlyInRoutes() {
         Subset compared = metadata("env").sameAs("x-env");
 
         assertThatIllegalArgumentException()
@@ -100,7 +100,7 @@ class RoutingTest {
     }
 
     @Test
-    void eachOfAThousandValuesHasItsInstances() {
+    void routesThousandValuesToTheirInstances() {
         List<ServiceInstance> instances = IntStream.range(0, 1_000)
                 .mapToObj(i -> ServiceInstance.named("orders")
                         .id("o-" + i)
@@ -121,7 +121,7 @@ class RoutingTest {
     }
 
     @Test
-    void aDestinationCanBeTheInstancesWithoutAnEntry() {
+    void routesToInstancesWithoutMetadataKey() {
         ServicePolicy.Builder policy = route(Route.to(metadata("lane").absent()).strict());
         ServiceInstance preview =
                 Fleet.instance("preview").metadata("lane", "pr-1").build();
@@ -130,14 +130,14 @@ class RoutingTest {
     }
 
     @Test
-    void whatIsRequiredHoldsForEveryRoute() {
+    void appliesRequirementToEveryRoute() {
         ServicePolicy.Builder policy = route(canary("3.x")).require(env("prod"));
 
         assertThat(reached(policy, CANARY)).containsExactlyInAnyOrder("old", "new");
     }
 
     @Test
-    void whatIsPreferredHoldsWhereThereIsAny() {
+    void appliesPreferenceIfAnyInstanceMatches() {
         assertThat(reached(ServicePolicy.builder().prefer(zone("b")), CANARY)).containsExactly("new");
         assertThat(reached(ServicePolicy.builder().prefer(zone("c")), CANARY)).hasSize(3);
         assertThat(reached(ServicePolicy.builder().prefer(zone("c")).prefer(env("prod")), CANARY))
@@ -159,7 +159,7 @@ class RoutingTest {
     }
 
     @Test
-    void aStrictRouteFailsRatherThanGoElsewhere() {
+    void strictRouteFailsWithoutInstance() {
         LoadBalancer balancer = Balancers.of(route(canary("9.x").strict()).route(canary("1.x")), ALL);
 
         assertThatThrownBy(() -> balancer.choose(CANARY))
@@ -177,7 +177,7 @@ class RoutingTest {
     }
 
     @Test
-    void aShareWithoutInstancesGoesToTheOthersUnlessStrict() {
+    void redistributesShareWithoutInstancesUnlessStrict() {
         Route split = Route.split().add(50, version("1.x")).add(50, version("9.x"));
         LoadBalancer strict = Balancers.of(route(split.strict()), ALL);
 

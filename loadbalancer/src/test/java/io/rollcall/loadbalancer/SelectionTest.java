@@ -61,7 +61,7 @@ class SelectionTest {
     }
 
     @Test
-    void aChoiceLeavesOutWhatTheCallerExcludesAndIsNotCounted() {
+    void chooseSkipsExcludedInstancesAndCountsNoCall() {
         balancer.update(Fleet.of(3));
         ServiceInstance other = Fleet.of(3).get(1);
 
@@ -71,7 +71,7 @@ class SelectionTest {
     }
 
     @Test
-    void whatWasChosenBeforeIsCountedOnceItIsSelected() {
+    void countsChosenInstanceOnceSelected() {
         ServiceInstance chosen = balancer.choose();
 
         Selection selection = balancer.select(ANY, chosen).orElseThrow();
@@ -83,7 +83,7 @@ class SelectionTest {
     }
 
     @Test
-    void whatHasLeftSinceItWasChosenCannotBeSelected() {
+    void cannotSelectChosenInstanceThatHasLeft() {
         ServiceInstance chosen = balancer.choose();
         balancer.update(List.of());
 
@@ -104,7 +104,7 @@ class SelectionTest {
 
     @Test
     @DisplayName("F36 a refused connection is reported for an instance that is served on trust, and for no other")
-    void aRefusedConnectionIsReportedForInstancesOnTrust() {
+    void reportsRefusedConnectionOnlyForUnconfirmedInstance() {
         List<String> refusals = new ArrayList<>();
         LoadBalancer trusting = LoadBalancer.builder("users")
                 .refusals(instance -> refusals.add(instance.id()))
@@ -129,7 +129,7 @@ class SelectionTest {
     }
 
     @Test
-    void aRefusedConnectionIsAFailedOne() {
+    void countsRefusedConnectionAsConnectionFailure() {
         balancer.select(ANY).complete(Outcome.CONNECTION_REFUSED);
 
         assertThat(strategy.outcomes).containsExactly("i0 CONNECTION_REFUSED 0");
@@ -159,7 +159,7 @@ class SelectionTest {
     }
 
     @Test
-    void aCallIsInFlightUntilItIsClosedThoughItsResponseBegan() {
+    void countsCallAsInFlightUntilResponseIsClosed() {
         Selection selection = balancer.select(ANY);
         time.advance(Duration.ofMillis(5));
         selection.responded(Outcome.SUCCESS);
@@ -189,7 +189,7 @@ class SelectionTest {
     }
 
     @Test
-    void aCompleteBodyEndsAStreak() {
+    void completeBodyResetsConsecutiveFailures() {
         balancer.update(Fleet.of(2));
 
         for (int i = 0; i < 4; i++) {
@@ -202,7 +202,7 @@ class SelectionTest {
     }
 
     @Test
-    void aFailureCountsOnceThoughItsBodyBreaksToo() {
+    void countsFailureOnceIfBodyAlsoBreaks() {
         balancer.update(Fleet.of(2));
         balancer.setPolicy(ServicePolicy.builder().strategy(strategy).build());
 
@@ -216,7 +216,7 @@ class SelectionTest {
     }
 
     @Test
-    void againIsTheSameInstanceForTheSameRequest() {
+    void againSelectsSameInstance() {
         balancer.update(Fleet.of(2));
         Selection first = balancer.select(ANY);
         Selection again = first.again();
@@ -237,7 +237,7 @@ class SelectionTest {
     }
 
     @Test
-    void whatAClientKeepsAboutAnInstanceGoesWithTheInstance() {
+    void removesClientStateWithInstance() {
         AtomicInteger known = balancer.select(ANY).memory(AtomicInteger.class, AtomicInteger::new);
         balancer.update(
                 List.of(Fleet.of(1).get(0).toBuilder().metadata("build", "2").build()));
@@ -250,7 +250,7 @@ class SelectionTest {
     }
 
     @Test
-    void ofManyReportedOutcomesOneCounts() {
+    void countsOneOfManyReportedOutcomes() {
         for (int round = 0; round < 200; round++) {
             Selection selection = balancer.select(ANY);
             IntStream.range(0, 4).parallel().forEach(i -> selection.complete(Outcome.SERVER_ERROR));
@@ -287,7 +287,7 @@ class SelectionTest {
     }
 
     @Test
-    void nextKnowsInstancesThatCameMeanwhile() {
+    void nextIncludesInstancesAddedMeanwhile() {
         Selection first = balancer.select(ANY);
         balancer.update(Fleet.of(2));
 
@@ -296,7 +296,7 @@ class SelectionTest {
     }
 
     @Test
-    void statusesHaveOutcomes() {
+    void mapsStatusCodesToOutcomes() {
         assertThat(List.of(200, 302, 400, 499)).extracting(Outcome::ofStatus).containsOnly(Outcome.SUCCESS);
         assertThat(List.of(401, 403, 404)).extracting(Outcome::ofStatus).containsOnly(Outcome.REJECTED);
         assertThat(List.of(502, 503, 504)).extracting(Outcome::ofStatus).containsOnly(Outcome.GATEWAY_ERROR);
@@ -306,7 +306,7 @@ class SelectionTest {
         assertThat(Outcome.ofStatus(502, true)).isEqualTo(Outcome.GATEWAY_ERROR);
     }
 
-    /** Picks the first and records the outcomes. */
+    /** Picks the first candidate and records the outcomes. */
     private static final class Recording implements Strategy {
         private final List<String> outcomes = Collections.synchronizedList(new ArrayList<>());
 

@@ -22,7 +22,7 @@ class SlowStartTest {
     private final VirtualTime time = new VirtualTime();
 
     @Test
-    void instancesOfTheFirstSnapshotCountInFull() {
+    void givesFullWeightToInstancesOfFirstSnapshot() {
         LoadBalancer balancer = balancer(Strategies.roundRobin());
 
         balancer.update(Fleet.of(4));
@@ -31,7 +31,7 @@ class SlowStartTest {
     }
 
     @Test
-    void aNewcomerComesToItsShareAndNeverBeyond() {
+    void rampsNewInstanceUpToItsShare() {
         for (Strategy strategy : List.of(
                 Strategies.roundRobin(), Strategies.random(), Strategies.weightedRandom(), Strategies.leastRequest())) {
             LoadBalancer balancer = balancer(strategy);
@@ -66,7 +66,7 @@ class SlowStartTest {
     }
 
     @Test
-    void aChangeOfMetadataDoesNotStartItAgain() {
+    void metadataChangeDoesNotRestartSlowStart() {
         LoadBalancer balancer = balancer(Strategies.roundRobin());
         balancer.update(Fleet.of(2));
 

@@ -36,7 +36,7 @@ class SplitTest {
         return Balancers.of(ServicePolicy.builder().route(route), FLEET);
     }
 
-    /** The major version that each of {@code requests} gets. */
+    /** Returns the major version of the instance that each request goes to. */
     private static int[] majors(LoadBalancer balancer, int requests, IntFunction<RequestContext> request) {
         return IntStream.range(0, requests)
                 .map(i ->
@@ -82,7 +82,7 @@ class SplitTest {
 
     @Test
     @DisplayName("F30 shares stay exact over updates")
-    void updatesDoNotMoveThePosition() {
+    void keepsSharesExactAcrossUpdates() {
         LoadBalancer balancer = balancer(split(90, 10));
         int[] counts = new int[2];
         for (int i = 0; i < 1_000; i++) {
@@ -98,7 +98,7 @@ class SplitTest {
     }
 
     @Test
-    void theSameUserStaysWhereItIs() {
+    void keepsUserOnSameDestination() {
         LoadBalancer balancer = balancer(split(90, 10).stickyBy("User-Id"));
         int[] first = majors(balancer, 2_000, SplitTest::user);
 
@@ -116,7 +116,7 @@ class SplitTest {
     }
 
     @Test
-    void aRequestWithoutTheAttributeIsPlacedByItsKeyAndWithoutEitherByTurns() {
+    void fallsBackToKeyAndThenRotationIfAttributeIsMissing() {
         LoadBalancer balancer = balancer(split(50, 50).stickyBy("user-id"));
         int[] byKey = majors(balancer, 100, i -> RequestContext.keyed("same"));
         int[] byTurns = majors(balancer, 100);
@@ -126,7 +126,7 @@ class SplitTest {
     }
 
     @Test
-    void anAttributeAndAKeyOfTheSameTextGoTheSameWay() {
+    void routesEqualAttributeAndKeyToSameDestination() {
         LoadBalancer balancer = balancer(split(50, 50).stickyBy("user-id"));
 
         assertThat(majors(balancer, 200, i -> RequestContext.keyed("u" + i)))
@@ -134,7 +134,7 @@ class SplitTest {
     }
 
     @Test
-    void threadsTogetherGetExactShares() {
+    void keepsSharesExactAcrossThreads() {
         LoadBalancer balancer = balancer(split(90, 10));
         List<Integer> majors = IntStream.range(0, 10_000)
                 .parallel()

@@ -16,7 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A strategy that depends on something outside says when it cannot pick. */
+/** Tests how a strategy with an external dependency reports that it cannot pick. */
 class StrategyFailureTest {
     private final Dependent strategy = new Dependent();
     private final List<StrategyFailureEvent> events = new ArrayList<>();
@@ -31,7 +31,7 @@ class StrategyFailureTest {
             .build();
 
     @Test
-    void itsFailureIsReportedOnceAndExplained() {
+    void reportsAndExplainsStrategyFailureOnce() {
         balancer.update(List.of(Fleet.instance("one").build()));
         balancer.tick();
         assertThat(events).isEmpty();
@@ -48,7 +48,7 @@ class StrategyFailureTest {
     }
 
     @Test
-    void itsReturnIsReportedToo() {
+    void reportsStrategyRecovery() {
         strategy.failure = "has lost its file";
         balancer.tick();
 

@@ -52,7 +52,7 @@ class UnreachableInstancesTest {
     @ParameterizedTest(name = "{0}, {1} of 10")
     @MethodSource("strategiesAndDead")
     @DisplayName("F55 an instance that refuses a connection gets only one call, however many refuse")
-    void oneRefusalIsEnough(String strategy, int count) {
+    void skipsInstanceAfterOneRefusedConnection(String strategy, int count) {
         LoadBalancer balancer = balancer(10, ServicePolicy.builder().strategy(strategy));
         kill(count);
 
@@ -64,7 +64,7 @@ class UnreachableInstancesTest {
 
     @Test
     @DisplayName("F55 if all refuse, the caller's own network is in doubt, and all are used")
-    void ifAllRefuseAllAreUsed() {
+    void usesAllInstancesIfAllRefuseConnections() {
         LoadBalancer balancer = balancer(4, roundRobin());
         kill(4);
         assertThat(succeeded(balancer, 10)).isZero();
@@ -76,7 +76,7 @@ class UnreachableInstancesTest {
 
     @Test
     @DisplayName("F55 when the network is back, all return together")
-    void whenTheNetworkIsBackAllReturn() {
+    void restoresAllInstancesWhenNetworkRecovers() {
         LoadBalancer balancer = balancer(4, roundRobin());
         kill(4);
         assertThat(succeeded(balancer, 10)).isZero();
@@ -91,7 +91,7 @@ class UnreachableInstancesTest {
 
     @Test
     @DisplayName("F55 it returns when a probe can connect to it, and no caller had to try")
-    void itReturnsWhenAProbeConnects() {
+    void restoresInstanceWhenProbeConnects() {
         LoadBalancer balancer = balancer(4, roundRobin());
         kill(2);
         succeeded(balancer, 10);
@@ -111,7 +111,7 @@ class UnreachableInstancesTest {
 
     @Test
     @DisplayName("F55 it begins anew, since another process may listen there now")
-    void itBeginsAnew() {
+    void resetsStateOfRestoredInstance() {
         LoadBalancer balancer = balancer(2, ServicePolicy.builder().strategy("peak-ewma"));
         kill(1);
         succeeded(balancer, 100);
@@ -126,7 +126,7 @@ class UnreachableInstancesTest {
 
     @Test
     @DisplayName("F55 a failing instance can still be ejected although half of the instances are dead")
-    void theCapIsForThoseThatCanBeReached() {
+    void appliesEjectionLimitOnlyToReachableInstances() {
         LoadBalancer balancer = balancer(10, roundRobin());
         kill(5);
         succeeded(balancer, 20);
@@ -143,7 +143,7 @@ class UnreachableInstancesTest {
 
     @Test
     @DisplayName("F55 an ejected instance that responds is preferred to instances that refuse connections")
-    void anEjectedOneBeatsThoseThatRefuse() {
+    void prefersEjectedInstanceToUnreachableInstances() {
         LoadBalancer balancer = balancer(3, roundRobin());
         balancer.select(RequestContext.empty(), Fleet.of(3).get(2))
                 .orElseThrow()
@@ -157,7 +157,7 @@ class UnreachableInstancesTest {
 
     @Test
     @DisplayName("F55 a draining instance that responds is preferred to instances that refuse connections")
-    void aDrainingOneBeatsThoseThatRefuse() {
+    void prefersDrainingInstanceToUnreachableInstances() {
         LoadBalancer balancer = balancer(2, roundRobin());
         List<ServiceInstance> fleet = new ArrayList<>(Fleet.of(2));
         fleet.add(Fleet.instance("old").status(InstanceStatus.DRAINING).build());
@@ -171,7 +171,7 @@ class UnreachableInstancesTest {
 
     @Test
     @DisplayName("F55 a destination that refuses gives way to its fallback")
-    void aDestinationThatRefusesGivesWay() {
+    void usesFallbackIfDestinationRefusesConnections() {
         LoadBalancer balancer =
                 balancer(0, roundRobin().route(Route.to(version("2.x")).orElse(version("1.x"))));
         balancer.update(List.of(
@@ -187,7 +187,7 @@ class UnreachableInstancesTest {
 
     @Test
     @DisplayName("F55 without outlier detection it stays, and retries find the others")
-    void withoutOutlierDetectionItStays() {
+    void keepsUnreachableInstanceWithoutOutlierDetection() {
         LoadBalancer balancer = balancer(4, roundRobin().outlierDetection(OutlierDetection.off()));
         kill(3);
 
@@ -197,7 +197,7 @@ class UnreachableInstancesTest {
 
     @Test
     @DisplayName("F55 it returns at once when outlier detection is switched off")
-    void itReturnsWhenOutlierDetectionIsSwitchedOff() {
+    void restoresInstanceWhenOutlierDetectionIsDisabled() {
         LoadBalancer balancer = balancer(4, roundRobin());
         kill(1);
         succeeded(balancer, 10);
@@ -237,7 +237,7 @@ class UnreachableInstancesTest {
         balancer.tick();
     }
 
-    /** Calls that try one instance after the other until one accepts the connection. */
+    /** Makes calls that try one instance after another until a connection succeeds. */
     private int succeeded(LoadBalancer balancer, int calls) {
         int succeeded = 0;
         for (int call = 0; call < calls; call++) {

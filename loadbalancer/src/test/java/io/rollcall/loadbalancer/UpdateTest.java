@@ -30,7 +30,7 @@ class UpdateTest {
         return Strategies.names();
     }
 
-    /** The figures of the only instance after a call of 7 ms, with another in flight, after the change. */
+    /** Completes a 7 ms call, starts another call, applies the change, and returns the instance's statistics. */
     private static String figuresAfter(UnaryOperator<ServiceInstance.Builder> change) {
         VirtualTime time = new VirtualTime();
         LoadBalancer balancer = Balancers.of(Strategies.peakEwma(), List.of(ONE), time);
@@ -43,14 +43,14 @@ class UpdateTest {
     }
 
     @Test
-    void statisticsOutliveAChangeOfMetadata() {
+    void keepsStatisticsWhenMetadataChanges() {
         assertThat(figuresAfter(b -> b.metadata("build", "2"))).isEqualTo("cost 14.0 ms, 1 in flight");
         assertThat(figuresAfter(b -> b.weight(7))).isEqualTo("cost 14.0 ms, 1 in flight");
     }
 
     @Test
     @DisplayName("F28 another process or another address under the same id starts without statistics")
-    void statisticsEndWithTheProcess() {
+    void resetsStatisticsForNewProcessOrAddress() {
         assertThat(figuresAfter(b -> b.generation(2))).isEqualTo("cost unknown, 0 in flight");
         assertThat(figuresAfter(b -> b.port(9090))).isEqualTo("cost unknown, 0 in flight");
         assertThat(figuresAfter(b -> b.host("elsewhere"))).isEqualTo("cost unknown, 0 in flight");
@@ -76,7 +76,7 @@ class UpdateTest {
     }
 
     @Test
-    void aSnapshotOfTheSameInstancesOnlyConfirms() {
+    void unchangedSnapshotOnlyConfirmsInstances() {
         VirtualTime time = new VirtualTime();
         LoadBalancer balancer = Balancers.of(Strategies.roundRobin(), List.of(ONE), time);
         balancer.update(ServiceSnapshot.of(Fleet.SERVICE, 8, List.of(ONE), Source.PULL, time));
@@ -87,7 +87,7 @@ class UpdateTest {
     }
 
     @Test
-    void anOutcomeForAnInstanceThatIsGoneIsNoHarm() {
+    void toleratesOutcomeForRemovedInstance() {
         LoadBalancer balancer = Balancers.of(Strategies.peakEwma(), List.of(ONE));
         Selection call = balancer.select(ANY);
         balancer.update(Fleet.of(2));
@@ -100,7 +100,7 @@ class UpdateTest {
     @ParameterizedTest
     @MethodSource("strategies")
     @DisplayName("F29 ten thousand instances come and go and nothing of them stays")
-    void nothingStaysOfInstancesThatAreGone(String strategy) {
+    void retainsNoStateOfRemovedInstances(String strategy) {
         LoadBalancer balancer = Balancers.of(Strategies.named(strategy), List.of());
         List<WeakReference<ServiceInstance>> gone = new ArrayList<>();
         for (int generation = 0; generation < 100; generation++) {
@@ -118,7 +118,7 @@ class UpdateTest {
         assertThat(balancer.choose()).isEqualTo(ONE);
     }
 
-    /** After as many collections as it takes, within reason. */
+    /** Counts the instances that are still reachable after a limited number of garbage collections. */
     private static long stillReachable(List<WeakReference<ServiceInstance>> references) {
         long left = references.size();
         for (int i = 0; i < 20 && left > 0; i++) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A balancer of one's own, whose {@code tick} nobody calls. */
+/** Tests a standalone load balancer whose {@code tick} method is never called. */
 class WithoutTicksTest {
     private long nanos;
     private int reads;
@@ -37,7 +37,7 @@ class WithoutTicksTest {
             })
             .build();
 
-    /** Twenty calls a second. */
+    /** Makes 20 calls per second. */
     private void call(int calls, Consumer<Selection> first) {
         for (int call = 0; call < calls; call++) {
             nanos += Duration.ofMillis(50).toNanos();
@@ -70,7 +70,7 @@ class WithoutTicksTest {
     }
 
     @Test
-    void aNewInstanceBeginsWithFewCalls() {
+    void startsNewInstanceWithFewCalls() {
         balancer.update(Fleet.of(3).subList(1, 3));
         call(1_000, Selection::succeeded);
         balancer.update(Fleet.of(3));
@@ -91,7 +91,7 @@ class WithoutTicksTest {
     }
 
     @Test
-    void picksReadTheClockOnlyWhileAnInstanceIsOut() {
+    void readsClockOnlyWhileInstanceIsExcluded() {
         balancer.update(Fleet.of(3));
         reads = 0;
         balancer.choose();
@@ -104,7 +104,7 @@ class WithoutTicksTest {
     }
 
     @Test
-    void aShareThatGrowsWithTimeBecomesWhole() {
+    void rampsUpToFullShare() {
         balancer.setPolicy(ServicePolicy.builder()
                 .slowStart(SlowStart.over(Duration.ofSeconds(60)))
                 .build());
@@ -117,7 +117,7 @@ class WithoutTicksTest {
     }
 
     @Test
-    void anInstanceThatWasFullGetsItsShareAgain() {
+    void restoresShareOfOverloadedInstance() {
         balancer.update(Fleet.of(3));
         call(200, full -> full.complete(Outcome.OVERLOADED));
         call(4_000, Selection::succeeded);
@@ -126,7 +126,7 @@ class WithoutTicksTest {
     }
 
     @Test
-    void aReportedLoadIsForgotten() {
+    void expiresReportedLoad() {
         balancer.update(Fleet.of(3));
         call(20, full -> full.reportedLoad(1_000));
         for (int call = 0; call < 100; call++) {

@@ -9,7 +9,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
-/** The limits are those of the cases that both sides share. */
+/** Checks the limits against the contract cases that the SDK and the registry share. */
 class InstanceLimitsTest {
     private static final Pattern ESCAPE = Pattern.compile("<U\\+([0-9A-F]+)>|<(.)\\*([0-9]+)>|<empty>");
 
@@ -20,10 +20,10 @@ class InstanceLimitsTest {
             numLinesToSkip = 1,
             quoteCharacter = '~',
             maxCharsPerColumn = 4096)
-    void limitsAreThoseOfTheContract(String field, String value, String legal, String schema, String why) {
+    void limitsMatchContract(String field, String value, String legal, String schema, String why) {
         ThrowingCallable use = () -> set(field, unescaped(value));
 
-        if (!legal.equals("no")) { // Whether a link-local address can be called, its callers' networks decide.
+        if (!legal.equals("no")) { // The caller's allowed networks decide whether a link-local address can be called.
             assertThatCode(use).as(why).doesNotThrowAnyException();
         } else {
             assertThatIllegalArgumentException().as(why).isThrownBy(use).withMessageContaining("(expected: ");

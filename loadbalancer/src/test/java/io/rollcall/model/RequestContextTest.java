@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class RequestContextTest {
     @Test
-    void comparesHeaderNamesWithoutCaseAndQueryNamesWithIt() {
+    void ignoresCaseOfHeaderNamesButNotOfQueryNames() {
         RequestContext request = RequestContext.of("X-Canary", "true").and("?Debug", "1");
 
         assertThat(request.attribute("x-canary")).isEqualTo("true");
@@ -16,7 +16,7 @@ class RequestContextTest {
     }
 
     @Test
-    void isNotChangedByWhatIsMadeOfIt() {
+    void isImmutable() {
         RequestContext.Attributes one = RequestContext.of("a", "1");
         RequestContext.Attributes two = one.and("b", "2").key("k");
 

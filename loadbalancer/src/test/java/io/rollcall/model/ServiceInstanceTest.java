@@ -19,7 +19,7 @@ class ServiceInstanceTest {
     }
 
     @Test
-    void isUpAndOfWeight100AndNamedAfterItsPlaceByDefault() {
+    void defaultsToUpWithWeight100AndIdFromAddress() {
         ServiceInstance instance = users().build();
 
         assertThat(instance.status()).isEqualTo(InstanceStatus.UP);
@@ -44,7 +44,7 @@ class ServiceInstanceTest {
     }
 
     @Test
-    void hasFurtherPortsByName() {
+    void hasAdditionalNamedPorts() {
         ServiceInstance instance = users().port("grpc", 9090).build();
 
         assertThat(instance.port("grpc")).isEqualTo(9090);
@@ -63,7 +63,7 @@ class ServiceInstanceTest {
     }
 
     @Test
-    void leavesTheIdOpenWhileTheHostIsNotKnown() {
+    void leavesIdUnsetWhileHostIsUnknown() {
         ServiceInstance unplaced = ServiceInstance.named("users").port(8080).build();
 
         assertThat(unplaced.id()).isEmpty();
@@ -71,7 +71,7 @@ class ServiceInstanceTest {
     }
 
     @Test
-    void cutsAnIdThatWouldBeTooLong() {
+    void truncatesOverlongId() {
         assertThat(users().host("h".repeat(63) + ".host".repeat(38)).build().id())
                 .hasSize(128)
                 .endsWith("host-8080");
@@ -79,7 +79,7 @@ class ServiceInstanceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", ".", "..", "a b", "a/b", "ä", "a\n", "%2e", "users?"})
-    void refusesNamesThatCouldNotStandInAPath(String name) {
+    void rejectsNamesThatAreInvalidInPath(String name) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ServiceInstance.named(name))
                 .withMessageStartingWith("service: ")
@@ -88,7 +88,7 @@ class ServiceInstanceTest {
     }
 
     @Test
-    void takesNamesUpTo128Characters() {
+    void acceptsNamesUpTo128Characters() {
         assertThat(ServiceInstance.named("a".repeat(128)).port(1).build().service())
                 .hasSize(128);
         assertThatIllegalArgumentException().isThrownBy(() -> ServiceInstance.named("a".repeat(129)));
@@ -96,7 +96,7 @@ class ServiceInstanceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "a b", "[::1]", "fe80::1%eth0", "h:80/x", "a@b", "h\r\nX: y"})
-    void refusesHostsThatCouldChangeAUrl(String host) {
+    void rejectsHostsThatCouldChangeUrl(String host) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> users().host(host))
                 .withMessageContaining("without brackets or scope");
@@ -104,7 +104,7 @@ class ServiceInstanceTest {
 
     @ParameterizedTest
     @ValueSource(ints = {Integer.MIN_VALUE, -1, 0, 65_536, Integer.MAX_VALUE})
-    void refusesPortsOutOfRange(int port) {
+    void rejectsPortsOutOfRange(int port) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> users().port(port))
                 .withMessage("port: \"%s\" (expected: 1 to 65535)", port);
@@ -112,7 +112,7 @@ class ServiceInstanceTest {
     }
 
     @Test
-    void needsAPort() {
+    void requiresPort() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ServiceInstance.named("users").host("h").build())
                 .withMessageStartingWith("port: ");
@@ -120,7 +120,7 @@ class ServiceInstanceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-1", "10001", "many", "", "1.5", "+5", "0x10", "99999999999999999999", "\u0663"})
-    void refusesWeightsWhereTheyEnter(String weight) {
+    void rejectsInvalidWeightsWhenSet(String weight) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> users().metadata("weight", weight))
                 .withMessageEndingWith("(expected: an integer from 0 to 10000)");
@@ -128,7 +128,7 @@ class ServiceInstanceTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 10_000})
-    void takesWeightsFrom0To10000(int weight) {
+    void acceptsWeightsFrom0To10000(int weight) {
         assertThat(users().weight(weight).build().weight()).isEqualTo(weight);
     }
 
@@ -154,7 +154,7 @@ class ServiceInstanceTest {
 
     @Test
     @DisplayName("F37 a refused entry is not in the builder, and an existing entry can be replaced")
-    void aRefusedEntryLeavesNoTrace() {
+    void doesNotStoreRejectedEntry() {
         ServiceInstance.Builder full = users();
         for (int i = 0; i < 64; i++) {
             full.metadata("k" + i, "v");
@@ -165,7 +165,7 @@ class ServiceInstanceTest {
     }
 
     @Test
-    void doesNotRepeatAllOfAHostileValue() {
+    void truncatesHostileValueInMessage() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> users().id("\u001b[31m" + "x".repeat(10_000)))
                 .satisfies(e -> assertThat(e.getMessage()).hasSizeLessThan(200).doesNotContain("\u001b"));
@@ -190,7 +190,7 @@ class ServiceInstanceTest {
     @ParameterizedTest
     @MethodSource("changes")
     @DisplayName("F27 any change is a change, also at the same address")
-    void anyChangeIsAChange(UnaryOperator<ServiceInstance.Builder> change) {
+    void equalsDetectsAnyChange(UnaryOperator<ServiceInstance.Builder> change) {
         ServiceInstance before = users().metadata("tag", "a").build();
 
         assertThat(change.apply(before.toBuilder()).build()).isNotEqualTo(before);
@@ -198,7 +198,7 @@ class ServiceInstanceTest {
     }
 
     @Test
-    void anEmptyLaneIsNone() {
+    void treatsEmptyLaneAsNoLane() {
         ServiceInstance inLane = users().metadata("lane", "pr-1").build();
 
         assertThat(users().metadata("lane", "").zone("").build()).isEqualTo(users().build());

@@ -14,7 +14,7 @@ class ServiceSnapshotTest {
     private final VirtualTime time = new VirtualTime();
 
     @Test
-    void growsOld() {
+    void ageIncreasesWithTime() {
         ServiceSnapshot snapshot = ServiceSnapshot.of("users", 7, Fleet.of(2), Source.PUSH, time);
         time.advance(Duration.ofSeconds(90));
 
@@ -24,7 +24,7 @@ class ServiceSnapshotTest {
     }
 
     @Test
-    void doesNotChangeWithTheListItCameFrom() {
+    void copiesSourceList() {
         List<ServiceInstance> list = new ArrayList<>(Fleet.of(2));
         ServiceSnapshot snapshot = ServiceSnapshot.of("users", list);
         list.clear();

@@ -20,12 +20,12 @@ class BackoffTest {
     }
 
     @Test
-    void noFailureCountsAsTheFirst() {
+    void treatsZeroFailuresAsFirstFailure() {
         assertThat(backoff.ceilingNanos(0)).isEqualTo(backoff.ceilingNanos(1));
     }
 
     @Test
-    void jitterKeepsToItsBounds() {
+    void jitterStaysWithinBounds() {
         Randomness randomness = Randomness.seeded(1);
         for (int i = 0; i < 1_000; i++) {
             assertThat(backoff.fullJitterNanos(2, randomness)).isBetween(0L, backoff.ceilingNanos(2));
@@ -35,13 +35,13 @@ class BackoffTest {
     }
 
     @Test
-    void aFirstWaitAboveTheMaximumIsTheMaximum() {
+    void capsInitialDelayAtMaximum() {
         assertThat(new Backoff(Duration.ofDays(1), Duration.ofSeconds(1)).ceilingNanos(40))
                 .isEqualTo(Duration.ofSeconds(1).toNanos());
     }
 
     @Test
-    void negativeDurationsAreRefused() {
+    void rejectsNegativeDurations() {
         assertThatThrownBy(() -> new Backoff(Duration.ofMillis(-1), Duration.ZERO))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("backoff: PT-0.001S");

@@ -3,14 +3,14 @@ package io.rollcall.time;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A clock that only tests move. Threadsafe. */
+/** A clock that advances only when a test advances it. Thread-safe. */
 public final class VirtualTime implements TimeSource {
-    /** Not 0, and close to where a monotonic clock turns negative: both must be of no consequence. */
+    /** Starts close to overflow instead of at 0, because the code must not depend on the clock's origin or sign. */
     private static final long START = Long.MAX_VALUE - Duration.ofMinutes(1).toNanos();
 
     private final AtomicLong nanos = new AtomicLong(START);
 
-    /** A clock that reads the same at each start. */
+    /** Creates a clock with a fixed initial time. */
     public VirtualTime() {}
 
     /** Moves the clock forward. */

@@ -11,8 +11,8 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.rollcall.testing.rules.HouseRules;
 
 /**
- * What a compiler does not check; the house rules hold for loadbalancer and registries/spi, too, whose classes are on
- * the path.
+ * Checks project rules that the compiler cannot check. The rules also apply to loadbalancer and registries/spi, whose
+ * classes are on the classpath.
  */
 @AnalyzeClasses(packages = "io.rollcall", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
@@ -60,7 +60,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule exportedPackagesKnowNoJson = noClasses()
             .that()
-            .resideOutsideOfPackages("..internal..", "io.rollcall.contract..", "io.rollcall.testing..") // on the path
+            .resideOutsideOfPackages("..internal..", "io.rollcall.contract..", "io.rollcall.testing..") // on the classpath
             .should()
             .dependOnClassesThat()
             .resideInAPackage("tools.jackson..");

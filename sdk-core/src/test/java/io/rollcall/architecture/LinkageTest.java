@@ -11,12 +11,12 @@ import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Also runs on other versions of the libraries than those that the SDK is compiled with. */
+/** This test also runs with library versions other than those that the SDK is compiled against. */
 class LinkageTest {
 
     @ParameterizedTest
     @ValueSource(classes = {Rollcall.class, RegistryBackend.class, LoadBalancer.class})
-    void everyMemberOfALibraryThatIsUsedExists(Class<?> one) throws URISyntaxException {
+    void everyReferencedLibraryMemberExists(Class<?> one) throws URISyntaxException {
         Path classes =
                 Path.of(one.getProtectionDomain().getCodeSource().getLocation().toURI());
 

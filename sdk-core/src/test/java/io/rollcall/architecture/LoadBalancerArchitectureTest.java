@@ -12,7 +12,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** What is particular to the module loadbalancer, whose classes are on the path. */
+/** Checks the rules specific to the loadbalancer module, whose classes are on the classpath. */
 @AnalyzeClasses(packages = "io.rollcall", importOptions = ImportOption.DoNotIncludeTests.class)
 class LoadBalancerArchitectureTest {
     private static final String BALANCER = "io.rollcall.loadbalancer";
@@ -45,7 +45,7 @@ class LoadBalancerArchitectureTest {
             .dependOnClassesThat()
             .resideInAPackage("java.util.concurrent.locks..");
 
-    /** Package {@code home} may use these of our packages, itself, and what is not ours. */
+    /** Allows package {@code home} to use only itself, the given Rollcall packages, and external packages. */
     private static ArchRule only(String home, String... others) {
         DescribedPredicate<JavaClass> allowed = resideInAPackage(home)
                 .or(resideInAnyPackage(others))

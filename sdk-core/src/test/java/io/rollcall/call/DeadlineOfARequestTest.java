@@ -41,7 +41,7 @@ class DeadlineOfARequestTest {
     }
 
     @Test
-    void aScopeRestoresTheDeadlineBefore() {
+    void scopeRestoresPreviousDeadline() {
         Deadline outer = Deadline.in(Duration.ofSeconds(2));
         try (Deadline.Scope first = outer.open()) {
             try (Deadline.Scope second = Deadline.none().open()) {

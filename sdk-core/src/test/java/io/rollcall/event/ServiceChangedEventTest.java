@@ -25,7 +25,7 @@ class ServiceChangedEventTest {
 
     @Test
     @DisplayName("F27 new metadata alone is a change")
-    void metadataIsAChange() {
+    void detectsMetadataChange() {
         ServiceInstance tagged = at("a", 1).toBuilder().zone("eu-1b").build();
 
         assertThat(ServiceChangedEvent.between(snapshot(at("a", 1)), snapshot(tagged))
@@ -34,7 +34,7 @@ class ServiceChangedEventTest {
     }
 
     @Test
-    void sameInstancesAreNoChange() {
+    void detectsNoChangeForSameInstances() {
         assertThat(ServiceChangedEvent.between(snapshot(at("a", 1)), snapshot(at("a", 1)))
                         .isEmpty())
                 .isTrue();

@@ -7,14 +7,14 @@ import org.junit.jupiter.api.Test;
 class NextStepTest {
 
     @Test
-    void aMissingMemberIsAMatterOfTheClassPath() {
+    void pointsToClasspathForMissingMember() {
         assertThat(NextStep.after(new IllegalStateException(new NoSuchMethodError("okio.Buffer.gone()"))))
                 .contains("mvn dependency:tree")
                 .doesNotContain("report");
     }
 
     @Test
-    void anythingElseIsToBeReported() {
+    void asksForBugReportForOtherErrors() {
         assertThat(NextStep.after(new IllegalStateException())).isEqualTo("report this");
     }
 }

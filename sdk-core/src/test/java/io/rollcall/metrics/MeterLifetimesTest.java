@@ -140,7 +140,7 @@ class MeterLifetimesTest {
     }
 
     @Test
-    void nothingIsLeftAfterTheEnd() {
+    void removesAllMetersOnClose() {
         useAll("user-service");
         register("own-service");
 
@@ -166,7 +166,7 @@ class MeterLifetimesTest {
     }
 
     @Test
-    void refusedRequestsCountByTheirPriority() {
+    void countsRejectedRequestsByPriority() {
         LoadShedder shedder = new LoadShedder(1, 1, time);
         new LoadShedderMetrics(shedder).bindTo(meters);
 
@@ -219,7 +219,7 @@ class MeterLifetimesTest {
         metrics.onRegistryCall(new RegistryCallEvent(Operation.HEARTBEAT, service, Duration.ofMillis(5), null));
     }
 
-    /** A registration with an instance and a state, and nothing else. */
+    /** Returns a stub registration that has only an instance and a state. */
     private static Registration registration(String service) {
         Map<String, Object> values =
                 Map.of("instance", ServiceInstance.named(service).port(1).build(), "state", State.REGISTERED);

@@ -63,7 +63,7 @@ class RollcallMetricsTest {
 
     @Test
     @DisplayName("F36 instances that the registry has not heard from are counted, and those of them that were dropped")
-    void instancesOnTrustAreCounted() {
+    void countsUnconfirmedInstances() {
         assertThat(gauge("rollcall.discovery.retained", "service", "user-service"))
                 .isZero();
 
@@ -79,7 +79,7 @@ class RollcallMetricsTest {
     }
 
     @Test
-    void whatAWatchCannotUseIsCountedByServiceAndKind() {
+    void countsUnusableWatchEventsByServiceAndKind() {
         RegistryException hidden = new RegistryException(RegistryException.Kind.UNAUTHORIZED, "hidden");
         metrics.onWatchFailed(new WatchFailedEvent("user-service", hidden));
         metrics.onWatchFailed(new WatchFailedEvent(null, hidden));
@@ -147,7 +147,7 @@ class RollcallMetricsTest {
     }
 
     @Test
-    void instancesDoNotChooseHowManyZonesHaveMeters() {
+    void limitsCardinalityOfZoneTags() {
         for (int zone = 0; zone < 100; zone++) {
             metrics.onTransferred(ONE.toBuilder().zone("zone-" + zone).build(), 1_000);
         }

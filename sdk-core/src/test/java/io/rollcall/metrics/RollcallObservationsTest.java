@@ -39,7 +39,7 @@ class RollcallObservationsTest {
     private final List<Observation.Context> stopped = new CopyOnWriteArrayList<>();
     private final List<String> events = new CopyOnWriteArrayList<>();
     private final AtomicInteger spans = new AtomicInteger();
-    /** The ids of those that have not ended. */
+    /** The ids of the observations that have not stopped. */
     private final Set<String> open = ConcurrentHashMap.newKeySet();
 
     private final List<String> received = new CopyOnWriteArrayList<>();
@@ -66,7 +66,7 @@ class RollcallObservationsTest {
     }
 
     @Test
-    void aCallIsOneObservationWithServiceAndInstanceWithinThatOfItsCaller() throws IOException {
+    void recordsCallAsChildObservationWithServiceAndInstance() throws IOException {
         start();
         Observation caller = Observation.start("caller", observations);
 
@@ -119,7 +119,7 @@ class RollcallObservationsTest {
     }
 
     @Test
-    void aRetryIsAnEventOfTheCall() throws IOException {
+    void recordsRetryAsEvent() throws IOException {
         start();
         start();
         rollcall.service("users").instances();
@@ -135,7 +135,7 @@ class RollcallObservationsTest {
     }
 
     @Test
-    void aCallWithoutAnInstanceHasItsError() {
+    void recordsErrorIfNoInstanceIsAvailable() {
         assertThatThrownBy(this::get).isInstanceOf(IOException.class);
 
         assertThat(calls()).singleElement().satisfies(context -> {
@@ -145,7 +145,7 @@ class RollcallObservationsTest {
     }
 
     @Test
-    void neitherCallersNorServersChooseHowManyMetersThereAre() {
+    void limitsMeterCardinality() {
         for (int i = 0; i < 900; i++) {
             observe("service-" + i, "VERB" + i, 100 + i);
         }

@@ -19,7 +19,7 @@ import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What the own client counts between zones, over real sockets. */
+/** Tests the cross-zone byte counters of the built-in client, over real sockets. */
 class TransferredBytesTest {
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final MockRegistry registry =
@@ -39,7 +39,7 @@ class TransferredBytesTest {
     }
 
     @Test
-    void theBodiesOfRequestAndResponseCountForBothZones() throws IOException {
+    void countsRequestAndResponseBytesForBothZones() throws IOException {
         register("eu-1b");
 
         post("four");

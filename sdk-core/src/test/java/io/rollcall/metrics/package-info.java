@@ -1,4 +1,4 @@
-/** Meters as users see them. */
+/** Tests the meters through the public API. */
 @NullMarked
 package io.rollcall.metrics;
 

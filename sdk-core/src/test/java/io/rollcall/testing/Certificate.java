@@ -18,23 +18,23 @@ public final class Certificate {
                 .build();
     }
 
-    /** A certificate for {@code name}, a host or an address. */
+    /** Creates a certificate for {@code name}, which is a host name or an IP address. */
     public static Certificate of(String name) {
         return new Certificate(
                 new HeldCertificate.Builder().addSubjectAlternativeName(name).build());
     }
 
-    /** The certificate and its key. */
+    /** Returns the certificate and its key. */
     public HeldCertificate own() {
         return own;
     }
 
-    /** Presents the certificate, and trusts no other. */
+    /** Returns an SSL context that presents this certificate and trusts no other certificate. */
     public SSLContext context() {
         return certificates.sslContext();
     }
 
-    /** Trusts the certificate alone. */
+    /** Returns a trust manager that trusts only this certificate. */
     public X509TrustManager trust() {
         return certificates.trustManager();
     }

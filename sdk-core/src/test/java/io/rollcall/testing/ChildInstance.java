@@ -27,7 +27,7 @@ import java.util.concurrent.CountDownLatch;
  */
 public final class ChildInstance {
     private static final Duration SOON = Duration.ofSeconds(60);
-    /** Long enough for callers on a busy machine to hear of it before it is gone. */
+    /** Long enough for callers on a busy machine to see the drain before the process exits. */
     private static final Duration DRAIN_DELAY = Duration.ofSeconds(3);
 
     private static final String HOST = "127.0.0.1";
@@ -62,8 +62,8 @@ public final class ChildInstance {
     }
 
     /**
-     * Responds with {@code id}, on the port that is returned. Head and body leave in one write: a kill between two
-     * would cut a response that no caller could have saved.
+     * Starts a server that responds with {@code id}, and returns its port. The server sends headers and body in one
+     * write, because a kill between two writes would truncate a response that no caller can recover.
      */
     private static int serve(String id) {
         Undertow server = Undertow.builder()

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 record ClassFile(String name, List<String> supertypes, Set<String> members, Set<String> classes, Set<Use> uses) {
     private static final int MAGIC_AND_VERSION = 8;
 
-    /** A field or method of a class, as {@code name:descriptor}. */
+    /** A reference to a field or method of a class. The member has the form {@code name:descriptor}. */
     record Use(String owner, String member) {}
 
     static ClassFile read(InputStream bytes) {
@@ -61,7 +61,7 @@ record ClassFile(String name, List<String> supertypes, Set<String> members, Set<
         }
     }
 
-    /** The constant pool: texts as they are, classes as the index of their name, members as two indexes. */
+    /** The constant pool. Stores a string as is, a class as the index of its name, and a member as two indexes. */
     private record Constants(@Nullable Object[] entries) {
         private static final int TEXT = 1;
         private static final int CLASS = 7;

@@ -16,26 +16,26 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server one of whose connections serves one request and then {@linkplain End ends} in a chosen way. All others serve
- * every request. It counts the requests that it has read to their end: an application would have processed them.
+ * A server on which one chosen connection serves one request and then {@linkplain End ends} in a chosen way. All other
+ * connections serve every request. The server counts fully read requests, which an application would have processed.
  *
- * <p><b>Concurrency.</b> Each connection has a thread of its own.
+ * <p><b>Concurrency.</b> Each connection has its own thread.
  */
 public final class EndingServer implements AutoCloseable {
 
-    /** What becomes of a connection that has served one request. */
+    /** What happens to the connection after it has served one request. */
     public enum End {
-        /** It stays. */
+        /** The connection stays open. */
         NONE,
-        /** The server closes it at once; over HTTP/2, after GOAWAY. */
+        /** The server closes the connection immediately. With HTTP/2, it sends GOAWAY first. */
         CLOSED,
-        /** The server says with its response that it takes no further request, and leaves it to the client to close. */
+        /** The response announces that the server accepts no more requests. The client must close the connection. */
         ANNOUNCED,
-        /** Nothing is read from it any more, and nothing written, as where a firewall has forgotten it. */
+        /** The server stops reading and writing, as if a firewall had dropped the connection. */
         SILENT,
-        /** The server closes it when the next request arrives, without reading that; over HTTP/2, after GOAWAY. */
+        /** The server closes the connection without reading the next request. With HTTP/2, it sends GOAWAY first. */
         CLOSED_UNREAD,
-        /** The server reads the next request and responds with 408. The connection stays. */
+        /** The server reads the next request and responds with 408. The connection stays open. */
         REQUEST_TIMEOUT,
         /** The server reads the next request and resets the connection without a response. */
         RESET_AFTER_READING
@@ -64,23 +64,23 @@ public final class EndingServer implements AutoCloseable {
     }
 
     /**
-     * Starts one on a free port of the loopback address.
+     * Starts a server on a free loopback port.
      *
-     * @param http2 whether it speaks HTTP/2, else HTTP/1.1
-     * @param certificate for TLS; null for none
-     * @param ending which connection ends so, from 1 on
+     * @param http2 true for HTTP/2, false for HTTP/1.1
+     * @param certificate the TLS certificate, or null for plaintext
+     * @param ending the number of the connection that ends, starting at 1
      */
     public static EndingServer start(boolean http2, @Nullable Certificate certificate, End end, int ending)
             throws IOException {
         return new EndingServer(http2, certificate, end, ending);
     }
 
-    /** Which connection ends. */
+    /** Returns the number of the connection that ends. */
     public int ending() {
         return ending;
     }
 
-    /** How it registers. */
+    /** Returns a builder for registering this server as an instance. */
     public ServiceInstance.Builder instance(String service) {
         return ServiceInstance.named(service)
                 .host(server.getInetAddress().getHostAddress())
@@ -88,12 +88,12 @@ public final class EndingServer implements AutoCloseable {
                 .secure(certificate != null);
     }
 
-    /** How many requests it has read to their end. */
+    /** Returns the number of fully read requests. */
     public int read() {
         return read.get();
     }
 
-    /** Open until the server has closed the connection that ends. */
+    /** Returns a latch that is released when the server has closed the chosen connection. */
     public CountDownLatch closed() {
         return closed;
     }
@@ -107,7 +107,7 @@ public final class EndingServer implements AutoCloseable {
                 start(() -> serve(socket, its));
             }
         } catch (IOException e) {
-            // Closed: the test is over.
+            // The socket was closed because the test is over.
         }
     }
 
@@ -121,7 +121,7 @@ public final class EndingServer implements AutoCloseable {
             }
             serve(http2 ? new Http2Side(socket) : new Http1Side(socket), socket, its);
         } catch (IOException | InterruptedException e) {
-            // Closed by either side.
+            // The client or the server closed the connection.
         }
         if (its != End.NONE) {
             closed.countDown();
@@ -156,18 +156,18 @@ public final class EndingServer implements AutoCloseable {
         }
     }
 
-    /** One protocol's side of a connection. */
+    /** The server side of a connection, for one protocol. */
     interface ServerSide {
-        /** Waits until a request begins; false if the connection ends first. */
+        /** Waits until a request starts. Returns false if the connection closes first. */
         boolean awaitRequest() throws IOException;
 
-        /** Reads that request to its end. */
+        /** Reads the rest of the current request. */
         void readRequest() throws IOException;
 
         /** Sends a response without a body. */
         void respond(int status, boolean last) throws IOException;
 
-        /** Says that no further request was taken, as far as the protocol can. */
+        /** Tells the client that no further request was accepted, if the protocol supports that. */
         void leave() throws IOException;
     }
 

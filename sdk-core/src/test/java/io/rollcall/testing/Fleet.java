@@ -21,8 +21,8 @@ import okhttp3.Request;
 import okhttp3.Response;
 
 /**
- * Instances of a service that answer HTTP, each registered by an SDK of its own, and a caller that calls them fifty
- * times a second at most: for tests in which a registry fails and no call may.
+ * HTTP instances of one service, each registered by its own SDK, and a caller that makes up to 50 calls per second.
+ * Used by tests in which the registry fails but no call may fail.
  */
 public final class Fleet implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -39,21 +39,21 @@ public final class Fleet implements AutoCloseable {
     private final AtomicInteger fewest;
     private final AtomicInteger known = new AtomicInteger();
 
-    /** Instances of "orders". */
+    /** Creates a fleet for the service "orders". */
     public Fleet(int size, Supplier<RollcallBuilder> connected) {
         this("orders", size, connected);
     }
 
-    /** @param connected an SDK that is connected to the registry, not built yet */
+    /** @param connected supplies a builder that is configured for the registry */
     public Fleet(String service, int size, Supplier<RollcallBuilder> connected) {
         this(service, size, connected, connected);
     }
 
     /**
-     * A fleet with another way to the registry than its caller.
+     * Creates a fleet whose instances and caller reach the registry by different paths.
      *
-     * @param connected the SDK of an instance, not built yet
-     * @param caller that of the caller
+     * @param connected supplies the builder for each instance
+     * @param caller supplies the builder for the caller
      */
     public Fleet(String service, int size, Supplier<RollcallBuilder> connected, Supplier<RollcallBuilder> caller) {
         this.service = service;
@@ -63,12 +63,12 @@ public final class Fleet implements AutoCloseable {
         this.fewest = new AtomicInteger(size);
     }
 
-    /** The name of the service. */
+    /** Returns the name of the service. */
     public String service() {
         return service;
     }
 
-    /** Starts instances where something else makes them known, and returns them. */
+    /** Starts and returns instances without registering them. */
     public List<HttpInstance> serve() {
         List<HttpInstance> instances = IntStream.range(0, size)
                 .mapToObj(i -> HttpInstance.start(service, "o-" + (registrations.size() + i)))
@@ -77,7 +77,7 @@ public final class Fleet implements AutoCloseable {
         return instances;
     }
 
-    /** Registers all instances; called again, as many others. */
+    /** Registers all instances. Each further call registers the same number of additional instances. */
     public void register() {
         for (HttpInstance instance : serve()) {
             Rollcall rollcall = connected.get().build();
@@ -87,7 +87,7 @@ public final class Fleet implements AutoCloseable {
         registrations.forEach(registration -> registration.awaitUp(TIMEOUT));
     }
 
-    /** Calls from now on. */
+    /** Starts making calls continuously. */
     public void keepCalling() {
         Rollcall calling = caller.get().build();
         open.add(calling);
@@ -112,33 +112,33 @@ public final class Fleet implements AutoCloseable {
                 TimeUnit.MILLISECONDS);
     }
 
-    /** Whether every SDK takes its instance for registered. */
+    /** Returns whether every SDK considers its instance registered. */
     public boolean isRegistered() {
         return registrations.stream().allMatch(one -> one.state() == State.REGISTERED);
     }
 
-    /** Waits until {@code more} calls have ended. */
+    /** Waits until {@code more} additional calls have completed. */
     public void awaitCalls(int more) {
         int before = calls();
         await().atMost(TIMEOUT).until(() -> calls() > before + more);
     }
 
-    /** The instances that the caller knows now. */
+    /** Returns the number of instances that the caller currently knows. */
     public int known() {
         return known.get();
     }
 
-    /** The calls so far. */
+    /** Returns the number of calls so far. */
     public int calls() {
         return calls.get();
     }
 
-    /** The failed ones among them. */
+    /** Returns the number of failed calls. */
     public int failed() {
         return failed.get();
     }
 
-    /** The fewest instances that the caller knew. */
+    /** Returns the lowest number of instances that the caller has known. */
     public int fewestKnown() {
         return fewest.get();
     }

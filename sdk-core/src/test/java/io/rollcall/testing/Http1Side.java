@@ -65,7 +65,7 @@ final class Http1Side implements EndingServer.ServerSide {
         out.write((head + "\r\n").getBytes(ISO_8859_1));
     }
 
-    /** HTTP/1.1 has no word for it. */
+    /** Does nothing, because HTTP/1.1 has no equivalent of GOAWAY. */
     @Override
     public void leave() {}
 }

@@ -10,8 +10,8 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 
 /**
- * The server's side of an HTTP/2 connection (RFC 9113), for small requests, one after the other. It does not look into
- * headers. Used by one thread.
+ * The server side of an HTTP/2 connection (RFC 9113), for small sequential requests. Does not decode headers. Not
+ * thread-safe.
  */
 final class Http2Side implements EndingServer.ServerSide {
     private static final int PREFACE = 24;
@@ -20,11 +20,11 @@ final class Http2Side implements EndingServer.ServerSide {
     private static final int SETTINGS = 4;
     private static final int PING = 6;
     private static final int GO_AWAY = 7;
-    /** Of DATA and HEADERS. */
+    /** A flag of DATA and HEADERS frames. */
     private static final int END_STREAM = 1;
-    /** Of SETTINGS and PING. */
+    /** A flag of SETTINGS and PING frames. */
     private static final int ACK = 1;
-    /** Of HEADERS. */
+    /** A flag of HEADERS frames. */
     private static final int END_HEADERS = 4;
 
     private final DataInputStream in;

@@ -51,24 +51,22 @@ public final class HttpInstance implements AutoCloseable {
         server.start();
     }
 
-    /** An instance that responds to every request with its id. */
+    /** Starts an instance that responds to every request with its id. */
     public static HttpInstance start(String service, String id) {
         return start(service, id, exchange -> answer(exchange, 200, id));
     }
 
-    /** An instance with a handler. */
+    /** Starts an instance with the given handler. */
     public static HttpInstance start(String service, String id, HttpHandler handler) {
         return new HttpInstance(service, id, server(HttpServer::create), handler);
     }
 
-    /** An instance that responds with its id, over TLS only. */
+    /** Starts a TLS-only instance that responds with its id. */
     public static HttpInstance secure(String service, String id, Certificate certificate) {
         return secure(service, id, certificate, exchange -> answer(exchange, 200, id));
     }
 
-    /**
-     * An instance with a handler, over TLS only. It asks callers for a certificate, and serves those without one, too.
-     */
+    /** Starts a TLS-only instance with the given handler. A client certificate is requested but optional. */
     public static HttpInstance secure(String service, String id, Certificate certificate, HttpHandler handler) {
         HttpsServer server = server(HttpsServer::create);
         server.setHttpsConfigurator(new HttpsConfigurator(certificate.context()) {
@@ -94,7 +92,7 @@ public final class HttpInstance implements AutoCloseable {
         }
     }
 
-    /** Sends a whole response. */
+    /** Sends a complete response. */
     public static void answer(HttpExchange exchange, int status, String body) throws IOException {
         exchange.getRequestBody().readAllBytes();
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
@@ -109,7 +107,7 @@ public final class HttpInstance implements AutoCloseable {
         throw new IOException("aborted on purpose");
     }
 
-    /** The instance to register. */
+    /** Returns a builder for registering this instance. */
     public ServiceInstance.Builder instance() {
         return ServiceInstance.named(service)
                 .id(id)
@@ -117,12 +115,12 @@ public final class HttpInstance implements AutoCloseable {
                 .port(server.getAddress().getPort());
     }
 
-    /** The requests so far. */
+    /** Returns the requests received so far. */
     public List<HttpExchange> requests() {
         return List.copyOf(requests);
     }
 
-    /** Stops it as a kill does: its socket and all connections close at once. Its port stays reserved. */
+    /** Simulates a kill by closing the socket and all connections immediately. The port stays reserved. */
     @Override
     public void close() {
         if (port != null) {
@@ -130,7 +128,7 @@ public final class HttpInstance implements AutoCloseable {
         }
         server.stop(0);
         threads.shutdownNow();
-        // On a busy machine, the server's own thread lets go of the port a moment later.
+        // On a busy machine, the server thread releases the port a moment later.
         port = await().ignoreExceptionsInstanceOf(BindException.class)
                 .until(() -> HeldPort.at(server.getAddress()), held -> true);
     }

@@ -24,9 +24,9 @@ public final class KeptConnection implements AutoCloseable {
     }
 
     /**
-     * Responds with 200.
+     * Starts a server that responds with 200.
      *
-     * @param headers headers of the response, one line each
+     * @param headers the response headers, one line each
      */
     public static KeptConnection answering(String body, String... headers) throws IOException {
         KeptConnection kept = new KeptConnection(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));

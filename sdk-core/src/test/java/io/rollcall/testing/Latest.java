@@ -2,7 +2,7 @@ package io.rollcall.testing;
 
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The last thousand things that a test records, so that a long one fits into memory. Threadsafe. */
+/** A list that keeps only the last 1,000 elements, so that long tests fit in memory. Thread-safe. */
 public final class Latest<E> extends CopyOnWriteArrayList<E> {
     private static final long serialVersionUID = 1L;
     private static final int MOST = 1_000;

@@ -20,24 +20,24 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds what compiled classes use of others and does not exist on a class path: what a JVM would report by a
- * {@link NoSuchMethodError} only once it gets there. No class is loaded.
+ * Finds references in compiled classes that do not resolve on a classpath, without loading any class. The JVM would
+ * report such a reference only when executing it, with a {@link NoSuchMethodError}.
  */
 public final class Linkage {
-    /** Its methods are those that a caller makes up. */
+    /** These classes have signature-polymorphic methods, whose descriptors depend on the call site. */
     private static final String METHOD_HANDLES = "java/lang/invoke/";
 
     private final ClassLoader classPath;
     private final Map<String, Optional<ClassFile>> known = new HashMap<>();
 
-    /** @param classPath where the classes are looked for that are used */
+    /** @param classPath the class loader in which referenced classes are looked up */
     public Linkage(ClassLoader classPath) {
         this.classPath = classPath;
     }
 
     /**
-     * What the classes in {@code jar}, a file or a folder, use and does not exist. A library that is absent as a whole
-     * is optional: a class is missed only if the class path has another one of its package.
+     * Returns the unresolved references of the classes in {@code jar}, which is a file or a directory. A completely
+     * absent library counts as optional, so a class is reported only if its package exists on the classpath.
      */
     public SortedSet<String> missingIn(Path jar) {
         List<ClassFile> classes = classesIn(jar);
@@ -71,7 +71,7 @@ public final class Linkage {
             return false;
         }
         Optional<ClassFile> file = find(owner);
-        // An absent supertype may declare anything.
+        // A missing supertype could declare any member.
         return file.isEmpty()
                 || file.get().members().contains(member)
                 || file.get().supertypes().stream().anyMatch(supertype -> declares(supertype, member, seen));

@@ -11,9 +11,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Notes what it learns, and adds the name of the caller's thread to requests. */
+/** Records call events, and adds the name of the calling thread to each request. */
 public final class RecordingObserver implements CallObserver {
-    /** The header with that name. */
+    /** The header that contains the name of the calling thread. */
     public static final String HEADER = "x-caller";
 
     /** The header with the id of the instance that an attempt goes to. */
@@ -22,17 +22,17 @@ public final class RecordingObserver implements CallObserver {
     private final List<String> calls = new CopyOnWriteArrayList<>();
     private final List<String> attempts = new CopyOnWriteArrayList<>();
 
-    /** All that it has learned. */
+    /** Returns all recorded events. */
     public List<String> calls() {
         return calls;
     }
 
-    /** How attempts ended. */
+    /** Returns the outcomes of the attempts. */
     public List<String> attempts() {
         return attempts;
     }
 
-    /** How calls ended. */
+    /** Returns the outcomes of the calls. */
     public List<String> ends() {
         return calls.stream()
                 .filter(call -> call.startsWith("responded") || call.startsWith("failed"))

@@ -36,16 +36,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What registries do to their users, on a real server: the rows of docs/project/faults.md that concern a backend, seen
- * through the public API. Extend it with a {@link RegistryServer}, for backends that can register.
+ * Tests the backend faults from docs/project/faults.md against a real server, through the public API. For a backend
+ * that supports registration, extend this class and supply a {@link RegistryServer}.
  *
- * <p>All tests share the server, and each has a service of its own.
+ * <p>All tests share the server, and each test uses its own service.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("process")
 public abstract class RegistryFaultsContract {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    /** For which callers may miss changes, and what a busy machine takes. */
+    /** How long callers may miss changes, plus a margin for a busy machine. */
     private static final Duration SILENCE = Duration.ofSeconds(30 + 5);
 
     private static final int FLEET = 3;
@@ -56,7 +56,7 @@ public abstract class RegistryFaultsContract {
     /** For subclasses. */
     protected RegistryFaultsContract() {}
 
-    /** Starts the server for all tests of the class, which close it. */
+    /** Starts the server that all tests of the class share. The contract closes the server afterwards. */
     protected abstract RegistryServer launch();
 
     @BeforeAll
@@ -79,7 +79,7 @@ public abstract class RegistryFaultsContract {
         open.clear();
     }
 
-    /** The server of this class. */
+    /** Returns the shared server. */
     protected final RegistryServer server() {
         return Objects.requireNonNull(server);
     }
@@ -128,9 +128,9 @@ public abstract class RegistryFaultsContract {
 
     @Test
     @DisplayName("F01 F02 F04 F07 an instance that closes is shown to drain, leaves, and nothing brings it back")
-    void closingInstanceLeavesForGood() {
+    void closedInstanceIsRemovedPermanently() {
         TcpProxy network = network();
-        // On a busy machine, a caller may hear of a change a second later.
+        // On a busy machine, a caller may see a change one second late.
         Rollcall provider =
                 opened(to(through(network)).drainDelay(Duration.ofSeconds(3)).build());
         DiscoveredService closing = connected().service("closing");
@@ -154,7 +154,7 @@ public abstract class RegistryFaultsContract {
 
     @Test
     @DisplayName("F05 a removal that finds no registry is repeated until the registry is back")
-    void removalIsRepeated() {
+    void retriesRemovalUntilRegistryReturns() {
         needsItsServer();
         TcpProxy network = network();
         Registration registration = opened(to(through(network)).build()).register(instance("removed", 8080));
@@ -173,7 +173,7 @@ public abstract class RegistryFaultsContract {
 
     @Test
     @DisplayName("F06 F10 F27 F28 new metadata and a new process at another port reach callers, and the old one yields")
-    void newestInstanceCounts() {
+    void callersUseNewestInstance() {
         DiscoveredService changing = connected().service("changing");
         Registration before = connected()
                 .register(
@@ -233,7 +233,7 @@ public abstract class RegistryFaultsContract {
         awaitOnly(scaled, older);
     }
 
-    /** Some backends notice a newer process only with every tenth heartbeat. */
+    /** Some backends detect a newer process only on every tenth heartbeat. */
     private Rollcall withFrequentHeartbeats() {
         return opened(to(server().uri()).heartbeat(Duration.ofMillis(200)).build());
     }
@@ -257,14 +257,14 @@ public abstract class RegistryFaultsContract {
     @ParameterizedTest(name = "with its data: {0}")
     @ValueSource(booleans = {false, true})
     @DisplayName("F08 F09 F12 F20 F26 a killed server that comes back has the instances again, and no call fails")
-    void killedServerComesBack(boolean withData) {
+    void recoversAfterRegistryIsKilled(boolean withData) {
         assumeTrue(server().keepsData() || !withData, "it keeps no data");
         Fleet fleet = opened(new Fleet(withData ? "kept" : "emptied", FLEET, () -> to(server().uri())));
         fleet.register();
         fleet.keepCalling();
 
         server().kill();
-        fleet.awaitCalls(75); // 1.5 s: whoever polls each second notices.
+        fleet.awaitCalls(75); // 1.5 s is long enough for a client that polls every second to notice.
         if (withData) {
             server().restart();
         } else {
@@ -273,7 +273,7 @@ public abstract class RegistryFaultsContract {
 
         connected().service(fleet.service()).awaitInstances(FLEET, TIMEOUT);
         await().atMost(TIMEOUT).until(fleet::isRegistered);
-        fleet.register(); // Callers hear of new ones again.
+        fleet.register(); // Callers must see new instances again.
         await().atMost(TIMEOUT).until(() -> fleet.known() == 2 * FLEET);
         assertThat(fleet.failed()).as("of %d calls", fleet.calls()).isZero();
         assertThat(fleet.fewestKnown()).isEqualTo(FLEET);
@@ -309,7 +309,7 @@ public abstract class RegistryFaultsContract {
         assertThat(known).allMatch(size -> size == FLEET);
     }
 
-    /** Waits until the registry lists so many, whatever callers keep beside them. */
+    /** Waits until the registry lists this many instances, ignoring instances that callers only retain. */
     private static void awaitListed(DiscoveredService service, int count) {
         await().atMost(TIMEOUT)
                 .until(() -> service.instances().size() - service.retained().size() == count);
@@ -339,7 +339,7 @@ public abstract class RegistryFaultsContract {
     @Test
     @DisplayName(
             "F03 F16 F17 F36 a fleet whose way to the registry stands still for longer than its leases is called on")
-    void fleetStandsStill() {
+    void keepsCallingInstancesCutOffFromRegistry() {
         needsItsServer();
         TcpProxy network = network();
         Fleet fleet = opened(new Fleet("still", FLEET, () -> to(through(network)), () -> to(server().uri())));
@@ -358,7 +358,7 @@ public abstract class RegistryFaultsContract {
 
     @Test
     @DisplayName("F80 a change is seen within 30 s though the connection of the watch died in silence")
-    void watchWhoseConnectionDiedIsReplaced() {
+    void replacesWatchWithHalfOpenConnection() {
         TcpProxy network = network();
         DiscoveredService followed = opened(to(through(network)).build()).service("stranded");
         Rollcall provider = connected();
@@ -391,7 +391,7 @@ public abstract class RegistryFaultsContract {
 
     @Test
     @DisplayName("F37 an invalid entry of another tool affects neither its service nor others")
-    void illegalEntryCostsItself() {
+    void skipsOnlyInvalidEntry() {
         Rollcall caller = connected();
         caller.service("other").ready();
         server().addIllegalEntry("mixed");

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** An endpoint without data: it counts calls, and lets them succeed or fail as a test orders. Not threadsafe. */
+/** A fake registry endpoint without data. Counts calls, which succeed or fail as scripted. Not thread-safe. */
 public final class ScriptedEndpoint implements RegistryBackend {
     private final String name;
     private final Set<String> unreadable = new HashSet<>();
@@ -29,44 +29,44 @@ public final class ScriptedEndpoint implements RegistryBackend {
     private int watches;
     private @Nullable WatchListener listener;
 
-    /** An endpoint that works. */
+    /** Creates a healthy endpoint. */
     public ScriptedEndpoint(String name) {
         this.name = name;
     }
 
-    /** Every call fails with {@code kind}. */
+    /** Makes every call fail with {@code kind}. */
     public void fails(Kind kind) {
         failure = kind;
         once = false;
     }
 
-    /** The next call fails with {@code kind}. */
+    /** Makes the next call fail with {@code kind}. */
     public void failsOnce(Kind kind) {
         failure = kind;
         once = true;
     }
 
-    /** The response about {@code service} cannot be read. */
+    /** Makes the responses for {@code service} unreadable. */
     public void isUnreadableFor(String service) {
         unreadable.add(service);
     }
 
-    /** Every call succeeds. */
+    /** Makes every call succeed. */
     public void heals() {
         failure = null;
     }
 
-    /** The number of calls, without watches. */
+    /** Returns the number of calls, excluding watches. */
     public int calls() {
         return calls;
     }
 
-    /** The number of watches. */
+    /** Returns the number of watches. */
     public int watches() {
         return watches;
     }
 
-    /** The listener of the last watch. */
+    /** Returns the listener of the last watch. */
     public WatchListener listener() {
         return Objects.requireNonNull(listener);
     }

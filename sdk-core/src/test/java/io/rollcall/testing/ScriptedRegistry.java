@@ -22,10 +22,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A registry in memory that a test controls: it records every request with the time of its arrival, runs leases on the
- * test's time, and can fail, lose data or be interfered with while a request is under way.
+ * An in-memory registry for tests. It records every request with its arrival time and expires leases on virtual time. A
+ * test can make it fail, lose data, or run an action during a request.
  *
- * <p>Not threadsafe: everything runs on the thread that advances virtual time.
+ * <p>Not thread-safe. Everything runs on the thread that advances virtual time.
  */
 public final class ScriptedRegistry implements RegistryBackend {
 
@@ -56,22 +56,22 @@ public final class ScriptedRegistry implements RegistryBackend {
         this.time = time;
     }
 
-    /** From now on this registry cannot do {@code capability}. */
+    /** Removes {@code capability} from this registry. */
     public void lacks(Capability capability) {
         capabilities.remove(capability);
     }
 
-    /** The lease that is granted from now on. */
+    /** Sets the lease that the registry grants from now on. */
     public void grants(Duration ttl, Duration heartbeat) {
         lease = new Lease(ttl, heartbeat);
     }
 
-    /** Runs {@code action} before each request takes effect; an exception becomes the response. */
+    /** Runs {@code action} before each request takes effect. If the action throws, the request fails. */
     public void before(Consumer<Received> action) {
         before = action;
     }
 
-    /** Runs {@code action} after each request took effect; an exception becomes the response. */
+    /** Runs {@code action} after each request has taken effect. If the action throws, the request fails. */
     public void after(Consumer<Received> action) {
         after = action;
     }
@@ -94,7 +94,7 @@ public final class ScriptedRegistry implements RegistryBackend {
         registered.clear();
     }
 
-    /** Loses its instances, but goes on acknowledging renewals. */
+    /** Loses all instances, but keeps acknowledging renewals. */
     public void losesSilently() {
         listsWhatItAcknowledges = false;
     }
@@ -113,7 +113,7 @@ public final class ScriptedRegistry implements RegistryBackend {
         since.put(key(instance), time.elapsed().minus(age));
     }
 
-    /** The registered instances whose lease has not ended. */
+    /** Returns the registered instances whose lease has not expired. */
     public List<ServiceInstance> registered() {
         registered
                 .keySet()
@@ -121,17 +121,17 @@ public final class ScriptedRegistry implements RegistryBackend {
         return List.copyOf(registered.values());
     }
 
-    /** All requests, in the order they were received. */
+    /** Returns all requests in the order of arrival. */
     public List<Received> received() {
         return List.copyOf(received);
     }
 
-    /** The kinds of all requests, in the order they were received. */
+    /** Returns the kinds of all requests in the order of arrival. */
     public List<RequestKind> requestKinds() {
         return received.stream().map(Received::kind).toList();
     }
 
-    /** The times of all requests. */
+    /** Returns the arrival times of all requests. */
     public List<Duration> moments() {
         return received.stream().map(Received::at).toList();
     }

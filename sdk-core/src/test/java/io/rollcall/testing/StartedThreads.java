@@ -4,17 +4,17 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** The threads that some code starts, apart from those of other tests in this process. */
+/** Tracks the threads that a piece of code starts, separately from the threads of other tests in this JVM. */
 public final class StartedThreads {
     private final ThreadGroup group = new ThreadGroup("test");
 
-    /** Runs {@code code}, and returns when it ends. What it starts counts, and what that starts. */
+    /** Runs {@code code} to completion, and tracks the threads that it starts directly or indirectly. */
     public void by(Runnable code) {
         CompletableFuture.runAsync(code, task -> new Thread(group, task).start())
                 .join();
     }
 
-    /** The names of those that are alive and begin with {@code prefix}. */
+    /** Returns the names of the live tracked threads that start with {@code prefix}. */
     public List<String> named(String prefix) {
         Thread[] all = new Thread[group.activeCount() + 100];
         return Stream.of(all)

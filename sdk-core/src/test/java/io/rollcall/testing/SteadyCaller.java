@@ -13,7 +13,7 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
 
-/** Calls a service every 10 ms until it is closed, and notes who responds, and each failure. Threadsafe. */
+/** Calls a service every 10 ms until closed, and records the responding instances and failures. Thread-safe. */
 public final class SteadyCaller implements AutoCloseable {
     private final OkHttpClient http;
     private final Request request;
@@ -21,7 +21,7 @@ public final class SteadyCaller implements AutoCloseable {
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
 
-    /** Begins to call instances of {@code service}, whose responses are their ids. */
+    /** Starts calling {@code service}, whose instances respond with their ids. */
     public SteadyCaller(Rollcall caller, String service) {
         this.http = caller.httpClient();
         this.request = new Request.Builder().url("http://" + service + "/").build();
@@ -36,13 +36,13 @@ public final class SteadyCaller implements AutoCloseable {
         }
     }
 
-    /** Who responds from now on, as a set that grows. */
+    /** Returns a live set of the ids of the instances that respond from now on. */
     public Set<String> servedFromNow() {
         served.clear();
         return served;
     }
 
-    /** Why calls failed. */
+    /** Returns the exceptions of the failed calls. */
     public List<Throwable> failures() {
         return failures;
     }

@@ -18,23 +18,23 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A clock and an executor on virtual time. Time does not move until a test moves it; tasks run on the thread that does
- * so, by deadline, and with the same deadline in the order of submission.
+ * A clock and an executor on virtual time. Time advances only when a test advances it, and tasks run on the advancing
+ * thread. Tasks run in deadline order, and tasks with equal deadlines run in submission order.
  *
  * <ul>
- *   <li>{@link #advance} passes through time: each task runs at its deadline, also tasks that others add meanwhile.
- *   <li>{@link #leap} is a pause of the whole process: nothing runs until its end, and then everything is late.
- *   <li>{@link #stepWallClock} moves the wall clock alone, as NTP does.
+ *   <li>{@link #advance} runs each task at its deadline, including tasks that are added meanwhile.
+ *   <li>{@link #leap} simulates a process pause. Tasks run only after the pause, so they are late.
+ *   <li>{@link #stepWallClock} moves only the wall clock, as NTP does.
  * </ul>
  *
  * <p>A task passed to {@link #execute} runs with the next {@link #advance}, {@link #leap} or {@link #runDue}, never
  * before.
  *
  * <p><b>Concurrency.</b> The queue and both clocks are guarded by this object's monitor, so any thread may read the
- * time or submit tasks. Tasks run without the monitor. One thread at a time moves time.
+ * time or submit tasks. Tasks run without the monitor. Only one thread at a time may advance time.
  */
 public final class VirtualScheduler extends AbstractExecutorService implements ScheduledExecutorService, TimeSource {
-    /** Below zero, so that a test passes zero: no reading is special. */
+    /** Starts negative so that tests cross zero, because no clock value may have a special meaning. */
     private static final long FIRST_NANOS = -TimeUnit.SECONDS.toNanos(90);
 
     private static final long FIRST_MILLIS = 1_767_225_600_000L;
@@ -56,12 +56,12 @@ public final class VirtualScheduler extends AbstractExecutorService implements S
         return FIRST_MILLIS + wallOffsetMillis + TimeUnit.NANOSECONDS.toMillis(elapsed);
     }
 
-    /** How far time has been moved since the beginning. */
+    /** Returns the virtual time that has elapsed since this scheduler was created. */
     public synchronized Duration elapsed() {
         return Duration.ofNanos(elapsed);
     }
 
-    /** Lets {@code duration} pass, and runs each task that becomes due at its deadline. */
+    /** Advances time by {@code duration}, and runs each due task at its deadline. */
     public void advance(Duration duration) {
         long end = elapsed().plus(duration).toNanos();
         for (Task<?> task = pollUntil(end); task != null; task = pollUntil(end)) {
@@ -70,23 +70,23 @@ public final class VirtualScheduler extends AbstractExecutorService implements S
         moveTo(end);
     }
 
-    /** Runs the tasks that are due now, and those that they add for now. */
+    /** Runs the tasks that are due now, including due tasks that they add. */
     public void runDue() {
         advance(Duration.ZERO);
     }
 
-    /** Lets {@code duration} pass as if the process had been suspended: then runs everything that is late. */
+    /** Advances time by {@code duration} as if the process were suspended, and then runs all overdue tasks. */
     public void leap(Duration duration) {
         moveTo(elapsed().plus(duration).toNanos());
         runDue();
     }
 
-    /** Moves the wall clock by {@code step}, which may be negative. The monotonic clock does not notice. */
+    /** Moves the wall clock by {@code step}, which may be negative. The monotonic clock is unaffected. */
     public synchronized void stepWallClock(Duration step) {
         wallOffsetMillis += step.toMillis();
     }
 
-    /** The number of waiting tasks. */
+    /** Returns the number of pending tasks. */
     public synchronized int pending() {
         queue.removeIf(FutureTask::isDone);
         return queue.size();
@@ -180,7 +180,7 @@ public final class VirtualScheduler extends AbstractExecutorService implements S
         return shutdown && queue.isEmpty();
     }
 
-    /** Passes through virtual time instead of waiting. */
+    /** Advances virtual time instead of blocking. */
     @Override
     public boolean awaitTermination(long timeout, TimeUnit unit) {
         advance(Duration.of(timeout, unit.toChronoUnit()));

@@ -22,7 +22,7 @@ class VirtualSchedulerTest {
     }
 
     @Test
-    void runsTasksAtTheirOwnMomentsInOrder() {
+    void runsTasksInOrderAtScheduledTimes() {
         time.schedule(this::note, 2, SECONDS);
         time.schedule(() -> time.schedule(this::note, 3, SECONDS), 1, SECONDS);
         assertThat(ran).isEmpty();
@@ -58,7 +58,7 @@ class VirtualSchedulerTest {
     }
 
     @Test
-    void taskThatThrowsEndsItsPeriodAsARealSchedulerWould() {
+    void stopsPeriodicTaskThatThrows() {
         time.scheduleAtFixedRate(
                 () -> {
                     note();
@@ -74,7 +74,7 @@ class VirtualSchedulerTest {
     }
 
     @Test
-    void wallClockStepsAlone() {
+    void stepsWallClockIndependently() {
         long nanos = time.nanoTime();
         long millis = time.currentTimeMillis();
 
@@ -85,7 +85,7 @@ class VirtualSchedulerTest {
     }
 
     @Test
-    void refusesTasksAfterShutdown() {
+    void rejectsTasksAfterShutdown() {
         time.shutdown();
 
         assertThatThrownBy(() -> time.execute(this::note)).isInstanceOf(RejectedExecutionException.class);

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What docs/reference/rule-files.md shows can be read. */
+/** Checks that the examples in docs/reference/rule-files.md can be parsed. */
 class DocumentationTest {
 
     static Stream<String> examples() throws IOException {
@@ -24,7 +24,7 @@ class DocumentationTest {
 
     @ParameterizedTest
     @MethodSource("examples")
-    void everyExampleIsReadAndKeepsToTheSchema(String example) {
+    void parsesEveryExampleAndValidatesItAgainstSchema(String example) {
         assertThat(RuleDocument.parse(example, "docs/reference/rule-files.md").policies())
                 .isNotEmpty();
         assertThat(Schema.errors(example)).isEmpty();

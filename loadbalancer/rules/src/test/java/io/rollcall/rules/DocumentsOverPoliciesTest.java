@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Documents that change policies which are there already, and documents that are not texts. */
+/** Tests documents that modify existing policies, and documents that are given as maps and lists. */
 class DocumentsOverPoliciesTest {
     private static final ServicePolicy BASE = ServicePolicy.builder()
             .strategy("random")
@@ -20,7 +20,7 @@ class DocumentsOverPoliciesTest {
             .build();
 
     @Test
-    void whatADocumentStatesChangesThePolicyAndTheRestStays() {
+    void overridesOnlyPolicyFieldsSetInDocument() {
         ServicePolicy users = over("services: {users: {retry: {budget: 0.3}, outlierDetection: {maxEjected: 0.3}}}");
 
         assertThat(users.strategy().name()).isEqualTo("random");
@@ -40,7 +40,7 @@ class DocumentsOverPoliciesTest {
     }
 
     @Test
-    void thePolicyOfOneServiceMayBeMapsAndLists() {
+    void readsServicePolicyFromMapsAndLists() {
         Map<String, ?> service = Map.of(
                 "strategy",
                 "round-robin",
@@ -66,7 +66,7 @@ class DocumentsOverPoliciesTest {
     }
 
     @Test
-    void itsProblemsHaveNoLines() {
+    void reportsProblemsInMapsWithoutLineNumbers() {
         Map<String, ?> service = Map.of("retry", Map.of("attempts", "none"));
 
         assertThatThrownBy(() ->

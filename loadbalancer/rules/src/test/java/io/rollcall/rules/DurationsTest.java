@@ -20,7 +20,7 @@ class DurationsTest {
         "0s, PT0S",
         "0.000000001s, PT0.000000001S"
     })
-    void durationsAreReadAsPeopleWriteThem(String text, Duration expected) {
+    void parsesHumanReadableDurations(String text, Duration expected) {
         assertThat(Durations.parse(text)).contains(expected);
     }
 
@@ -28,7 +28,7 @@ class DurationsTest {
     @ValueSource(
             strings = {"10", "s", "", "-1s", "PT-1S", "24h1ms", "P9999999999D", "1 s", "1S", "1d", "P1DT", "9999999999h"
             })
-    void otherTextsAreNone(String text) {
+    void rejectsInvalidDurations(String text) {
         assertThat(Durations.parse(text)).isEmpty();
     }
 }

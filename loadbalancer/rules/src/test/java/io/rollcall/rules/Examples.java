@@ -24,7 +24,7 @@ final class Examples {
                     .toList();
         }
 
-        /** Whether the schema cannot know. */
+        /** Returns whether the schema can detect the problems of this example. */
         boolean isSchemasBusiness() {
             return text.lines().noneMatch(line -> line.startsWith("#~ "));
         }
@@ -43,7 +43,7 @@ final class Examples {
         }
     }
 
-    /** A policy that has to be there. */
+    /** Returns the policy of the service, which must exist. */
     static ServicePolicy policy(RuleDocument document, String service) {
         return Objects.requireNonNull(document.policies().get(service), service);
     }

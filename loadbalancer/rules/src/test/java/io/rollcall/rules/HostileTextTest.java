@@ -11,11 +11,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Text that was written to do harm. */
+/** Tests the parser with malicious input. */
 class HostileTextTest {
 
     @Test
-    void aliasesThatMultiplyAreCountedAsWhatTheyStandFor() {
+    void countsExpandedSizeOfAliases() {
         StringBuilder laughs = new StringBuilder("a0: &a0 [lol]\n");
         for (int i = 1; i < 30; i++) {
             String below = "*a" + (i - 1);
@@ -26,7 +26,7 @@ class HostileTextTest {
     }
 
     @Test
-    void anAliasCannotHoldItself() {
+    void rejectsRecursiveAlias() {
         assertThat(refusal("services: &a {b: *a}")).contains("x:1:18: *a (expected: a previously defined anchor)");
     }
 
@@ -62,18 +62,18 @@ class HostileTextTest {
     }
 
     @Test
-    void valuesAreShownShortAndPrintable() {
+    void truncatesAndSanitizesValuesInMessages() {
         assertThat(refusal("services: {a: {drainingAsLastResort: \"\\e[2J" + "x".repeat(500) + "\"}}"))
                 .contains("\"?[2J" + "x".repeat(60) + "…\" (expected: true or false");
     }
 
     @Test
-    void charactersThatMayNotBeThereHaveAPlace() {
+    void reportsPositionOfIllegalCharacters() {
         assertThat(refusal("services:\n  a: \u0000")).startsWith("x:2:6: not YAML or JSON: ");
     }
 
     @Test
-    void bytesThatAreNotTextAreRefused(@TempDir Path folder) throws IOException {
+    void rejectsBinaryInput(@TempDir Path folder) throws IOException {
         Path file = Files.write(folder.resolve("rules.yaml"), new byte[] {'a', (byte) 0xff});
         RuleException refused = catchThrowableOfType(RuleException.class, () -> RuleDocument.load(file));
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Istio's documents: what they say, and what Istio has where they say nothing. */
+/** Tests how Istio documents are read, including Istio's defaults for omitted fields. */
 class IstioDocumentTest {
 
     @Test
@@ -31,19 +31,19 @@ class IstioDocumentTest {
     }
 
     @Test
-    void theSampleOfTheDocumentationIsThatOfTheTests() throws IOException {
+    void documentationSampleMatchesTestSample() throws IOException {
         assertThat(Files.readString(Path.of("../../docs/examples/istio-user-service.yaml")))
                 .isEqualTo(Examples.text("istio/good/user-service.yaml"));
     }
 
     @Test
-    void documentsOfSeveralKindsShareAFile() {
+    void readsSeveralKindsOfDocumentFromOneFile() {
         assertThat(parsed("istio/good/everything.yaml").policies())
                 .containsOnlyKeys("user-service", "order-service", "cart-service");
     }
 
     @Test
-    void aTrafficPolicyIsReadWhole() {
+    void readsAllTrafficPolicyFields() {
         ServicePolicy policy = users();
 
         assertThat(policy.strategy().name()).isEqualTo("smooth-weighted-round-robin");
@@ -99,7 +99,7 @@ class IstioDocumentTest {
     }
 
     @Test
-    void whatIsLeftOutIsAsInIstio() {
+    void usesIstioDefaultsForOmittedFields() {
         ServicePolicy orders = Examples.policy(parsed("istio/good/everything.yaml"), "order-service");
 
         assertThat(orders.strategy().name()).isEqualTo("least-request");
@@ -143,7 +143,7 @@ class IstioDocumentTest {
         "'httpHeaderName: x-user, ringHash: {minimumRingSize: 100000}', ring-hash, x-user",
         "'httpHeaderName: x-user, minimumRingSize: 16', ring-hash, x-user"
     })
-    void aConsistentHashIsOfAHeaderOrAQueryParameter(String hash, String strategy, String key) {
+    void hashesByHeaderOrQueryParameter(String hash, String strategy, String key) {
         ServicePolicy policy = Examples.policy(RuleDocument.parse("""
                         {apiVersion: networking.istio.io/v1, kind: DestinationRule, spec: {host: users,
                          trafficPolicy: {loadBalancer: {consistentHash: {%s}}}}}

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Good documents with something changed at random: read, or refused with a reason, and nothing else. */
+/** Mutates valid documents at random. Each result must either be parsed or be rejected with a reason. */
 @Tag("extended")
 class MutationTest {
     private static final int ROUNDS = 400;
@@ -68,7 +68,7 @@ class MutationTest {
 
     @ParameterizedTest
     @MethodSource("examples")
-    void nothingButARuleExceptionIsEverThrown(String example) {
+    void throwsOnlyRuleExceptionForMutatedInput(String example) {
         Random random = new Random(42);
         String good = Examples.text(example);
         int refused = 0;
@@ -82,7 +82,7 @@ class MutationTest {
         assertThat(refused).isBetween(ROUNDS / 10, ROUNDS - 1);
     }
 
-    /** What the reader accepts, the schema accepts. */
+    /** The schema must accept every document that the reader accepts. */
     private static boolean isRefused(String text) {
         try {
             RuleDocument.parse(text, "mutant", CallerIdentity.in("eu-1a"));

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Regular expressions of documents, compared with headers that anybody may send. */
+/** Tests how regular expressions in rule documents match untrusted header values. */
 class RegularExpressionTest {
     private static ServicePolicy policy(String test) {
         String document = "services: {a: {routes: [{when: {x-group: " + test + "}, to: {tier: gold}}]}}";
@@ -36,7 +36,7 @@ class RegularExpressionTest {
     @ValueSource(strings = {"(a+)+b", "(a|aa)*b", "(?:a|b|ab)*c", "(x?){50}x{50}"})
     @Timeout(60)
     @DisplayName("F69 what a stranger sends costs neither seconds nor the stack")
-    void timeIsLinear(String regex) {
+    void matchesHostileInputInLinearTime(String regex) {
         assertThat(matches(regex, "a".repeat(40))).isFalse();
         assertThat(matches(regex, "a".repeat(4_000))).isFalse();
         assertThat(matches(regex, "a".repeat(200_000))).isFalse();
@@ -45,15 +45,15 @@ class RegularExpressionTest {
     @ParameterizedTest
     @ValueSource(strings = {"(?!a).*", "(a)\\\\1", "(?<=a)b", "a++", "((a{50}){50}){50}", "(abcd){1000}"})
     @DisplayName("F69 what RE2 cannot do in linear time is refused when the document is read")
-    void othersAreRefused(String regex) {
+    void rejectsPatternsUnsupportedByRe2(String regex) {
         assertThatThrownBy(() -> policy("{regex: \"" + regex + "\"}"))
                 .isInstanceOf(RuleException.class)
                 .hasMessageContaining("(expected: a regular expression");
     }
 
-    /** RE2 would find the open group first. */
+    /** If RE2 parsed the pattern first, it would report the unclosed group instead. */
     @Test
-    void repetitionsAreCountedBeforeRe2WritesThemOut() {
+    void countsRepetitionsBeforeRe2ExpandsThem() {
         assertThatThrownBy(() -> policy("{regex: '((a{50}){50}){50}('}")).hasMessageContaining("fewer repetitions");
     }
 
@@ -63,12 +63,12 @@ class RegularExpressionTest {
         "'([0-9]{1,3}\\.){3}[0-9]{1,3}', 10.20.30.40",
         "'([a-z]{2,8}-){2}([0-9]+\\.){3}[a-z]{0,20}', ab-cd-1.2.3.x"
     })
-    void usualRepetitionsAreFew(String regex, String header) {
+    void acceptsCommonRepetitions(String regex, String header) {
         assertThat(matches(regex, header)).isTrue();
     }
 
     @Test
-    void aLongOneIsRefused() {
+    void rejectsOverlongPattern() {
         assertThatThrownBy(() -> policy("{regex: " + "a".repeat(513) + "}")).hasMessageContaining("at most 512");
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rollcall's own format: what is written becomes the policy. */
+/** Tests how Rollcall's native rule format is converted to policies. */
 class RuleDocumentTest {
 
     @Test
@@ -33,7 +33,7 @@ class RuleDocumentTest {
     }
 
     @Test
-    void jsonIsReadAsYamlIs() {
+    void readsJsonLikeYaml() {
         assertThat(parsed("good/sample.json").describe()).isEqualTo("""
                 user-service: least-request, only env prod
                   route 1 "x-canary is true and path begins with /users/" → version 2.x
@@ -43,7 +43,7 @@ class RuleDocumentTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"good/everything.yaml", "istio/good/everything.yaml"})
-    void aDocumentThatIsReadAgainGivesEqualPolicies(String name) {
+    void producesEqualPoliciesForSameDocument(String name) {
         CallerIdentity caller = CallerIdentity.in("eu-1a");
 
         assertThat(RuleDocument.parse(Examples.text(name), name, caller).policies())
@@ -87,7 +87,7 @@ class RuleDocumentTest {
     }
 
     @Test
-    void outlierDetectionIsReadWhole() {
+    void readsAllOutlierDetectionFields() {
         OutlierDetection rules = policy("good/everything.yaml", "user-service").outlierDetection();
 
         assertThat(rules)
@@ -100,7 +100,7 @@ class RuleDocumentTest {
     }
 
     @Test
-    void theOtherValuesAreRead() {
+    void readsRemainingPolicyFields() {
         ServicePolicy policy = policy("good/everything.yaml", "user-service");
 
         assertThat(policy.drainingAsLastResort()).isFalse();
@@ -137,7 +137,7 @@ class RuleDocumentTest {
     }
 
     @Test
-    void theLongestBackoffIsTenTimesTheFirstUnlessStated() {
+    void defaultsMaxBackoffToTenTimesInitialBackoff() {
         RetryPolicy retry = Examples.policy(
                         RuleDocument.parse(
                                 "services: {a: {retry: {backoff: {base: 40ms}}}}", "x", CallerIdentity.unknown()),
@@ -149,7 +149,7 @@ class RuleDocumentTest {
     }
 
     @Test
-    void offTurnsThingsOff() {
+    void disablesFeaturesSetToOff() {
         ServicePolicy policy = policy("good/everything.yaml", "order-service");
 
         assertThat(policy.outlierDetection()).isSameAs(OutlierDetection.off());
@@ -159,21 +159,21 @@ class RuleDocumentTest {
     }
 
     @Test
-    void whatIsLeftOutIsAsInTheCode() {
+    void usesApiDefaultsForOmittedFields() {
         ServicePolicy policy = Examples.policy(RuleDocument.parse("services: {a: {}}", "x"), "a");
 
         assertThat(policy).usingRecursiveComparison().isEqualTo(ServicePolicy.defaults());
     }
 
     @Test
-    void anchorsSaveWriting() {
+    void supportsYamlAnchors() {
         assertThat(policy("good/anchors.yaml", "b").required()).hasToString("[env prod]");
         assertThat(policy("good/anchors.yaml", "b").outlierDetection().maxEjection())
                 .hasSeconds(20);
     }
 
     @Test
-    void theCallersOwnZoneAndNameFillIn() {
+    void substitutesZoneAndNameOfCaller() {
         ServicePolicy policy = Examples.policy(
                 RuleDocument.parse(
                         "services: {a: {locality: {}, instancesPerCaller: {size: 3}}}",
@@ -186,19 +186,19 @@ class RuleDocumentTest {
     }
 
     @Test
-    void noServicesAreNoRules() {
+    void producesNoRulesWithoutServices() {
         assertThat(parsed("good/nothing.yaml").policies()).isEmpty();
     }
 
     @Test
-    void aMissingFileIsNamed() {
+    void reportsNameOfMissingFile() {
         assertThatThrownBy(() -> RuleDocument.load(Path.of("no/such.yaml")))
                 .isInstanceOf(RuleException.class)
                 .hasMessageStartingWith("no/such.yaml: cannot be read: ");
     }
 
     @Test
-    void theMessageListsAllProblemsAsCompilersDo() {
+    void listsAllProblemsInCompilerFormat() {
         assertThatThrownBy(() -> RuleDocument.parse(Examples.text("bad/several-problems.yaml"), "rules.yaml"))
                 .hasMessageStartingWith("3 problems, no rule was accepted:\n"
                         + "rules.yaml:2:21: services.user-service.retry.attempts: 0 (expected:");

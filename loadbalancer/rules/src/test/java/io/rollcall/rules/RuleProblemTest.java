@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each document in bad/ and istio/bad/ lists its problems; a line that ends in … continues. */
+/** Each document in bad/ and istio/bad/ lists its expected problems. A line that ends in … is only a prefix. */
 class RuleProblemTest {
 
     static Stream<Examples.Bad> bad() {
@@ -17,7 +17,7 @@ class RuleProblemTest {
 
     @ParameterizedTest
     @MethodSource("bad")
-    void everythingThatIsWrongIsNamedWithItsPlaceAndRule(Examples.Bad example) {
+    void reportsPositionAndRuleOfEachProblem(Examples.Bad example) {
         RuleException refused =
                 catchThrowableOfType(RuleException.class, () -> RuleDocument.parse(example.text(), "rules.yaml"));
 

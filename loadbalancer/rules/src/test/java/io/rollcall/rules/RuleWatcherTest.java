@@ -34,14 +34,14 @@ class RuleWatcherTest {
     }
 
     @Test
-    void theRulesAtTheStartAreHandedOnAtOnce() {
+    void deliversInitialRulesImmediately() {
         watcher();
 
         assertThat(taken).containsExactly("random");
     }
 
     @Test
-    void aChangeIsTakenOnceItHasSettled() throws IOException {
+    void appliesChangeOnceFileIsStable() throws IOException {
         watcher();
         Files.writeString(file, IN_TURN.substring(0, 20));
         scheduler.pass();
@@ -79,7 +79,7 @@ class RuleWatcherTest {
     }
 
     @Test
-    void aFileThatVanishesAndComesBackChangesNothingButIsReported() throws IOException {
+    void keepsRulesAndReportsTemporarilyMissingFile() throws IOException {
         watcher();
         Files.delete(file);
         pass(3);
@@ -115,7 +115,7 @@ class RuleWatcherTest {
 
     @Test
     @DisplayName("F70 an Error of a consumer does not end the watch")
-    void anErrorOfAConsumerIsSurvived() throws IOException {
+    void keepsWatchingAfterConsumerThrowsError() throws IOException {
         startWithConsumerThat(() -> {
             throw new AssertionError("not today");
         });
@@ -127,7 +127,7 @@ class RuleWatcherTest {
 
     @Test
     @DisplayName("F70 a file that ends in the middle of a line is read only later")
-    void aPausingWriterIsWaitedFor() throws IOException {
+    void delaysReadingFileThatEndsMidLine() throws IOException {
         watcher();
         String whole = "services:\n  a:\n    strategy: round-robin\n  b:\n    strategy: random\n";
         Files.writeString(file, whole.substring(0, whole.indexOf("  b:") - 1));
@@ -142,7 +142,7 @@ class RuleWatcherTest {
     }
 
     @Test
-    void aFileWithoutALastLineEndIsTakenInTheEnd() throws IOException {
+    void eventuallyReadsFileWithoutTrailingNewline() throws IOException {
         watcher();
         Files.writeString(file, "services:\n  a:\n    strategy: round-robin");
         pass(10);
@@ -154,7 +154,7 @@ class RuleWatcherTest {
     @Tag("process")
     @Timeout(30)
     @DisplayName("F70 a named pipe is refused without waiting for its content")
-    void aPipeIsRefused() throws Exception {
+    void rejectsNamedPipe() throws Exception {
         watcher();
         Files.delete(file);
         assertThat(new ProcessBuilder("mkfifo", file.toString()).start().waitFor())
@@ -166,7 +166,7 @@ class RuleWatcherTest {
     }
 
     @Test
-    void aClosedWatcherReadsNoMore() throws IOException {
+    void stopsReadingAfterClose() throws IOException {
         watcher().close();
         Files.writeString(file, IN_TURN);
         pass(3);
@@ -175,7 +175,7 @@ class RuleWatcherTest {
     }
 
     @Test
-    void aBadDocumentAtTheStartIsRefused() throws IOException {
+    void rejectsInvalidDocumentAtStartup() throws IOException {
         Files.writeString(file, "services: 1\n");
 
         assertThatThrownBy(this::watcher).isInstanceOf(RuleException.class);

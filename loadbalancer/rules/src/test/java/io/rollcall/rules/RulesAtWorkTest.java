@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Documents, and the balancer that follows them. */
+/** Tests rule documents together with the load balancer that applies them. */
 class RulesAtWorkTest {
     private static final String SAMPLE = "good/sample.yaml";
     private static final String ISTIO = "istio/good/user-service.yaml";
@@ -34,7 +34,7 @@ class RulesAtWorkTest {
 
     @ParameterizedTest
     @ValueSource(strings = {SAMPLE, ISTIO})
-    void ninetyToTenIsExactOverAThousand(String example) {
+    void splitsThousandCallsExactlyNinetyToTen(String example) {
         LoadBalancer balancer = balancer(example, "1.4.0", "1.4.0", "2.0.0");
         IntStream.range(0, 17).forEach(i -> balancer.choose(RequestContext.empty()));
 
@@ -58,7 +58,7 @@ class RulesAtWorkTest {
     }
 
     @Test
-    void ourRoutesFallBack() {
+    void nativeRoutesFallBack() {
         LoadBalancer balancer = balancer(SAMPLE, "1.4.0");
 
         assertThat(balancer.choose(CANARY).version()).isEqualTo("1.4.0");
@@ -66,7 +66,7 @@ class RulesAtWorkTest {
     }
 
     @Test
-    void istiosRoutesFail() {
+    void istioRoutesFailWithoutFallback() {
         LoadBalancer balancer = balancer(ISTIO, "1.4.0");
 
         assertThatThrownBy(() -> balancer.choose(CANARY)).isInstanceOf(NoInstanceException.class);
@@ -83,7 +83,7 @@ class RulesAtWorkTest {
     }
 
     @Test
-    void istiosRequestsWithoutARouteFailAndSayWhy() {
+    void failsWithReasonIfNoIstioRouteMatches() {
         String text = Examples.text("istio/good/everything.yaml");
         LoadBalancer balancer = LoadBalancer.of("user-service");
         balancer.update(instances("v1"));
@@ -95,7 +95,7 @@ class RulesAtWorkTest {
     }
 
     @Test
-    void newRulesDoNotTouchCallsUnderWay() {
+    void newRulesDoNotAffectCallsInFlight() {
         LoadBalancer balancer = balancer(SAMPLE, "1.4.0", "2.0.0");
         var call = balancer.select(CANARY);
 

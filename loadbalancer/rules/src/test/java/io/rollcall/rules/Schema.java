@@ -5,7 +5,7 @@ import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import java.util.List;
 
-/** The JSON Schema at work, through another reader of YAML than ours. */
+/** Validates documents against the JSON Schema, using a YAML parser other than Rollcall's. */
 final class Schema {
     private static final com.networknt.schema.Schema RULES = SchemaRegistry.withDefaultDialect(
                     SpecificationVersion.DRAFT_2020_12)

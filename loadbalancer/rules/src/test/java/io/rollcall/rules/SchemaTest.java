@@ -6,10 +6,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The schema and the reader say the same, as far as a schema can. */
+/** Checks that the schema and the reader agree, as far as a schema can express the rules. */
 class SchemaTest {
 
-    /** Not those with aliases: the schema's own reader takes an alias for a text. */
+    /** Excludes documents with aliases, because the validator's YAML parser treats an alias as a string. */
     static Stream<String> good() {
         return Examples.named("good").filter(example -> !example.contains("anchors"));
     }
@@ -20,14 +20,14 @@ class SchemaTest {
 
     @ParameterizedTest
     @MethodSource("good")
-    void theSchemaTakesWhatTheReaderTakes(String example) {
+    void schemaAcceptsValidDocuments(String example) {
         assertThat(Schema.errors(JsonTabs.toBlanks(Examples.text(example)))).isEmpty();
         assertThat(RuleDocument.parse(Examples.text(example), example)).isNotNull();
     }
 
     @ParameterizedTest
     @MethodSource("bad")
-    void theSchemaRefusesWhatTheReaderRefuses(Examples.Bad example) {
+    void schemaRejectsInvalidDocuments(Examples.Bad example) {
         assertThat(Schema.errors(example.text())).isNotEmpty();
     }
 }

@@ -9,12 +9,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A scheduler for one repeated task, whose time passes only when a test moves it. */
+/** A scheduler for one periodic task. Time advances only when a test advances it. */
 final class StillScheduler extends AbstractExecutorService implements ScheduledExecutorService {
     private Runnable task = () -> {};
     private final Task future = new Task();
 
-    /** Lets the delay pass once. */
+    /** Advances time by one delay. */
     void pass() {
         if (!future.isCancelled()) {
             task.run();

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Policy values are changed in one point through their builders, and compared by value. */
+/** Checks that builders can change a single field of a policy, and that policies are compared by value. */
 class PolicyValuesTest {
 
     private static ServicePolicy.Builder everything() {
@@ -40,7 +40,7 @@ class PolicyValuesTest {
     }
 
     @Test
-    void aPolicyIsChangedInOnePoint() {
+    void changesSingleFieldOfPolicy() {
         ServicePolicy policy = everything().build();
 
         ServicePolicy changed = policy.toBuilder().retry(r -> r.attempts(9)).build();
@@ -51,9 +51,9 @@ class PolicyValuesTest {
         assertThat(changed.toBuilder().retry(policy.retry()).build()).isEqualTo(policy);
     }
 
-    /** Nanoseconds of a longer one overflow, and then each call would fail. */
+    /** A much longer duration would overflow in nanoseconds and make every call fail. */
     @Test
-    void noDurationIsLongerThanAYear() {
+    void limitsDurationsToOneYear() {
         Duration endless = ChronoUnit.FOREVER.getDuration();
         List<Consumer<Duration>> setters = List.of(
                 ServicePolicy.builder()::timeout,
@@ -71,16 +71,16 @@ class PolicyValuesTest {
     }
 
     @Test
-    void policiesThatWereBuiltAlikeAreEqual() {
+    void identicallyBuiltPoliciesAreEqual() {
         assertThat(everything().build())
                 .isEqualTo(everything().build())
                 .hasSameHashCodeAs(everything().build())
                 .isNotEqualTo(ServicePolicy.defaults());
     }
 
-    /** A field that equals does not compare would be missing here. */
+    /** Fails if equals ignores a field. */
     @Test
-    void eachFieldCounts() {
+    void equalsComparesEveryField() {
         assertThat(everything().build().toString())
                 .contains(Stream.of(ServicePolicy.class.getDeclaredFields())
                         .filter(field -> !Modifier.isStatic(field.getModifiers()))
@@ -89,7 +89,7 @@ class PolicyValuesTest {
     }
 
     @Test
-    void aPolicySaysHowItDiffersFromTheDefaults() {
+    void describesDifferencesFromDefaults() {
         assertThat(ServicePolicy.defaults()).hasToString("defaults");
         assertThat(ServicePolicy.builder()
                         .strategy(Strategies.leastRequest(3))
@@ -111,7 +111,7 @@ class PolicyValuesTest {
     }
 
     @Test
-    void whatAddsUpCanBeReplaced() {
+    void replacesAdditiveSettings() {
         ServicePolicy policy = ServicePolicy.builder()
                 .route(Route.to(Subset.all()))
                 .require(Subset.env("prod"))
@@ -130,7 +130,7 @@ class PolicyValuesTest {
     }
 
     @Test
-    void everyValueIsRebuiltAsItWas() {
+    void rebuildingPreservesEveryValue() {
         RetryPolicy retry = RetryPolicy.builder()
                 .attempts(7)
                 .budget(0.7)
@@ -168,7 +168,7 @@ class PolicyValuesTest {
     }
 
     @Test
-    void offIsOff() {
+    void disablesFeaturesSetToOff() {
         assertThat(OutlierDetection.off().isOn()).isFalse();
         assertThat(RetryPolicy.off().isOn()).isFalse();
         assertThat(Hedging.off().isOn()).isFalse();
@@ -182,7 +182,7 @@ class PolicyValuesTest {
     }
 
     @Test
-    void aTimeoutCanBeTakenBack() {
+    void clearsTimeout() {
         ServicePolicy bounded = ServicePolicy.builder()
                 .attemptTimeout(Duration.ofSeconds(1))
                 .timeout(Duration.ofSeconds(2))
@@ -208,7 +208,7 @@ class PolicyValuesTest {
     }
 
     @Test
-    void whatIsMissingIsNamed() {
+    void namesMissingArgument() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Locality.builder().build())
                 .withMessage("zone: \"\" (expected: not empty)");

@@ -31,7 +31,7 @@ class RequestMatchTest {
     }
 
     @Test
-    void doesNotMatchOthers() {
+    void doesNotMatchOtherRequests() {
         assertThat(method().is("get").matches(request)).isFalse();
         assertThat(path().prefix("/user/").matches(request)).isFalse();
         assertThat(path().regex("/users/[0-9]").matches(request))
@@ -69,7 +69,7 @@ class RequestMatchTest {
     }
 
     @Test
-    void isCombined() {
+    void combinesConditions() {
         RequestMatch canary = attribute("x-canary").is("true");
         RequestMatch post = method().is("POST");
 
@@ -82,7 +82,7 @@ class RequestMatchTest {
     }
 
     @Test
-    void isEqualToOneThatWasBuiltAlike() {
+    void equalsIdenticallyBuiltMatch() {
         assertThat(List.of(
                         attribute("X-Canary").is("true").and(path().regex("/a.*")),
                         query("debug").present().or(path().prefix("/a")),
@@ -96,14 +96,14 @@ class RequestMatchTest {
     }
 
     @Test
-    void differsFromOneThatReadsAlike() {
+    void differsFromMatchWithSameDescription() {
         assertThat(path().satisfies("matches a", "a"::equals))
                 .hasToString(path().regex("a").toString())
                 .isNotEqualTo(path().regex("a"));
     }
 
     @Test
-    void refusesAnInvalidPattern() {
+    void rejectsInvalidPattern() {
         assertThatThrownBy(() -> path().regex("(")).isInstanceOf(PatternSyntaxException.class);
     }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RouteTest {
     @Test
-    void saysWhatItDoes() {
+    void describesItself() {
         assertThat(Route.when(attribute("x-canary").is("true")).to(version("2.x")))
                 .hasToString("\"x-canary is true\" → version 2.x");
         assertThat(Route.split().add(90, version("1.x")).add(10, version("2.x")))
@@ -24,7 +24,7 @@ class RouteTest {
     }
 
     @Test
-    void isNotChangedByWhatIsMadeOfIt() {
+    void isImmutable() {
         Route one = Route.to(version("1.x"));
         Route other = one.add(1, version("2.x")).orElse(Subset.all()).strict().stickyBy("User-Id");
 
@@ -39,14 +39,14 @@ class RouteTest {
 
     @ParameterizedTest
     @ValueSource(ints = {Integer.MIN_VALUE, -1, 10_001, Integer.MAX_VALUE})
-    void refusesWeightsOutOfRange(int weight) {
+    void rejectsWeightsOutOfRange(int weight) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Route.split().add(weight, Subset.all()))
                 .withMessage("weight: %d (expected: 0 to 10000)", weight);
     }
 
     @Test
-    void leadsSomewhere() {
+    void requiresDestination() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Route.split().validated())
                 .withMessageContaining("no destination with a weight");

@@ -25,7 +25,7 @@ class SubsetTest {
     }
 
     @Test
-    void leavesOutOthersAndReportsWhatTheyHaveInstead() {
+    void reportsActualValuesOfExcludedInstances() {
         assertThat(version("2.x").contains(instance)).isFalse();
         assertThat(version("2.x").mismatch(instance)).isEqualTo("version 1.4.0");
         assertThat(metadata("team").present().contains(instance)).isFalse();
@@ -44,7 +44,7 @@ class SubsetTest {
     }
 
     @Test
-    void isEqualToOneWithTheSameConditions() {
+    void equalsSubsetWithSameConditions() {
         assertThat(env("prod").and(version("2.x")))
                 .isEqualTo(metadata("env").is("prod").and(version("2.x")))
                 .hasSameHashCodeAs(env("prod").and(version("2.x")))
@@ -53,7 +53,7 @@ class SubsetTest {
     }
 
     @Test
-    void differsFromOneThatReadsAlike() {
+    void differsFromSubsetWithSameDescription() {
         assertThat(version("2"))
                 .hasToString(metadata("version").is("2").toString())
                 .isNotEqualTo(metadata("version").is("2"));

@@ -90,7 +90,7 @@ class VersionRangeTest {
                 "1.x\u0000",
                 ">x"
             })
-    void refusesWhatIsNoRange(String text) {
+    void rejectsInvalidRange(String text) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> VersionRange.parse(text))
                 .withMessageStartingWith("version: \"")
@@ -99,7 +99,7 @@ class VersionRangeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"1", "1.", "1.x || ", "x", ">=", " ", "1.0.0-a.a", "- ", "1 - "})
-    void refusesWhatIsTooLongWithoutRepeatingIt(String part) {
+    void rejectsOverlongRangeWithoutEchoingIt(String part) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> VersionRange.parse(part.repeat(100_000)))
                 .satisfies(e -> assertThat(e.getMessage()).hasSizeLessThan(200));
@@ -142,7 +142,7 @@ class VersionRangeTest {
     }
 
     @Test
-    void whatIsNoVersionIsInNoRange() {
+    void containsNoInvalidVersion() {
         VersionRange any = VersionRange.parse("*");
 
         assertThat(any.contains(null)).isFalse();

@@ -28,7 +28,7 @@ class BoundedLoadTest {
 
     @ParameterizedTest
     @MethodSource("bounded")
-    void aHotKeyFillsNoInstanceBeyondItsBound(Strategy strategy) {
+    void hotKeyDoesNotExceedLoadBound(Strategy strategy) {
         int[] weights = {100, 100, 200, 400};
         LoadBalancer balancer = Balancers.of(strategy, Fleet.weights(weights));
         Map<String, Integer> inFlight = new HashMap<>();
@@ -42,7 +42,7 @@ class BoundedLoadTest {
 
     @ParameterizedTest
     @MethodSource("bounded")
-    void amongManyAHotKeyIsHeldCloseToItsBound(Strategy strategy) {
+    void hotKeyStaysNearLoadBoundWithManyInstances(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(50));
         Map<String, Integer> inFlight = new HashMap<>();
         for (int i = 0; i < 2_000; i++) {
@@ -63,7 +63,7 @@ class BoundedLoadTest {
 
     @ParameterizedTest
     @MethodSource("bounded")
-    void aKeyReturnsHomeWhenThereIsRoomAgain(Strategy strategy) {
+    void returnsKeyToItsInstanceWhenLoadDrops(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(20));
         String home = balancer.choose(HOT).id();
         List<Selection> begun = Balancers.begin(balancer, HOT, 100);
@@ -75,7 +75,7 @@ class BoundedLoadTest {
 
     @ParameterizedTest
     @MethodSource("bounded")
-    void theBoundFollowsTheLoadDown(Strategy strategy) {
+    void lowersBoundWhenLoadDrops(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(20));
         Balancers.begin(balancer, RequestContext.empty(), 2_000).forEach(Selection::succeeded);
         Balancers.begin(balancer, HOT, 200).forEach(Selection::succeeded);
@@ -86,7 +86,7 @@ class BoundedLoadTest {
         assertThat(inFlight.values()).allMatch(calls -> calls <= 14);
     }
 
-    /** Its other callers fill it. */
+    /** The instance's load comes from other callers. */
     @ParameterizedTest
     @MethodSource("bounded")
     void anInstanceThatReportsMoreThanItsShareGetsNoCalls(Strategy strategy) {
@@ -102,10 +102,10 @@ class BoundedLoadTest {
                 .hasSize(300);
     }
 
-    /** As read from a page of its own. */
+    /** Simulates load that is read from a separate endpoint of the instance. */
     @ParameterizedTest
     @MethodSource("bounded")
-    void loadThatIsReportedOutsideOfCallsCountsAlike(Strategy strategy) {
+    void countsLoadReportedOutsideCalls(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(3));
         ServiceInstance home = balancer.choose(HOT);
 

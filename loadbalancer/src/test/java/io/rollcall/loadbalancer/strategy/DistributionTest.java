@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What strategies that draw give to idle instances, by chi-square. */
+/** Uses a chi-square test to check how randomized strategies distribute calls over idle instances. */
 class DistributionTest {
     private static final int REQUESTS = 40_000;
 
@@ -56,7 +56,7 @@ class DistributionTest {
     }
 
     @Test
-    void oneWeightThatIsNearlyAllOfTheWeightDoesNotStarveTheOthers() {
+    void dominantWeightDoesNotStarveOtherInstances() {
         List<ServiceInstance> fleet = Fleet.weights(10_000, 50, 50);
         LoadBalancer balancer = Balancers.of(Strategies.leastRequest(), fleet);
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Where retries of one key go, and those of many. */
+/** Tests which instances receive the retries of one hash key, and of many keys. */
 class HashRetryTest {
     private static final List<ServiceInstance> TEN = Fleet.of(10);
 
@@ -34,7 +34,7 @@ class HashRetryTest {
                 Strategies.rendezvous(1.5));
     }
 
-    /** The second choice for a key, whose first fails. */
+    /** Returns the instance that a key is retried on after its first instance fails. */
     private static String second(LoadBalancer balancer, String key) {
         Selection first = balancer.select(RequestContext.keyed(key));
         Selection second = first.next().orElseThrow();
@@ -75,7 +75,7 @@ class HashRetryTest {
     @ParameterizedTest
     @MethodSource("exact")
     @DisplayName("F52 a retry goes where the key would belong without its first choice")
-    void aRetryGoesWhereTheKeyWouldBelong(Strategy strategy) {
+    void retriesOnNextInstanceForKey(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, TEN);
         for (int i = 0; i < 200; i++) {
             RequestContext request = RequestContext.keyed("k" + i);
@@ -87,14 +87,14 @@ class HashRetryTest {
         }
     }
 
-    /** Maglev's table is filled anew when a member goes. */
+    /** Excludes Maglev, which refills its table when an instance leaves. */
     static List<Strategy> exact() {
         return List.of(Strategies.ringHash(), Strategies.rendezvous());
     }
 
     @Test
     @DisplayName("F52 a retry prefers an instance within its bound of the load")
-    void aRetryPrefersAnInstanceWithRoom() {
+    void retryPrefersInstanceWithinLoadBound() {
         LoadBalancer balancer = Balancers.of(Strategies.ringHash(o -> o.boundedLoad(1.1)), TEN);
         String busy = second(balancer, "k");
         IntStream.range(0, 4_000)

@@ -22,7 +22,7 @@ class HashRingTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 7, 8, 20, 32, 33, 100, 1_000})
-    void hasAsManyPointsAsWanted(int members) {
+    void hasConfiguredNumberOfPoints(int members) {
         for (double weight : new double[] {1, 100, 10_000}) {
             assertThat(ring(members, weight, 1_024, 4_096).size()).isBetween(900, 4_300);
         }
@@ -30,7 +30,7 @@ class HashRingTest {
 
     @ParameterizedTest
     @ValueSource(ints = {8, 17, 32})
-    void hasTheSamePointsPerMemberWhateverTheSizeOfTheFleet(int members) {
+    void keepsPointsPerMemberIndependentOfFleetSize(int members) {
         assertThat(ring(members, 100, 1_024, 4_096).size()).isEqualTo(members * HashRing.POINTS);
     }
 

@@ -31,7 +31,7 @@ class HashStrategiesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ring-hash", "maglev", "rendezvous"})
-    void aKeyStaysAndAllCallersAgree(String name) {
+    void mapsKeyToSameInstanceForAllCallers(String name) {
         List<ServiceInstance> fleet = Fleet.weighted(20, i -> 50 + i % 3 * 50);
         LoadBalancer one = Balancers.of(Strategies.named(name), fleet);
         LoadBalancer other = Balancers.of(Strategies.named(name), Fleet.of(3));
@@ -68,7 +68,7 @@ class HashStrategiesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ring-hash", "maglev", "rendezvous"})
-    void anInstanceThatComesBackFindsItsKeys(String name) {
+    void returningInstanceRegainsItsKeys(String name) {
         List<ServiceInstance> fleet = Fleet.of(12);
         LoadBalancer balancer = Balancers.of(Strategies.named(name), fleet);
         List<String> before = Balancers.owners(balancer, KEYS);
@@ -92,7 +92,7 @@ class HashStrategiesTest {
     }
 
     @Test
-    void theBusiestOfManyOnARingHasHardlyMoreThanItsShare() {
+    void ringKeepsBusiestInstanceNearItsShare() {
         Map<String, Long> counts =
                 Balancers.owners(Balancers.of(Strategies.ringHash(), Fleet.of(500)), 500 * 1_000).stream()
                         .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
@@ -107,7 +107,7 @@ class HashStrategiesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"maglev", "rendezvous"})
-    void requestsWithoutAKeyGoAnywhere(String name) {
+    void spreadsRequestsWithoutKey(String name) {
         List<ServiceInstance> fleet = Fleet.of(10);
         long[] counts = Balancers.counts(Balancers.of(Strategies.named(name), fleet), fleet, KEYS);
 
@@ -116,7 +116,7 @@ class HashStrategiesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ring-hash", "maglev", "rendezvous"})
-    void theKeysOfASmallShareOfAStickySplitReachAllOfItsInstances(String name) {
+    void spreadsKeysOfSmallStickyShareOverAllItsInstances(String name) {
         List<ServiceInstance> fleet = IntStream.range(0, 20)
                 .mapToObj(i -> Fleet.instance("i" + i)
                         .version(i < 10 ? "1.0.0" : "2.0.0")
@@ -134,7 +134,7 @@ class HashStrategiesTest {
     }
 
     @Test
-    void anotherPolicyOnTheSameInstancesGetsATableOfItsOwn() {
+    void buildsSeparateTableForAnotherPolicy() {
         List<ServiceInstance> fleet = Fleet.of(10);
         LoadBalancer balancer = Balancers.of(Strategies.ringHash(), fleet);
         balancer.setPolicy(ServicePolicy.builder().strategy("maglev").build());

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class LeastRequestTest {
     @Test
-    void ofTwoTheIdleOneIsTakenEachTime() {
+    void alwaysPicksIdleInstanceOfTwo() {
         LoadBalancer balancer = Balancers.of(Strategies.leastRequest(), Fleet.of(2));
         String busy = balancer.select(RequestContext.empty()).instance().id();
 
@@ -28,7 +28,7 @@ class LeastRequestTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 4, 5, 6, 100})
-    void moreChoicesAreAllDifferent(int choices) {
+    void samplesDistinctInstances(int choices) {
         int size = Math.min(choices, 6);
         LoadBalancer balancer = Balancers.of(Strategies.leastRequest(choices), Fleet.of(size));
         Map<String, Long> perInstance = inFlight(Balancers.begin(balancer, RequestContext.empty(), size * 10));
@@ -39,7 +39,7 @@ class LeastRequestTest {
     }
 
     @Test
-    void busyInstancesCarryLoadByTheirWeights() {
+    void distributesLoadByWeightWhenBusy() {
         List<ServiceInstance> fleet = Fleet.weights(10, 20, 40);
         LoadBalancer balancer = Balancers.of(Strategies.leastRequest(3), fleet);
         Map<String, Long> perInstance = inFlight(Balancers.begin(balancer, RequestContext.empty(), 700));
@@ -50,7 +50,7 @@ class LeastRequestTest {
     }
 
     @Test
-    void aHundredInstancesStayWithinAFewOfEachOther() {
+    void keepsLoadEvenAcrossHundredInstances() {
         LoadBalancer balancer = Balancers.of(Strategies.leastRequest(), Fleet.of(100));
         Map<String, Long> perInstance = inFlight(Balancers.begin(balancer, RequestContext.empty(), 1_000));
 

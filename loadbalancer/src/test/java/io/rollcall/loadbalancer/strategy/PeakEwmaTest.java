@@ -30,7 +30,7 @@ class PeakEwmaTest {
         return Balancers.of(policy.slowStart(SlowStart.off()), fleet, time);
     }
 
-    /** One call after the other, each as long as its instance takes; returns the share of {@code i0}. */
+    /** Makes sequential calls with each instance's latency, and returns the share of {@code i0}. */
     private double shareOfI0(LoadBalancer balancer, int calls, ToDoubleFunction<String> millis, Outcome ofI0) {
         int first = 0;
         for (int i = 0; i < calls; i++) {
@@ -62,7 +62,7 @@ class PeakEwmaTest {
         assertThat(calls(balancer, pause, Duration.ofMinutes(10), 25)).isBetween(0.08, 0.12);
     }
 
-    /** Calls of 25 ms with pauses between them, while {@code i0} takes longer; returns its share. */
+    /** Makes spaced calls that take 25 ms, or longer on {@code i0}. Returns the share of {@code i0}. */
     private double calls(LoadBalancer balancer, int pause, Duration length, int millisOfI0) {
         long end = time.nanoTime() + length.toNanos();
         int calls = 0;
@@ -92,7 +92,7 @@ class PeakEwmaTest {
     }
 
     @Test
-    void aNewcomerAmongFastOnesGetsItsFairShareAtOnceAndNoMore() {
+    void givesNewInstanceFairShareImmediatelyAmongFastInstances() {
         LoadBalancer balancer = balancer(Fleet.of(9));
         shareOfI0(balancer, 2_000, id -> 1, Outcome.SUCCESS);
         balancer.update(Fleet.of(10));
@@ -105,7 +105,7 @@ class PeakEwmaTest {
     }
 
     @Test
-    void aNewcomerWhoseFirstCallIsUnderWayHasToWait() {
+    void avoidsNewInstanceWhileItsFirstCallIsInFlight() {
         LoadBalancer balancer = balancer(Fleet.of(2));
         String tried = balancer.select(ANY).instance().id();
 
@@ -115,7 +115,7 @@ class PeakEwmaTest {
     }
 
     @Test
-    void aNewcomerIsRatherTakenThanASlowOne() {
+    void prefersNewInstanceToSlowInstance() {
         LoadBalancer balancer = balancer(Fleet.of(1));
         shareOfI0(balancer, 10, id -> 200, Outcome.SUCCESS);
         balancer.update(Fleet.of(2));
@@ -128,7 +128,7 @@ class PeakEwmaTest {
     @ParameterizedTest(name = "others respond in {0} ms")
     @ValueSource(ints = {1, 10, 50, 200})
     @DisplayName("F56 a newcomer that hangs gets few calls, though all of them are given up")
-    void aNewcomerThatHangsIsAvoided(int millis) {
+    void avoidsNewInstanceThatHangs(int millis) {
         LoadBalancer balancer = balancer(Fleet.of(2).subList(1, 2));
         shareOfI0(balancer, 10, id -> millis, Outcome.SUCCESS);
         balancer.update(Fleet.of(2));
@@ -139,7 +139,7 @@ class PeakEwmaTest {
 
     @Test
     @DisplayName("F56 calls that are given up soon make no instance look faster")
-    void callsGivenUpSoonMakeNobodyFaster() {
+    void callsCancelledEarlyDoNotLowerLatency() {
         LoadBalancer balancer = balancer(Fleet.of(9).subList(1, 9));
         shareOfI0(balancer, 2_000, id -> 10, Outcome.SUCCESS);
         balancer.update(Fleet.of(9));
@@ -158,7 +158,7 @@ class PeakEwmaTest {
     }
 
     @Test
-    void tellsWhatACallCosts() {
+    void reportsCostOfCall() {
         Strategy strategy = Strategies.peakEwma();
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(1), time);
         assertThat(balancer.explain(ANY).candidates().get(0).figures()).isEqualTo("cost unknown, 0 in flight");

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Through the strategy's own interface: what a tick does must not depend on who calls it. */
+/** Uses the strategy interface directly, because the effect of a tick must not depend on its caller. */
 class PeakEwmaTickTest {
     private static final RequestContext ANY = RequestContext.empty();
 
@@ -42,7 +42,7 @@ class PeakEwmaTickTest {
             implements FinishedCall {}
 
     @Test
-    void anInstanceThatIsNotPickedIsTriedAgainOnceItsSlownessIsOld() {
+    void triesSlowInstanceAgainAfterLatencyDecays() {
         call(0, 2_000);
         call(1, 5);
         assertThat(picksOfFirst(100)).isZero();
@@ -56,7 +56,7 @@ class PeakEwmaTickTest {
     }
 
     @Test
-    void withoutATickItWouldNeverBeTriedAgain() {
+    void neverTriesSlowInstanceAgainWithoutTicks() {
         call(0, 2_000);
         call(1, 5);
         time.advance(Duration.ofMinutes(10));
@@ -65,7 +65,7 @@ class PeakEwmaTickTest {
     }
 
     @Test
-    void aTickLeavesTheUnknownUnknown() {
+    void tickLeavesUnknownLatencyUnknown() {
         time.advance(Duration.ofMinutes(10));
         two.forEach(candidate -> strategy.tick(candidate, time.nanoTime()));
 

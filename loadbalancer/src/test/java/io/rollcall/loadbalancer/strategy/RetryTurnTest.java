@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Second attempts take no turn from first ones. */
+/** Checks that retries do not advance the rotation of first attempts. */
 class RetryTurnTest {
     static List<Strategy> strategies() {
         return List.of(Strategies.roundRobin(), Strategies.smoothWeightedRoundRobin(), new OwnTurns());
@@ -31,7 +31,7 @@ class RetryTurnTest {
     @ParameterizedTest
     @MethodSource("strategies")
     @DisplayName("if every call at one of two instances is retried, half of the calls begin there")
-    void aRetryTakesNoTurn(Strategy strategy) {
+    void retryDoesNotAdvanceRotation(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(2));
 
         assertThat(firsts(balancer, 40)).containsOnly(Map.entry("i0", 20), Map.entry("i1", 20));
@@ -39,7 +39,7 @@ class RetryTurnTest {
 
     @Test
     @DisplayName("nor does it take the turn of a split, or of the instances in its parts")
-    void aRetryTakesNoTurnOfASplit() {
+    void retryDoesNotAdvanceSplit() {
         Route split = Route.split().add(50, Subset.env("1")).add(50, Subset.env("2"));
         List<ServiceInstance> fleet = IntStream.range(0, 4)
                 .mapToObj(i -> Fleet.instance("i" + i).env(i < 2 ? "1" : "2").build())
@@ -53,7 +53,7 @@ class RetryTurnTest {
     @ParameterizedTest
     @MethodSource("strategies")
     @DisplayName("retries of one instance spread over all others")
-    void retriesSpread(Strategy strategy) {
+    void spreadsRetriesOverOtherInstances(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(5));
         Map<String, Integer> seconds = new HashMap<>();
         for (int i = 0; i < 1_000; i++) {
@@ -70,7 +70,7 @@ class RetryTurnTest {
         assertThat(seconds.values()).allMatch(count -> count > 20);
     }
 
-    /** How many calls begin at each instance if those at {@code i0} are sent to another one, too. */
+    /** Counts the first attempts per instance when every call to {@code i0} is retried on another instance. */
     private static Map<String, Integer> firsts(LoadBalancer balancer, int calls) {
         Map<String, Integer> firsts = new HashMap<>();
         for (int i = 0; i < calls; i++) {
@@ -84,7 +84,7 @@ class RetryTurnTest {
         return firsts;
     }
 
-    /** As an application writes it. */
+    /** A custom rotating strategy, as an application would write it. */
     private static final class OwnTurns implements Strategy {
         @Override
         public String name() {

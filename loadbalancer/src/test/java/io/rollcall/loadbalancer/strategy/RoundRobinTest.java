@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RoundRobinTest {
     @Test
-    void takesOneAfterTheOtherWithoutRegardToWeights() {
+    void rotatesWithoutRegardToWeights() {
         List<ServiceInstance> fleet = Fleet.weights(1, 50, 100);
         LoadBalancer balancer = Balancers.of(Strategies.roundRobin(), fleet);
 
@@ -26,7 +26,7 @@ class RoundRobinTest {
     }
 
     @Test
-    void smoothTakesEachExactlyByItsWeightInEveryRound() {
+    void smoothVariantMatchesWeightsInEveryRound() {
         List<ServiceInstance> fleet = Fleet.weights(50, 30, 20);
         LoadBalancer balancer = Balancers.of(Strategies.smoothWeightedRoundRobin(), fleet);
 
@@ -58,7 +58,7 @@ class RoundRobinTest {
     @ParameterizedTest
     @ValueSource(strings = {"round-robin", "smooth-weighted-round-robin"})
     @DisplayName("F30 callers that start together do not walk in step")
-    void startsAreRandom(String name) {
+    void startsAtRandomPosition(String name) {
         Randomness chance = Randomness.seeded(3);
         Set<String> first = new HashSet<>();
         for (int caller = 0; caller < 100; caller++) {
@@ -73,7 +73,7 @@ class RoundRobinTest {
     }
 
     @Test
-    void aThousandWithUnequalWeightsAreServedByTheirWeights() {
+    void servesThousandInstancesByWeight() {
         List<ServiceInstance> fleet = Fleet.weighted(1_000, i -> 1 + i * 9);
         LoadBalancer balancer = Balancers.of(Strategies.smoothWeightedRoundRobin(), fleet);
         long[] counts = Balancers.counts(balancer, fleet, 200_000);

@@ -30,13 +30,13 @@ class StrategiesTest {
     }
 
     @Test
-    void allAreNamed() {
+    void everyStrategyHasName() {
         assertThat(Strategies.names()).containsAll(builtIn());
     }
 
     @ParameterizedTest
     @MethodSource("builtIn")
-    void eachIsFoundByItsName(String name) {
+    void findsEachStrategyByName(String name) {
         Strategy found = Strategies.named(name);
 
         assertThat(found.name()).isEqualTo(name);
@@ -44,7 +44,7 @@ class StrategiesTest {
     }
 
     @Test
-    void anUnknownNameIsAnsweredWithThoseThatAre() {
+    void listsKnownNamesForUnknownName() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Strategies.named("roundrobin"))
                 .withMessageStartingWith("strategy: \"roundrobin\" (expected: one of [")
@@ -52,7 +52,7 @@ class StrategiesTest {
     }
 
     @Test
-    void aSchemeWithoutItsLibraryIsAnsweredWithWhatToDo() {
+    void suggestsFixIfLibraryForSchemeIsMissing() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Strategies.named("wasm:/etc/rollcall/p2c.wasm"))
                 .withMessageContaining("(expected: a scheme whose library is on the class path, such as rollcall-wasm");
@@ -60,7 +60,7 @@ class StrategiesTest {
 
     @ParameterizedTest
     @MethodSource("builtIn")
-    void eachTakesTheOnlyOneThereIs(String name) {
+    void everyStrategyPicksOnlyInstance(String name) {
         List<ServiceInstance> only = Fleet.weights(7);
         LoadBalancer balancer = Balancers.of(Strategies.named(name), only);
 
@@ -81,7 +81,7 @@ class StrategiesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {Integer.MIN_VALUE, 0, 1})
-    void fewerThanTwoChoicesAreNone(int choices) {
+    void rejectsFewerThanTwoChoices(int choices) {
         refused("choices: " + choices + " (expected: 2 or more)", () -> Strategies.leastRequest(choices));
         refused("choices: ", () -> Strategies.peakEwma(o -> o.choices(choices)));
     }
@@ -94,12 +94,12 @@ class StrategiesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {-7, 0, 10, 97, 65_536, 5_000_012, Integer.MAX_VALUE})
-    void aTableSizeIsAPrime(int size) {
+    void requiresPrimeTableSize(int size) {
         refused("tableSize: " + size + " (expected: a prime > 100", () -> Strategies.maglev(o -> o.tableSize(size)));
     }
 
     @Test
-    void pointsAreAtLeastOneAndInOrder() {
+    void requiresPositiveAndOrderedPointLimits() {
         refused("points: 0, 10", () -> Strategies.ringHash(o -> o.points(0, 10)));
         refused("points: 11, 10", () -> Strategies.ringHash(o -> o.points(11, 10)));
         refused("points: 1, 8388609", () -> Strategies.ringHash(o -> o.points(1, 8_388_609)));
@@ -107,7 +107,7 @@ class StrategiesTest {
 
     @ParameterizedTest
     @ValueSource(doubles = {Double.NaN, Double.NEGATIVE_INFINITY, 0, 1, 100.1, Double.POSITIVE_INFINITY})
-    void aBoundOnLoadIsAbove1(double factor) {
+    void requiresLoadBoundAboveOne(double factor) {
         refused("boundedLoad: ", () -> Strategies.ringHash(o -> o.boundedLoad(factor)));
         refused("boundedLoad: ", () -> Strategies.maglev(o -> o.boundedLoad(factor)));
         refused("boundedLoad: ", () -> Strategies.rendezvous(factor));

@@ -20,7 +20,7 @@ class TableCacheTest {
     }
 
     @Test
-    void isBuiltAnewForOtherMembersWeightsAndOptions() {
+    void isRebuiltForOtherMembersWeightsAndOptions() {
         table("o", "a,b", 1, 1);
         table("o", "a,c", 1, 1);
         table("o", "a,c", 1, 2);
@@ -30,7 +30,7 @@ class TableCacheTest {
     }
 
     @Test
-    void theOneBeforeIsStillThereAndTheOneBeforeThatIsNot() {
+    void keepsOnlyCurrentAndPreviousTable() {
         Integer first = table("o", "a,b", 1, 1);
         table("o", "a", 1);
         assertThat(table("o", "a,b", 1, 1)).isEqualTo(first);

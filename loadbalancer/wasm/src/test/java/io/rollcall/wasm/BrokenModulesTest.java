@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Nothing that a module does fails a call. */
+/** Checks that a broken module never fails a call. */
 class BrokenModulesTest {
 
     @ParameterizedTest
@@ -35,7 +35,7 @@ class BrokenModulesTest {
                 "recursive | is disabled: rc_pick: too many instructions",
                 "stalls  | is disabled: rc_filter: too many instructions"
             })
-    void leastRequestPicksInstead(String module, String reason) {
+    void fallsBackToLeastRequestIfModuleIsBroken(String module, String reason) {
         Strategy strategy = Modules.strategy(module);
         LoadBalancer balancer = Fleets.balancer(strategy, Fleets.of(5));
 
@@ -51,7 +51,7 @@ class BrokenModulesTest {
     }
 
     @Test
-    void aHalfWrittenModuleIsRefused() throws Exception {
+    void rejectsPartiallyWrittenModule() throws Exception {
         byte[] whole = Modules.bytes("second");
         for (int length = 0; length < whole.length; length++) {
             byte[] half = Arrays.copyOf(whole, length);
@@ -71,7 +71,7 @@ class BrokenModulesTest {
     }
 
     @Test
-    void anInterruptedCallerStaysSoAndHarmsNoModule() {
+    void preservesInterruptFlagAndKeepsModuleUsable() {
         Strategy strategy = Modules.strategy("first");
         LoadBalancer balancer = Fleets.balancer(strategy, Fleets.of(5));
 

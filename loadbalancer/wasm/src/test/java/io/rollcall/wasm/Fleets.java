@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
-/** Instances {@code u-0}, {@code u-1}, … and balancers over them, with the same random numbers in each run. */
+/** Creates instances {@code u-0}, {@code u-1}, … and load balancers with a fixed seed. */
 final class Fleets {
     private Fleets() {}
 

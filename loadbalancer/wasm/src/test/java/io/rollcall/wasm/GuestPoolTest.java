@@ -26,7 +26,7 @@ class GuestPoolTest {
     private final Randomness random = Randomness.seeded(7);
 
     @Test
-    void manyThreadsShareOneGuestForEachProcessor() throws Exception {
+    void threadsShareOneGuestPerCpu() throws Exception {
         GuestPool guests = new GuestPool(4);
         GuestPool.Task task = task();
         CountDownLatch begin = new CountDownLatch(1);
@@ -50,7 +50,7 @@ class GuestPoolTest {
     }
 
     @Test
-    void aCallerWhoseStackIsNearlyFullCostsNoGuest() throws Exception {
+    void keepsGuestIfCallerStackIsNearlyFull() throws Exception {
         for (int run = 0; run < 50; run++) {
             GuestPool guests = new GuestPool(1);
             GuestPool.Task task = task();
@@ -62,19 +62,19 @@ class GuestPoolTest {
         }
     }
 
-    /** Picks at every depth that a stack has. */
-    @SuppressWarnings("InfiniteRecursion") // until the stack is full
+    /** Recurses, and picks at every stack depth. */
+    @SuppressWarnings("InfiniteRecursion") // Recurses until the stack overflows.
     private void deeper(GuestPool guests, GuestPool.Task task) {
         try {
             guests.pick(task, random.bits(), 0);
             deeper(guests, task);
         } catch (StackOverflowError e) {
-            // what the caller gets anyway
+            // The caller would get this error in any case.
         }
     }
 
     @Test
-    void aRetryTakesNoTurnOfAModuleThatCounts() {
+    void retryDoesNotAdvanceCountingModule() {
         LoadBalancer balancer = Fleets.balancer(Modules.strategy("turns"), Fleets.of(2));
         List<String> firsts = new ArrayList<>();
         for (int i = 0; i < 40; i++) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A file that changes while its module picks. */
+/** Tests a module file that changes while the module is in use. */
 class ModuleFileTest {
     private static final long SECOND = 1_000_000_000;
 
@@ -30,7 +30,7 @@ class ModuleFileTest {
     }
 
     @Test
-    void theNextModulePicksOnceItsFileRests() throws Exception {
+    void loadsNewModuleOnceFileIsStable() throws Exception {
         ModuleFile file = new ModuleFile(Source.of(path), Runnable::run);
         LoadBalancer balancer = balancer(file);
         assertThat(balancer.choose().id()).isEqualTo("u-0");
@@ -44,7 +44,7 @@ class ModuleFileTest {
     }
 
     @Test
-    void balancersHaveTheFileReadOnceASecond() throws Exception {
+    void readsFileOncePerSecond() throws Exception {
         ModuleFile file = new ModuleFile(Source.of(path), Runnable::run);
         LoadBalancer balancer = balancer(file);
         file.tick(SECOND);
@@ -59,7 +59,7 @@ class ModuleFileTest {
     }
 
     @Test
-    void aRefusedModuleLeavesTheOneBeforeInForce() throws Exception {
+    void keepsPreviousModuleIfNewModuleIsRejected() throws Exception {
         ModuleFile file = new ModuleFile(Source.of(path), Runnable::run);
         LoadBalancer balancer = balancer(file);
 
@@ -70,7 +70,7 @@ class ModuleFileTest {
     }
 
     @Test
-    void aModuleThatNeedsTheWholeStackToStartIsRefusedToo() throws Exception {
+    void rejectsModuleThatExhaustsStackAtStartup() throws Exception {
         ModuleFile file = new ModuleFile(Source.of(path), Runnable::run);
         LoadBalancer balancer = balancer(file);
 
@@ -81,7 +81,7 @@ class ModuleFileTest {
     }
 
     @Test
-    void aModuleThatWasSetAsideIsReplaced() throws Exception {
+    void replacesDisabledModule() throws Exception {
         ModuleFile file = new ModuleFile(Source.of(path), Runnable::run);
         LoadBalancer balancer = balancer(file);
         swap(file, "trap");
@@ -109,7 +109,7 @@ class ModuleFileTest {
     }
 
     @Test
-    void aNameThatCannotBeMeantIsRefused() {
+    void rejectsInvalidName() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Strategies.named("wasm:x.wasm?sha256=12"))
                 .withMessageContaining("expected: 64 hexadecimal digits");

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A parser that believed these modules of some ten bytes would reserve memory for a million things. */
+/** These modules have about ten bytes, but would make a naive parser allocate a million entries. */
 class ModuleSectionsTest {
     private static final String MILLION = "c0843d";
     private static final String PREAMBLE = "0061736d01000000";
@@ -27,7 +27,7 @@ class ModuleSectionsTest {
         "a million segments of data,         0b 03 MILLION",
         "a segment with a million bytes,     0b 08 01 00 41 00 0b MILLION"
     })
-    void aClaimBeyondTheFileIsRefused(String claim, String section) {
+    void rejectsDeclaredSizeBeyondEndOfFile(String claim, String section) {
         assertThatExceptionOfType(ModuleException.class)
                 .isThrownBy(() -> ModuleSections.of(file(section)))
                 .withMessageMatching(
@@ -42,16 +42,16 @@ class ModuleSectionsTest {
         "05 05 02 00 01 00 01, memories: 2 (expected: at most 1)",
         "05 03 01 00 41, initial memory pages of 64 KiB: 65 (expected: at most 64)"
     })
-    void whatAFewBytesWouldReserveIsRefused(String section, String reason) {
+    void rejectsSmallModuleThatReservesTooMuch(String section, String reason) {
         assertThatExceptionOfType(ModuleException.class)
                 .isThrownBy(() -> ModuleSections.of(file(section)))
                 .withMessage(reason);
     }
 
-    /** Eleven tables, and eleven functions, of 9,200 each. */
+    /** Uses eleven tables, or eleven functions, with 9,200 entries each. */
     @ParameterizedTest
     @CsvSource({"04, 70 00 f0 47", "0a, 05 01 f0 47 7f 0b"})
-    void whatIsAllowedOnceIsNotAllowedOftenTogether(String id, String one) {
+    void appliesLimitsToTotals(String id, String one) {
         String size = String.format("%02x", 1 + 11 * one.replace(" ", "").length() / 2);
 
         assertThatExceptionOfType(ModuleException.class)
@@ -61,7 +61,7 @@ class ModuleSectionsTest {
     }
 
     @Test
-    void ofManyFaultsOnlyTenAreNamed() {
+    void reportsAtMostTenProblems() {
         String imports = "01 61 01 62 00 00".repeat(20);
 
         assertThatExceptionOfType(ModuleException.class)

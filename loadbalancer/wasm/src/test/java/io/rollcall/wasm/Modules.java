@@ -25,7 +25,7 @@ final class Modules {
         return Strategies.named("wasm:" + file(name));
     }
 
-    /** Replaces {@code file} in one step, as a deployment does. */
+    /** Replaces {@code file} atomically, as a deployment does. */
     static void replace(Path file, String name) throws IOException {
         Path next = Files.copy(file(name), file.resolveSibling("next"), StandardCopyOption.REPLACE_EXISTING);
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);

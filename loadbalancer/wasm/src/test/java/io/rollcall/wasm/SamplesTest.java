@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What the sample strategies pick. */
+/** Tests which instances the sample strategies pick. */
 class SamplesTest {
 
     @Test
@@ -28,14 +28,14 @@ class SamplesTest {
                 .isEqualTo(picks(Fleets.balancer(Strategies.leastRequest(), fleet)));
     }
 
-    /** A module that is refused would leave the picks to least-request. */
+    /** Loads a sample module. If the module were rejected, the test would exercise the least-request fallback. */
     private static Strategy sample(String name) {
         Strategy strategy = Strategies.named("wasm:samples/" + name);
         assertThat(strategy.failure()).isNull();
         return strategy;
     }
 
-    /** Calls of different lengths: of every five, one stays in flight for long. */
+    /** Makes calls of different durations. One call in five stays in flight for a long time. */
     private static List<String> picks(LoadBalancer balancer) {
         List<String> picks = new ArrayList<>();
         Deque<Selection> open = new ArrayDeque<>();
@@ -62,9 +62,9 @@ class SamplesTest {
                 .isEqualTo(picks(Fleets.balancer(sample("p2c.wasm"), fleet)));
     }
 
-    /** The module runs each instruction for which compiled code calls a method of ours. */
+    /** The module runs every instruction that compiled code implements by calling a Rollcall method. */
     @Test
-    void everyInstructionDoesTheSameCompiled() {
+    void compiledInstructionsMatchInterpreter() {
         List<ServiceInstance> fleet = Fleets.of(5);
         Strategy compiled = Modules.strategy("instructions");
         Strategy interpreted = Strategies.named("wasm:" + Modules.file("instructions") + "?engine=interpreter");
@@ -75,7 +75,7 @@ class SamplesTest {
         assertThat(interpreted.failure()).isNull();
     }
 
-    /** It sorts 64 points for each instance, which takes more than a pick may. */
+    /** The module sorts 64 points per instance, which exceeds the budget of a single pick. */
     @Test
     void aModulePreparesARingAfterEachChange() {
         Strategy strategy = Modules.strategy("ring");
@@ -134,7 +134,7 @@ class SamplesTest {
     }
 
     @Test
-    void theCheaperOfTwoIsPickedUntilItIsBusier() {
+    void picksCheaperOfTwoUntilItIsBusier() {
         List<ServiceInstance> fleet = Fleets.of(2, (i, instance) -> instance.metadata("cost", i == 0 ? "1" : "2.5"));
         LoadBalancer balancer = Fleets.balancer(sample("cost.wasm"), fleet);
 

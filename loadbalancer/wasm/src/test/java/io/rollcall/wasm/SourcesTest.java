@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each module that is committed is what its source gives, byte for byte. */
+/** Checks that each committed module is byte-identical to the result of compiling its source. */
 @DisabledOnOs(OS.WINDOWS)
 @Tag("process")
 class SourcesTest {
@@ -31,7 +31,7 @@ class SourcesTest {
     static void compile() throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 "node",
-                "--liftoff-only", // the compiler is itself WebAssembly, and would be optimised for longer than it runs
+                "--liftoff-only", // The compiler is itself WebAssembly, and optimizing it would take longer than running it.
                 MODULES_OF_TESTS.resolve("compile.mjs").toString(),
                 compiler().toString(),
                 folder.toString()));
@@ -58,17 +58,17 @@ class SourcesTest {
 
     @ParameterizedTest
     @MethodSource("samples")
-    void aSampleIsWhatAssemblyScriptMakesOfItsSource(Path module) {
+    void sampleMatchesCompiledAssemblyScriptSource(Path module) {
         assertThat(folder.resolve(module.getFileName())).hasSameBinaryContentAs(module);
     }
 
     @ParameterizedTest
     @MethodSource("modulesOfTests")
-    void aModuleOfTestsIsBuiltFromItsSource(Path module) {
+    void testModuleMatchesItsSource(Path module) {
         assertThat(folder.resolve(module.getFileName())).hasSameBinaryContentAs(module);
     }
 
-    /** AssemblyScript's; that of WebAssembly's text format is beside it. */
+    /** Returns the AssemblyScript compiler. The compiler for the WebAssembly text format is next to it. */
     private static Path compiler() {
         return Prerequisite.program(
                 "asc",

@@ -17,10 +17,10 @@ import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Where instances may be called: as written in a list, and as what a name resolves to. */
+/** Tests which addresses may be called, both as IP literals and as results of name resolution. */
 class AllowedNetworksTest {
     private static final AllowedNetworks DEFAULT = AllowedNetworks.DEFAULT;
-    /** Every range that a user could name. */
+    /** Allows every range that a user could configure. */
     private static final AllowedNetworks ALL =
             DEFAULT.and("0.0.0.0/0", "::/0", "169.254.0.0/16", "fe80::/10", "224.0.0.0/4", "ff00::/8", "0.0.0.0/8");
 
@@ -31,10 +31,10 @@ class AllowedNetworksTest {
             numLinesToSkip = 1,
             quoteCharacter = '~',
             maxCharsPerColumn = 4096)
-    void addressesAreThoseOfTheContract(String field, String host, String legal, String schema, String why) {
+    void addressRulesMatchContract(String field, String host, String legal, String schema, String why) {
         InetAddress address = field.equals("host") ? IpLiteral.parse(host).orElse(null) : null;
         if (address == null) {
-            return; // another field, or a host that no resolver is asked for, or a name
+            return; // Skips cases about other fields, hosts that never reach a resolver, and host names.
         }
         assertThat(isAllowed(DEFAULT, address)).as("resolved: %s", why).isEqualTo(legal.equals("yes"));
         assertThat(isAllowed(ALL, address)).as("resolved, all named: %s", why).isEqualTo(!legal.equals("no"));
@@ -62,7 +62,7 @@ class AllowedNetworksTest {
         "169.254.0.0/16, 10.0.0.1, false",
         "fe80::/10, fe80::1, true"
     })
-    void rangesAllowWhatLiesInThem(String range, String host, boolean allowed) throws UnknownHostException {
+    void allowsAddressesWithinRanges(String range, String host, boolean allowed) throws UnknownHostException {
         AllowedNetworks networks = DEFAULT.and(range);
 
         assertThat(isListed(networks, host)).isEqualTo(allowed);
@@ -71,13 +71,13 @@ class AllowedNetworksTest {
 
     @ParameterizedTest(name = "F43 {0} does not mean link-local addresses")
     @ValueSource(strings = {"0.0.0.0/0", "128.0.0.0/1", "169.0.0.0/8", "169.254.0.0/15"})
-    void aWideRangeDoesNotNameLinkLocalAddresses(String range) {
+    void wideRangeDoesNotAllowLinkLocalAddresses(String range) {
         assertThat(isListed(DEFAULT.and(range), "169.254.169.254")).isFalse();
     }
 
     @Test
     @DisplayName("F43 an IPv4 address in IPv6 form is what it stands for, also where a resolver returns it so")
-    void mappedAddressesAreWhatTheyStandFor() throws UnknownHostException {
+    void treatsIpv4MappedAddressAsIpv4() throws UnknownHostException {
         byte[] mapped = new byte[16];
         mapped[10] = mapped[11] = (byte) 0xFF;
         mapped[12] = (byte) 169;
@@ -93,7 +93,7 @@ class AllowedNetworksTest {
 
     @Test
     @DisplayName("F43 of several addresses of a name those are used that are allowed")
-    void allowedAddressesOfANameAreUsed() throws UnknownHostException {
+    void usesOnlyAllowedAddressesOfHostName() throws UnknownHostException {
         InetAddress good = InetAddress.getByName("10.0.0.1");
         InetAddress bad = InetAddress.getByName("169.254.169.254");
 
@@ -117,7 +117,7 @@ class AllowedNetworksTest {
 
     @Test
     @DisplayName("F43 an own instance may be outside of the ranges, which are those of its calls")
-    void ownInstanceMayBeOutside() {
+    void allowsOwnInstanceOutsideRanges() {
         AllowedNetworks networks = DEFAULT.and("10.0.0.0/8");
 
         assertThatCode(() -> networks.checkOwn(at("192.0.2.1"))).doesNotThrowAnyException();
@@ -128,7 +128,7 @@ class AllowedNetworksTest {
 
     @ParameterizedTest(name = "F43 \"{0}\" is no range")
     @ValueSource(strings = {"", "10/8", "10.0.0.0/33", "fd00::/129", "example.org/8", "10.0.0.0/x", "10.0.0.0/-1"})
-    void aRangeIsInCidrForm(String wrong) {
+    void requiresCidrNotation(String wrong) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> DEFAULT.and(wrong))
                 .withMessage("allowedNetworks: \"" + wrong + "\" (expected: a range such as 10.0.0.0/8 or fd00::/8)");

@@ -18,7 +18,7 @@ class IpLiteralTest {
         "cafe, false",
         "registry-1, false"
     })
-    void formIsThatOfAnAddressOrOfAName(String host, boolean address) {
+    void distinguishesIpLiteralFromHostName(String host, boolean address) {
         assertThat(IpLiteral.hasForm(host)).isEqualTo(address);
     }
 
@@ -30,7 +30,7 @@ class IpLiteralTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "localhost", "fe80::1%eth0", "[::1]", "1:2", ":"})
-    void otherTextIsNoAddress(String text) {
+    void rejectsInvalidAddresses(String text) {
         assertThat(IpLiteral.parse(text)).isEmpty();
     }
 }

@@ -31,7 +31,7 @@ class OwnAddressTest {
     }
 
     @Test
-    void onlyADetectedAddressThatNoInterfaceHasIsGone() {
+    void reportsDetectedAddressAsGoneOnlyIfNoInterfaceHasIt() {
         OwnAddress detecting = own(null, List.of(), null, null);
 
         assertThat(detecting.isGone("203.0.113.77")).isTrue();
@@ -80,20 +80,20 @@ class OwnAddressTest {
 
     @Test
     @DisplayName("F21 docker0's address is not registered, even if the route leads there")
-    void containerBridgesAreLeftOut() {
+    void skipsContainerBridges() {
         assertThat(own(null, List.of(), null, "172.17.0.1").get()).isEqualTo("192.0.2.5");
         assertThat(own(null, List.of(), null, null).get()).isEqualTo("192.0.2.5");
     }
 
     @Test
     @DisplayName("F21 loopback is registered only where the registry is on loopback")
-    void loopbackOnlyIfTheRegistryIsThere() {
+    void usesLoopbackOnlyIfRegistryIsOnLoopback() {
         assertThat(own(null, List.of(), null, "127.0.0.1").get()).isEqualTo("127.0.0.1");
     }
 
     @Test
     @DisplayName("F21 loopback is left out, whether the interface is or only its address")
-    void loopbackIsLeftOut() {
+    void skipsLoopback() {
         assertThat(addressAmong(
                         nic("lo", true, "192.0.2.99"),
                         nic("dummy0", false, "127.0.0.53"),
@@ -103,7 +103,7 @@ class OwnAddressTest {
 
     @Test
     @DisplayName("F21 link-local addresses are left out, also where the interface was named or the route leads there")
-    void linkLocalAddressesAreLeftOut() {
+    void skipsLinkLocalAddresses() {
         NetworkInterfaceInfo eth0 = nic("eth0", false, "fe80::1", "2001:db8::5");
 
         assertThat(new OwnAddress(null, List.of(), "eth0", () -> List.of(eth0), () -> null).get())
@@ -115,7 +115,7 @@ class OwnAddressTest {
 
     @Test
     @DisplayName("F21 a look-up of the registry that hangs, fails or is interrupted costs a second at most")
-    void routeProbeThatFailsIsNoMoreThanNoRoute() {
+    void treatsFailedRouteProbeAsNoRoute() {
         List<String> here = NetworkInterfaceInfo.all().stream()
                 .map(NetworkInterfaceInfo::name)
                 .toList();
@@ -129,7 +129,7 @@ class OwnAddressTest {
         assertThat(Thread.interrupted()).isTrue();
     }
 
-    /** A machine without a network has none. */
+    /** A machine without a network has no address. */
     private static void addressOrNone(OwnAddress own, List<String> interfaces) {
         try {
             assertThat(own.get()).isNotEmpty();
@@ -140,7 +140,7 @@ class OwnAddressTest {
 
     @Test
     @DisplayName("F21 an agent on loopback does not make this host register a loopback address")
-    void loopbackLastWhereTheRegistryIsAnAgent() {
+    void usesLoopbackLastIfRegistryIsLocalAgent() {
         OwnAddress alone = new OwnAddress(
                 null, List.of(), null, () -> List.of(nic("lo", true, "127.0.0.1")), () -> address("127.0.0.1"));
 
@@ -169,7 +169,7 @@ class OwnAddressTest {
 
     @Test
     @DisplayName("F22 the scope of an IPv6 address is cut off")
-    void scopeIsCutOff() throws UnknownHostException {
+    void stripsIpv6Scope() throws UnknownHostException {
         InetAddress scoped =
                 java.net.Inet6Address.getByAddress("x", address("2001:db8::7").getAddress(), 3);
         assertThat(scoped.getHostAddress()).contains("%");
@@ -209,7 +209,7 @@ class OwnAddressTest {
     }
 
     @Test
-    void aRangeIsOfOneFamily() {
+    void rangeMatchesOnlyItsAddressFamily() {
         assertThat(NetworkRange.parse("x", "0.0.0.0/0").contains(address("2001:db8::5")))
                 .isFalse();
         assertThat(NetworkRange.parse("x", "::/0").contains(address("192.0.2.5")))

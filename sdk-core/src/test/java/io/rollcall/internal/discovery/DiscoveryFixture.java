@@ -39,7 +39,7 @@ final class DiscoveryFixture implements AutoCloseable {
 
     final List<UnconfirmedChangedEvent> retentions = new ArrayList<>();
 
-    /** Runs what may block; virtual time itself unless a test replaces it. */
+    /** Runs blocking tasks. Defaults to the virtual-time scheduler. */
     Executor io;
 
     final Map<String, ServicePolicy> policies = new HashMap<>();
@@ -53,7 +53,7 @@ final class DiscoveryFixture implements AutoCloseable {
         this(new VirtualScheduler(), seed, protection, null);
     }
 
-    /** One that stores its snapshots in {@code directory}. */
+    /** Creates a fixture that stores its snapshots in {@code directory}. */
     DiscoveryFixture(VirtualScheduler time, Path directory) {
         this(
                 time,
@@ -81,14 +81,14 @@ final class DiscoveryFixture implements AutoCloseable {
         time.scheduleAtFixedRate(this::sendSignsOfLife, 5, 5, TimeUnit.SECONDS);
     }
 
-    /** Follows the service, and lets the first look-up complete and the watch connect. */
+    /** Watches the service, and lets the first lookup complete and the watch connect. */
     CachedService followed(String service) {
         CachedService entry = discovery.follow(service);
         advance(Duration.ofSeconds(1));
         return entry;
     }
 
-    /** The registry gives signs of life every 5 s. */
+    /** Makes the registry send a keep-alive every 5 s. */
     private void sendSignsOfLife() {
         if (!registry.silent) {
             registry.open.forEach(watch -> watch.listener.alive());
@@ -117,7 +117,7 @@ final class DiscoveryFixture implements AutoCloseable {
         return instance(id).status(InstanceStatus.DRAINING).build();
     }
 
-    /** Each id has a port of its own. */
+    /** Returns an instance builder. Each id gets a different port. */
     static ServiceInstance.Builder instance(String id) {
         return ServiceInstance.named("users").id(id).host("10.0.0.1").port(1024 + Math.floorMod(id.hashCode(), 60_000));
     }

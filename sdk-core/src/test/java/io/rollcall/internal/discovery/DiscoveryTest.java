@@ -49,7 +49,7 @@ class DiscoveryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void callersWaitForWhatTheRegistryDoesNotKnowYet(boolean isPushed) {
+    void callersWaitWhileRegistryDoesNotKnowServiceYet(boolean isPushed) {
         registry.knowsNothing = true;
         CachedService users = fixture.discovery.follow("users");
         CompletableFuture<ServiceSnapshot> first = users.ready().toCompletableFuture();
@@ -69,7 +69,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void whatWasKnownStaysWhileTheRegistryKnowsNothingAfterItsRestart() {
+    void keepsInstancesWhileRestartedRegistryDoesNotKnowService() {
         CachedService users = followedWith(up("a"));
         registry.knowsNothing = true;
 
@@ -79,7 +79,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void pushedChangesAreThereAtOnce() {
+    void appliesPushedChangesImmediately() {
         CachedService users = followedWith(up("a"));
         int requestsBefore = registry.fetches.size();
 
@@ -91,7 +91,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void pullsAreTheSafetyNetOfAWatchThatPublishesNothing() {
+    void pollsIfWatchPublishesNothing() {
         CachedService users = followedWith(up("a"));
         registry.holds("incarnation-1", 2, up("b"));
 
@@ -124,7 +124,7 @@ class DiscoveryTest {
 
     @Test
     @DisplayName("F26 a registry that is down for an hour changes nothing but the age")
-    void staleDataBeatsNoData() {
+    void keepsStaleInstancesWhileRegistryIsDown() {
         CachedService users = followedWith(up("a"));
         registry.isDown();
 
@@ -240,7 +240,7 @@ class DiscoveryTest {
 
     @Test
     @DisplayName("F27 new metadata at a known address is a change")
-    void metadataIsAChange() {
+    void detectsMetadataChange() {
         CachedService users = followedWith(up("a"));
         List<ServiceSnapshot> received = new ArrayList<>();
         users.subscribe(event -> received.add(event.after()));
@@ -268,7 +268,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void unknownServicesAreKnownToBeEmpty() {
+    void treatsUnknownServiceAsEmpty() {
         CachedService unknown = fixture.followed("unknown");
 
         assertThat(unknown.isKnown()).isTrue();
@@ -276,7 +276,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void afterAFailedLookUpNoCallerBlocksUntilThereIsASnapshot() {
+    void doesNotBlockCallersAfterFailedLookup() {
         registry.isDown();
         CachedService users = fixture.discovery.follow("users");
         assertThatThrownBy(users::awaitKnown).hasMessageContaining("did not respond within PT0.05S");
@@ -297,7 +297,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void subscribersThatThrowAffectNoOther() {
+    void throwingSubscriberDoesNotAffectOthers() {
         CachedService users = followedWith(up("a"));
         List<Long> received = new ArrayList<>();
         users.subscribe(event -> {
@@ -314,7 +314,7 @@ class DiscoveryTest {
 
     @Test
     @DisplayName("F29 names that are never registered are forgotten, and looked up again when requested again")
-    void servicesWithoutInstancesAreForgotten() {
+    void evictsServicesWithoutInstances() {
         CachedService known = followedWith(up("a"));
         CachedService unknown = fixture.followed("unknown");
         fixture.advance(Duration.ofMinutes(11));
@@ -327,7 +327,7 @@ class DiscoveryTest {
 
     @Test
     @DisplayName("F29 ten thousand instances that come and go leave nothing behind")
-    void instancesThatAreGoneLeaveNothing() {
+    void retainsNoStateOfRemovedInstances() {
         CachedService users = followedWith(up("stays"));
         List<WeakReference<ServiceInstance>> seen = new ArrayList<>();
         for (int i = 0; i < 10_000; i++) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One run stores its snapshots for the next. */
+/** Tests snapshots that one run stores on disk and the next run reads. */
 class DiskSnapshotTest {
     @TempDir
     Path directory;
@@ -32,7 +32,7 @@ class DiskSnapshotTest {
     @Test
     @DisplayName(
             "F26 F34 an app that starts while the registry is down gets the snapshot of an earlier run, and its age")
-    void startWithoutTheRegistry() {
+    void usesStoredSnapshotIfRegistryIsDownAtStartup() {
         earlierRunWith(up("a"), up("b"));
         time.advance(Duration.ofHours(3));
 
@@ -48,7 +48,7 @@ class DiskSnapshotTest {
 
     @Test
     @DisplayName("F34 a registry that accepts requests and never responds does not block callers for long")
-    void registryThatNeverResponds() {
+    void doesNotBlockLongIfRegistryNeverResponds() {
         earlierRunWith(up("a"));
         DiscoveryFixture next = started();
         List<Source> whileAsking = new ArrayList<>();
@@ -77,7 +77,7 @@ class DiskSnapshotTest {
     }
 
     @Test
-    void aCallerThatGivesUpDoesNotMakeOthersUseTheStoredView() {
+    void timeoutOfOneCallerDoesNotActivateStoredSnapshot() {
         earlierRunWith(up("a"));
         DiscoveryFixture next = started();
         next.registry.holds("incarnation-1", 7, up("b"));
@@ -93,7 +93,7 @@ class DiskSnapshotTest {
 
     @Test
     @DisplayName("F26 the live view replaces the stored one at once, whatever its revision")
-    void aLiveViewReplacesTheStoredOne() {
+    void liveSnapshotReplacesStoredSnapshot() {
         earlierRunWith(up("a"), up("b"));
         DiscoveryFixture next = startedWhileDown();
         CachedService users = next.followed("users");
@@ -109,7 +109,7 @@ class DiskSnapshotTest {
 
     @Test
     @DisplayName("F12 an empty response of the incarnation that was stored takes effect at once")
-    void emptyResponseOfTheSameIncarnationIsBelieved() {
+    void appliesEmptyResponseOfSameIncarnation() {
         earlierRunWith(up("a"), up("b"));
         DiscoveryFixture next = startedWhileDown();
         CachedService users = next.followed("users");
@@ -180,7 +180,7 @@ class DiskSnapshotTest {
     }
 
     @Test
-    void aServiceThatStaysTheSameIsWrittenAgainSoThatItsAgeIsMeaningful() {
+    void rewritesUnchangedServiceToRefreshItsAge() {
         DiscoveryFixture run = started();
         run.registry.holds("incarnation-1", 1, up("a"));
         run.followed("users");
@@ -223,7 +223,7 @@ class DiskSnapshotTest {
     }
 
     @Test
-    void scheduledWritesAreDoneWhenDiscoveryCloses() {
+    void flushesScheduledWritesOnClose() {
         DiscoveryFixture run = started();
         run.registry.holds("incarnation-1", 1, up("a"));
         run.followed("users");

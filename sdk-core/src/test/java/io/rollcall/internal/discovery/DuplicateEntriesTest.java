@@ -72,7 +72,7 @@ class DuplicateEntriesTest {
     }
 
     @Test
-    void whoCrashedAndCameBackWithAnotherIdCountsWithItsNewestRegistration() {
+    void usesNewestRegistrationAfterRestartWithNewId() {
         ServiceInstance first = at("10.0.0.1", "z").registeredAt(1).build();
         ServiceInstance second = at("10.0.0.1", "a").registeredAt(2).build();
         ServiceInstance third = at("10.0.0.1", "m").registeredAt(3).build();
@@ -92,17 +92,17 @@ class DuplicateEntriesTest {
         "::ffff:10.0.0.1, 10.0.0.1, 1",
         "10.0.0.1, 10.0.0.11, 2"
     })
-    void spellingMakesNoSecondAddress(String one, String another, int instances) {
+    void treatsDifferentSpellingsAsSameAddress(String one, String another, int instances) {
         assertThat(ids(listed(at(one, "a").build(), at(another, "b").build()))).hasSize(instances);
     }
 
     @Test
-    void portsBehindOneAddressAreInstances() {
+    void treatsDifferentPortsAsSeparateInstances() {
         assertThat(ids(listed(own, stranger.toBuilder().port(8081).build()))).hasSize(2);
     }
 
     @Test
-    void oneThatIsHeardFromCountsBeforeAnOverdueOne() {
+    void prefersLiveEntryToOverdueEntry() {
         ServiceInstance overdue = with(own, InstanceStatus.DOWN);
 
         assertThat(statuses(listed(Map.of(), Set.of("own"), overdue, stranger, other)))
@@ -113,7 +113,7 @@ class DuplicateEntriesTest {
     }
 
     @Test
-    void whoDrainsTakesItsTwinAlong() {
+    void drainingEntryAlsoDrainsItsDuplicate() {
         assertThat(statuses(listed(with(own, InstanceStatus.DRAINING), stranger)))
                 .containsOnly(Map.entry("own", InstanceStatus.DRAINING));
         assertThat(statuses(listed(own, with(stranger, InstanceStatus.DRAINING))))
@@ -123,7 +123,7 @@ class DuplicateEntriesTest {
     }
 
     @Test
-    void whoLeavesTakesItsTwinAlongUntilThatChanges() {
+    void removedEntryHidesItsDuplicateUntilDuplicateChanges() {
         listed(own, stranger, other);
 
         assertThat(ids(listed(Map.of("own", Departure.DRAINED), Set.of(), stranger, other)))
@@ -136,7 +136,7 @@ class DuplicateEntriesTest {
     }
 
     @Test
-    void twinThatNeverChangesIsNotOutForEver() {
+    void eventuallyRestoresUnchangedDuplicate() {
         listed(with(own, InstanceStatus.DRAINING), stranger);
         assertThat(ids(listed(stranger))).isEmpty();
 
@@ -146,7 +146,7 @@ class DuplicateEntriesTest {
     }
 
     @Test
-    void newProcessAtTheAddressStartsAfresh() {
+    void treatsNewProcessAtSameAddressAsNewInstance() {
         ServiceInstance next = at("10.0.0.1", "next").generation(8).build();
         assertThat(statuses(listed(with(own, InstanceStatus.DRAINING), stranger, next)))
                 .containsOnly(Map.entry("next", InstanceStatus.UP));
@@ -159,7 +159,7 @@ class DuplicateEntriesTest {
     }
 
     @Test
-    void strangerWithoutATimeMayHaveASuccessorWhichStays() {
+    void keepsPossibleSuccessorOfForeignEntryWithoutTimestamp() {
         ServiceInstance next = at("10.0.0.1", "next").build();
         listed(with(stranger, InstanceStatus.DRAINING), other);
         listed(with(stranger, InstanceStatus.DRAINING), next, other);
@@ -168,7 +168,7 @@ class DuplicateEntriesTest {
     }
 
     @Test
-    void expiredOrStrangeEntryTakesNobodyAlong() {
+    void expiredOrForeignEntryDoesNotHideDuplicates() {
         listed(own, stranger, other);
 
         assertThat(ids(listed(Map.of("own", Departure.EXPIRED), Set.of(), stranger, other)))
@@ -255,7 +255,7 @@ class DuplicateEntriesTest {
     }
 
     @Test
-    void processThatIsRegisteredTwiceDrainsAsAWholeHoweverLongItHasRun() {
+    void drainsBothEntriesOfProcessRegardlessOfUptime() {
         listed(own, stranger);
         fixture.advance(Duration.ofMinutes(10));
 
@@ -265,7 +265,7 @@ class DuplicateEntriesTest {
     }
 
     @Test
-    void replicaWithoutWeightDoesNotTakeOutASharedAddress() {
+    void zeroWeightReplicaDoesNotDisableSharedAddress() {
         listed(own, replica(8), other);
         fixture.advance(Duration.ofMinutes(5));
 

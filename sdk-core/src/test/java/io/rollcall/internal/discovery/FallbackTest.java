@@ -22,7 +22,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A registry that is out of reach, and another that is followed for this case, on virtual time. */
+/** Tests an unreachable registry and its fallback registry, on virtual time. */
 class FallbackTest {
     private final VirtualScheduler time = new VirtualScheduler();
     private final WatchedRegistry registry = new WatchedRegistry(time);
@@ -66,7 +66,7 @@ class FallbackTest {
     }
 
     @Test
-    void doesNotCountWhileTheRegistryResponds() {
+    void ignoresFallbackWhileRegistryResponds() {
         registry.holds("x", 7, up("a"));
         site.holds("y", 3, up("a"), up("b"));
 
@@ -80,7 +80,7 @@ class FallbackTest {
     }
 
     @Test
-    void addsWhatOnlyItKnowsToWhatTheRegistryLastListed() {
+    void mergesFallbackInstancesWithLastRegistryList() {
         registry.holds("x", 7, up("a"), up("elsewhere"));
         site.holds("y", 3, up("a"));
         CachedService users = followed();
@@ -93,7 +93,7 @@ class FallbackTest {
     }
 
     @Test
-    void newsThatOnlyItHasShowThatAWatchIsDead() {
+    void detectsDeadWatchFromUpdateOnlyFallbackHas() {
         registry.holds("x", 7, up("a"));
         site.holds("y", 3, up("a"));
         CachedService users = followed();
@@ -106,7 +106,7 @@ class FallbackTest {
     }
 
     @Test
-    void registryThatPushesTheSameIsNotAsked() {
+    void doesNotQueryRegistryThatPushesSameUpdate() {
         registry.holds("x", 7, up("a"));
         site.holds("y", 3, up("a"));
         followed();
@@ -120,7 +120,7 @@ class FallbackTest {
     }
 
     @Test
-    void answersForARegistryThatCannotBeReachedAtTheStart() {
+    void usesFallbackIfRegistryIsUnreachableAtStartup() {
         registry.isDown();
         site.holds("y", 3, up("a"));
 

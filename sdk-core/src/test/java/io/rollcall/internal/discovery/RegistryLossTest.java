@@ -39,7 +39,7 @@ class RegistryLossTest {
 
     @Test
     @DisplayName("F12 a fleet that is gone in one step is retained within one incarnation too")
-    void wholeFleetGoneAtOnceIsRetained() {
+    void retainsInstancesIfAllDisappearTogether() {
         CachedService users = followedWith(up("a"), up("b"), up("c"));
 
         registry.pushes("incarnation-1", 2);
@@ -62,7 +62,7 @@ class RegistryLossTest {
 
     @Test
     @DisplayName("F13 the bound is hard, whatever the registry reports meanwhile")
-    void boundIsHard() {
+    void endsRetentionAtTimeLimit() {
         CachedService users = followedWith(up("a"), up("b"));
         registry.pushes("incarnation-2", 0);
         fixture.advance(Duration.ofSeconds(15));
@@ -79,7 +79,7 @@ class RegistryLossTest {
 
     @Test
     @DisplayName("F13 a later loss does not prolong an earlier one")
-    void boundIsEachInstancesOwn() {
+    void appliesRetentionLimitPerInstance() {
         CachedService users = followedWith(up("a"), up("b"));
         registry.pushes("incarnation-2", 0, up("b"));
         fixture.advance(Duration.ofSeconds(15));
@@ -94,7 +94,7 @@ class RegistryLossTest {
 
     @Test
     @DisplayName("F26 a registry that is emptied and then becomes unreachable removes no instance")
-    void boundStopsWithoutTheRegistry() {
+    void pausesRetentionTimerWhileRegistryIsUnreachable() {
         CachedService users = followedWith(up("a"), up("b"));
         registry.pushes("incarnation-2", 0);
         registry.isDown();
@@ -107,7 +107,7 @@ class RegistryLossTest {
 
     @Test
     @DisplayName("F26 once it is back, live instances have the time to register again")
-    void boundGoesOnWhenTheRegistryIsBack() {
+    void resumesRetentionTimerWhenRegistryReturns() {
         CachedService users = followedWith(up("a"), up("b"));
         registry.pushes("incarnation-2", 0);
         fixture.advance(Duration.ofSeconds(1));
@@ -141,7 +141,7 @@ class RegistryLossTest {
 
     @Test
     @DisplayName("F13 protection ends once the registry has responded for that long, with pauses or without")
-    void boundEndsOverPauses() {
+    void accumulatesRetentionTimeAcrossOutages() {
         CachedService users = followedWith(up("a"), up("b"));
         registry.pushes("incarnation-2", 0);
 
@@ -156,7 +156,7 @@ class RegistryLossTest {
     }
 
     @Test
-    void lastOneThatDeregistersIsBelievedAtOnce() {
+    void removesLastInstanceImmediatelyIfItDeregisters() {
         CachedService users = followedWith(up("a"));
 
         registry.pushes("incarnation-1", 2);
@@ -165,7 +165,7 @@ class RegistryLossTest {
     }
 
     @Test
-    void fleetThatDrainedFirstIsBelievedAtOnce() {
+    void removesFleetImmediatelyIfItDrainedFirst() {
         CachedService users = followedWith(up("a"), up("b"));
         registry.pushes("incarnation-1", 2, draining("a"), draining("b"));
 
@@ -175,7 +175,7 @@ class RegistryLossTest {
     }
 
     @Test
-    void someOfManyThatGoAreBelievedAtOnce() {
+    void removesFewOfManyInstancesImmediately() {
         CachedService users = followedWith(up("a"), up("b"), up("c"));
 
         registry.pushes("incarnation-1", 2, up("c"));
@@ -185,7 +185,7 @@ class RegistryLossTest {
 
     @Test
     @DisplayName("F12 instances that return one by one take their place among the retained ones")
-    void thoseThatReturnOneByOneDoNotReplaceTheOthers() {
+    void keepsRetainedInstancesWhileOthersReturnOneByOne() {
         CachedService users = followedWith(up("a"), up("b"), up("c"));
 
         registry.pushes("incarnation-2", 1, instance("b").version("2.0").build());
@@ -203,7 +203,7 @@ class RegistryLossTest {
     }
 
     @Test
-    void onceBackAnInstanceIsRemovedLikeAnyOther() {
+    void removesReturnedInstanceNormally() {
         CachedService users = followedWith(up("a"), up("b"));
         registry.pushes("incarnation-2", 1, up("a"));
         registry.pushes("incarnation-2", 2, up("a"), up("b"));
@@ -234,7 +234,7 @@ class RegistryLossTest {
     }
 
     @Test
-    void protectionCanBeTurnedOff() {
+    void protectionCanBeDisabled() {
         try (DiscoveryFixture trusting = new DiscoveryFixture(1, Duration.ZERO)) {
             trusting.registry.holds("incarnation-1", 1, up("a"), up("b"));
             CachedService users = trusting.followed("users");
@@ -252,7 +252,7 @@ class RegistryLossTest {
 
     @Test
     @DisplayName("F36 a fleet whose leases run out one by one is preserved once most of it has")
-    void leasesThatRunOutOneByOneArePreserved() {
+    void preservesInstancesWhoseLeasesExpireOneByOne() {
         CachedService users = followedWith(up("a"), up("b"), up("c"), up("d"));
 
         expires(2, List.of("a"), up("b"), up("c"), up("d"));
@@ -268,7 +268,7 @@ class RegistryLossTest {
 
     @Test
     @DisplayName("F36 a lease that ran out is preserved though its registry reports the reason later")
-    void reasonMayComeLater() {
+    void preservesInstanceIfExpiryIsReportedLater() {
         CachedService users = followedWith(up("a"), up("b"), up("c"));
         expires(2, List.of("a"), up("c"));
         assertThat(ids(users)).containsExactly("c");
@@ -280,7 +280,7 @@ class RegistryLossTest {
 
     @Test
     @DisplayName("F36 one lease that ran out before all others did at once is preserved with them")
-    void leaseThatRanOutBeforeTheOthersIsPreserved() {
+    void preservesInstanceThatExpiredBeforeOthers() {
         CachedService users = followedWith(up("a"), up("b"), up("c"));
         expires(2, List.of("a"), up("b"), up("c"));
         assertThat(ids(users)).containsExactly("b", "c");
@@ -292,7 +292,7 @@ class RegistryLossTest {
 
     @Test
     @DisplayName("F36 it is, too, if the registry reports the reason of the others later")
-    void leaseThatRanOutBeforeTheOthersIsPreservedThoughTheirReasonComesLater() {
+    void preservesEarlyExpiredInstanceIfOtherExpiriesAreReportedLater() {
         CachedService users = followedWith(up("a"), up("b"), up("c"));
         expires(2, List.of("a"), up("b"), up("c"));
         expires(3, List.of("a"));
@@ -305,7 +305,7 @@ class RegistryLossTest {
 
     @Test
     @DisplayName("F36 a fleet that is gone at once is not preserved once the registry says that it was removed")
-    void removalThatIsReportedLaterIsBelieved() {
+    void dropsInstancesIfRemovalIsReportedLater() {
         CachedService users = followedWith(up("a"), up("b"), up("c"));
         expires(2, List.of());
         assertThat(ids(users)).containsExactly("a", "b", "c");
@@ -354,7 +354,7 @@ class RegistryLossTest {
 
     @Test
     @DisplayName("F36 an instance that left for an unknown reason while others were removed counts as ended")
-    void oneBesideRemovedOnesIsBelieved() {
+    void dropsInstanceThatLeftAlongsideRemovedInstances() {
         CachedService users = followedWith(up("a"), up("b"), up("c"));
 
         registry.push(registry.holds(view(2, Map.of("a", Departure.DEREGISTERED, "b", Departure.DRAINED))));

@@ -11,7 +11,7 @@ class ResponsiveTimeTest {
     private final ResponsiveTime time = new ResponsiveTime(Duration.ofNanos(10));
 
     @Test
-    void passesFromResponseToResponse() {
+    void advancesBetweenResponses() {
         time.responded(BEGIN);
         time.responded(BEGIN + 10);
 
@@ -29,9 +29,9 @@ class ResponsiveTimeTest {
         assertThat(time.at(BEGIN + 102)).isEqualTo(5);
     }
 
-    /** As after the process was suspended: its clock went on, and there were no requests meanwhile. */
+    /** Simulates a suspended process, whose clock advances while it sends no requests. */
     @Test
-    void aGapDoesNotCount() {
+    void doesNotCountGaps() {
         time.responded(BEGIN);
 
         assertThat(time.at(BEGIN + 1_000)).isZero();

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Two registries at once, on virtual time: a fleet moves from the old one to the new one. */
+/** Uses two registries on virtual time, while instances migrate from the old registry to the new registry. */
 class SeveralRegistriesTest {
     private final VirtualScheduler time = new VirtualScheduler();
     private final WatchedRegistry first = new WatchedRegistry(time);
@@ -82,7 +82,7 @@ class SeveralRegistriesTest {
     }
 
     @Test
-    void instancesOfBothAreServedAndOneThatBothListCountsOnce() {
+    void mergesAndDeduplicatesInstancesOfBothRegistries() {
         first.holds("x", 7, up("a"), up("b"));
         second.holds(
                 "y",
@@ -101,7 +101,7 @@ class SeveralRegistriesTest {
     }
 
     @Test
-    void registryThatHasNeverHeardOfTheServiceDoesNotAnswerForTheOther() {
+    void waitsForOtherRegistryIfOneDoesNotKnowService() {
         firstHangs = true;
         first.holds("x", 7, up("a"));
 
@@ -131,7 +131,7 @@ class SeveralRegistriesTest {
 
     @Test
     @DisplayName("F12 F26 a registry that fails, or comes back empty, takes nothing from what the other lists")
-    void troubleOfOneIsItsOwn() {
+    void failureOfOneRegistryDoesNotAffectOther() {
         first.holds("x", 7, up("a"), up("b"));
         second.holds("y", 3, up("b"), up("c"));
         CachedService users = followed();
@@ -151,7 +151,7 @@ class SeveralRegistriesTest {
     }
 
     @Test
-    void whoDrainsOrLeftInOneRegistryIsNotCalledBecauseAnotherLagsBehind() {
+    void skipsDrainingOrRemovedInstanceThatLaggingRegistryLists() {
         ServiceInstance a = of(instance("a"), 1_000);
         first.holds("x", 7, a, up("b"));
         second.holds("y", 3, a, up("b"));
@@ -167,13 +167,13 @@ class SeveralRegistriesTest {
         second.pushes("y", 5, up("b"));
         assertThat(ids(users)).containsExactly("b");
 
-        // It has been restarted, and registers in the first one only.
+        // The instance has restarted, and registers only in the first registry.
         first.pushes("x", 8, of(instance("a"), 2_000), up("b"));
         assertThat(ids(users)).containsExactly("a", "b");
     }
 
     @Test
-    void whoLeftIsNotCalledHoweverManyLeftBefore() {
+    void skipsRemovedInstanceAfterManyRemovals() {
         ServiceInstance a = of(instance("a"), 1_000);
         first.holds("x", 7, a, up("b"));
         second.holds(
@@ -189,7 +189,7 @@ class SeveralRegistriesTest {
     }
 
     @Test
-    void newerProcessOfTheSameIdReplacesTheOneThatADeadRegistryStillLists() {
+    void newerProcessReplacesStaleEntryOfDeadRegistry() {
         first.holds("x", 7, instance("a").generation(1).build());
         second.holds("y", 3, draining("b"));
         CachedService users = followed();
@@ -204,7 +204,7 @@ class SeveralRegistriesTest {
     }
 
     @Test
-    void twoRegionsWithTheSameIdsAreTwo() {
+    void keepsSameIdsInTwoRegionsSeparate() {
         first.holds("x", 7, instance("a").generation(1).build(), up("b"));
         second.holds("y", 3, instance("a").port(9).generation(2).build());
 
@@ -218,7 +218,7 @@ class SeveralRegistriesTest {
     }
 
     @Test
-    void processIsOneAtTwoAddressesIfItWasRegisteredOnce() {
+    void treatsOneRegistrationAtTwoAddressesAsOneInstance() {
         first.holds("x", 7, of(instance("a").generation(1), 1_000));
         second.holds("y", 3, of(instance("a").host("a.example").generation(1), 1_000));
 

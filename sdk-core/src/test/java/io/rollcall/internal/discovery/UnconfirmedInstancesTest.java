@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Instances that the registry has not heard from: how they are listed, and what a refused connection says of them. */
+/** Tests instances whose heartbeats the registry has missed: their listing, and the effect of a refused connection. */
 class UnconfirmedInstancesTest {
     private static final Duration JUST_WITHIN = DiscoveryFixture.PROTECTION.minusSeconds(2);
     private static final Duration BEYOND = Duration.ofSeconds(3);
@@ -63,7 +63,7 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    void manyThatRefuseAreDroppedTogether() {
+    void dropsManyUnreachableInstancesTogether() {
         CachedService users =
                 followedWith(IntStream.range(0, 300).mapToObj(i -> up("i" + i)).toArray(ServiceInstance[]::new));
         registry.pushes("incarnation-2", 0);
@@ -101,7 +101,7 @@ class UnconfirmedInstancesTest {
             value = Outcome.class,
             names = {"UNREACHABLE", "CONNECTION_ERROR", "TIMEOUT", "GATEWAY_ERROR", "SERVER_ERROR"})
     @DisplayName("F36 no other failure drops a preserved instance: it may be the caller's network")
-    void otherFailuresDropNone(Outcome outcome) {
+    void otherFailuresDropNoInstance(Outcome outcome) {
         CachedService users = followedWith(up("a"), up("b"));
         expire(2, "a", "b");
 
@@ -112,7 +112,7 @@ class UnconfirmedInstancesTest {
 
     @Test
     @DisplayName("F36 a refused connection does not remove an instance that the registry vouches for")
-    void refusedConnectionRemovesNoOther() {
+    void refusedConnectionDoesNotDropConfirmedInstance() {
         CachedService users = followedWith(up("a"), up("b"));
 
         call(users, "b", Outcome.CONNECTION_REFUSED);
@@ -122,7 +122,7 @@ class UnconfirmedInstancesTest {
 
     @Test
     @DisplayName("F36 a dropped instance returns when the registry hears from it, and not before")
-    void droppedInstanceReturnsWhenItIsHeardFrom() {
+    void restoresDroppedInstanceWhenRegistryConfirmsIt() {
         CachedService users = followedWith(up("a"), up("b"), up("c"), up("d"));
         expire(2, List.of(up("d")), "a", "b", "c");
         call(users, "b", Outcome.CONNECTION_REFUSED);
@@ -192,7 +192,7 @@ class UnconfirmedInstancesTest {
 
     @Test
     @DisplayName("F36 an instance that refused a connection is not shown as dropped once it would not be served anyway")
-    void onlyThoseInDoubtAreShownAsDropped() {
+    void reportsOnlyUnconfirmedInstancesAsDropped() {
         CachedService users = followedWith(up("a"), up("b"), up("c"), up("d"));
         expire(2, List.of(up("d")), "a", "b", "c");
         call(users, "b", Outcome.CONNECTION_REFUSED);
@@ -248,7 +248,7 @@ class UnconfirmedInstancesTest {
 
     @Test
     @DisplayName("F36 the bound is hard, however long the registry lists them")
-    void boundOfListedInstancesIsHard() {
+    void endsProtectionOfListedInstancesAtTimeLimit() {
         CachedService users = followedWith(up("a"), up("b"));
         suspect(2, Set.of("a", "b"), down("a"), down("b"));
         fixture.advance(JUST_WITHIN);
@@ -265,7 +265,7 @@ class UnconfirmedInstancesTest {
 
     @Test
     @DisplayName("F36 a registry that was restored and lists one as DOWN for its lease has not lost it")
-    void oneThatIsListedAsExpiredIsNotLost() {
+    void doesNotTreatListedExpiredInstanceAsLost() {
         CachedService users = followedWith(up("a"), up("b"));
 
         push(view(1, Map.of(), Set.of("a"), down("a"), up("b")).toBuilder()
@@ -277,7 +277,7 @@ class UnconfirmedInstancesTest {
 
     @Test
     @DisplayName("F36 a caller that starts meanwhile serves them, too")
-    void callerThatStartsMeanwhileServesThem() {
+    void newCallerAlsoUsesExpiredInstances() {
         registry.holds(view(1, Map.of(), Set.of("a", "b"), down("a"), down("b")));
 
         CachedService users = fixture.followed("users");
@@ -299,7 +299,7 @@ class UnconfirmedInstancesTest {
 
     @Test
     @DisplayName("F36 without protection they are DOWN, as they are listed")
-    void protectionCanBeTurnedOff() {
+    void protectionCanBeDisabled() {
         try (DiscoveryFixture trusting = new DiscoveryFixture(1, Duration.ZERO)) {
             trusting.registry.holds("incarnation-1", 1, up("a"), up("b"));
             CachedService users = trusting.followed("users");
@@ -312,7 +312,7 @@ class UnconfirmedInstancesTest {
 
     @Test
     @DisplayName("F36 listeners are told which instances are served on trust, and which were dropped")
-    void listenersAreTold() {
+    void notifiesListenersOfUnconfirmedAndDroppedInstances() {
         CachedService users = followedWith(up("a"), up("b"));
         UnconfirmedInstances two = new UnconfirmedInstances(Set.of("a", "b"), Set.of(), Set.of());
         UnconfirmedInstances one = new UnconfirmedInstances(Set.of("a"), Set.of(), Set.of("b"));
@@ -378,7 +378,7 @@ class UnconfirmedInstancesTest {
                 .collect(Collectors.toMap(ServiceInstance::id, ServiceInstance::status));
     }
 
-    /** Calls until {@code id} is selected; that call ends so, and those before it succeed. */
+    /** Makes successful calls until {@code id} is selected, and completes that call with the given outcome. */
     private static void call(CachedService users, String id, Outcome outcome) {
         for (int i = 0; i < 1_000; i++) {
             Selection selection = users.balancer().select(RequestContext.empty());

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Services that are never registered and are requested again and again. */
+/** Tests services that are requested repeatedly but never registered. */
 class UnknownServicesTest {
     private static final int MAX_EMPTY = 2_000;
     private static final int FLOOD = 5 * MAX_EMPTY / 2;
@@ -20,7 +20,7 @@ class UnknownServicesTest {
     private final WatchedRegistry registry = fixture.registry;
 
     @Test
-    void aStormOfLookUpsOfOneNameIsFewRequests() {
+    void coalescesManyLookupsOfOneName() {
         for (int i = 0; i < 6_000; i++) {
             fixture.discovery.follow("unknown").ready();
             fixture.advance(Duration.ofMillis(10));
@@ -30,7 +30,7 @@ class UnknownServicesTest {
     }
 
     @Test
-    void aNameThatStaysEmptyIsFetchedLessAndLess() {
+    void backsOffFetchingServiceThatStaysEmpty() {
         registry.pushes = false;
         fixture.followed("unknown");
 
@@ -56,7 +56,7 @@ class UnknownServicesTest {
 
     @Test
     @DisplayName("F29 of many wrong names the oldest are forgotten at once; services with instances are not")
-    void manyDistinctNamesCostBoundedMemory() {
+    void boundsMemoryForManyDistinctNames() {
         registry.holds("incarnation-1", 1, up("a"));
         CachedService users = fixture.followed("users");
         CachedService wanted = fixture.followed("wanted");
@@ -73,14 +73,14 @@ class UnknownServicesTest {
 
     @Test
     @DisplayName("F29 after a flood of names the registry receives few requests for them, and soon none")
-    void manyDistinctNamesCostBoundedRequests() {
+    void boundsRequestsForManyDistinctNames() {
         storm(FLOOD);
         assertThat(registry.fetches).hasSizeLessThanOrEqualTo(FLOOD + MAX_EMPTY);
         registry.fetches.clear();
 
         fixture.advance(Duration.ofMinutes(1));
         assertThat(registry.fetches.size()).isLessThan(MAX_EMPTY * 5);
-        // Ten minutes, in which each sweep looks at 2,000 services: one every 2 s instead of eight.
+        // Each sweep checks 2,000 services, so leap through the ten minutes with one sweep every 2 s instead of eight.
         IntStream.range(0, 300).forEach(i -> fixture.time.leap(Duration.ofSeconds(2)));
         registry.fetches.clear();
         fixture.advance(Duration.ofMinutes(5));
@@ -100,7 +100,7 @@ class UnknownServicesTest {
     }
 
     @Test
-    void waitingForAForgottenNameFails() {
+    void waitingForEvictedServiceFails() {
         registry.isDown();
         CachedService first = fixture.discovery.follow("first");
         fixture.advance(Duration.ofMillis(1));

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** A watch that goes on, but cannot use what it receives about one service, or about one that cannot be told. */
+/** Tests a watch that stays open but receives unusable events, for a known or an unidentifiable service. */
 class UnusablePushesTest {
     private static final RegistryException UNREADABLE = new RegistryException(Kind.UNAVAILABLE, "It is not JSON.");
     private static final RegistryException REFUSED = new RegistryException(Kind.UNAUTHORIZED, "It is hidden.");
@@ -23,7 +23,7 @@ class UnusablePushesTest {
 
     @Test
     @DisplayName("F37 a service whose push cannot be used is fetched at once, and no other")
-    void theServiceIsFetchedInstead() {
+    void fetchesServiceAfterUnusablePush() {
         CachedService users = watched("users");
         watched("orders");
         registry.fetches.clear();
@@ -40,7 +40,7 @@ class UnusablePushesTest {
 
     @Test
     @DisplayName("F37 a push that cannot be used while the service is fetched is followed by another fetch")
-    void aFetchUnderWayIsNotEnough() {
+    void fetchesAgainIfUnusablePushArrivesDuringFetch() {
         CachedService users = watched("users");
         registry.fetches.clear();
         registry.onFetch = () -> {
@@ -58,7 +58,7 @@ class UnusablePushesTest {
 
     @Test
     @DisplayName("F37 a service whose every push cannot be used is fetched every few seconds")
-    void fetchesAreSpaced() {
+    void rateLimitsFetches() {
         CachedService users = watched("users");
         registry.fetches.clear();
 
@@ -73,7 +73,7 @@ class UnusablePushesTest {
 
     @Test
     @DisplayName("F37 a usable push makes a fetch unnecessary, and resets the pace")
-    void aUsablePushIsEnough() {
+    void usablePushMakesFetchUnnecessary() {
         CachedService users = watched("users");
         for (int i = 0; i < 1_000; i++) {
             fails("users", UNREADABLE);
@@ -94,7 +94,7 @@ class UnusablePushesTest {
 
     @Test
     @DisplayName("F37 if it cannot be told which service is concerned, all are fetched, apart and less and less often")
-    void allServicesAreFetchedApart() {
+    void staggersFetchesOfAllServicesIfAffectedServiceIsUnknown() {
         IntStream.range(0, 100).forEach(i -> {
             registry.holds("s-" + i, "incarnation-1", 1, up("a"));
             fixture.discovery.follow("s-" + i);
@@ -128,7 +128,7 @@ class UnusablePushesTest {
 
     @Test
     @DisplayName("F12 F37 a service that the registry refuses keeps its view, and is rarely fetched")
-    void aRefusedServiceKeepsItsView() {
+    void keepsInstancesOfServiceThatRegistryRejects() {
         CachedService users = watched("users");
         registry.fetches.clear();
         registry.failure = REFUSED;

@@ -47,7 +47,7 @@ class WatchFeedTest {
     }
 
     @Test
-    void aServiceThatJoinsLeavesNoOtherUnwatched() {
+    void addingServiceKeepsOtherServicesWatched() {
         fixture.followed("users");
         OpenWatch before = registry.open.get(0);
         fixture.discovery.follow("orders");
@@ -62,7 +62,7 @@ class WatchFeedTest {
     }
 
     @Test
-    void aWatchWhoseRegistryMovedIsReplacedByOneOpenedBesideIt() {
+    void opensOverlappingWatchWhenRegistryMoves() {
         fixture.followed("users");
         OpenWatch before = registry.open.get(0);
         registry.onWatch = () -> assertThat(before.closed).isFalse();
@@ -106,7 +106,7 @@ class WatchFeedTest {
 
     @Test
     @DisplayName("F09 a watch that ends without an error is opened again")
-    void endedWatchIsOpenedAgain() {
+    void reopensCompletedWatch() {
         registry.holds("incarnation-1", 1, up("a"));
         CachedService users = fixture.followed("users");
         fixture.advance(Duration.ofSeconds(20));
@@ -120,7 +120,7 @@ class WatchFeedTest {
 
     @Test
     @DisplayName("F11 a backend whose libraries are of another version is asked again")
-    void anErrorOfTheBackendEndsOneAttemptOnly() {
+    void retriesWatchAfterBackendError() {
         registry.holds("incarnation-1", 1, up("a"));
         registry.onWatch = () -> {
             throw new NoSuchMethodError("of another version");
@@ -135,7 +135,7 @@ class WatchFeedTest {
 
     @Test
     @DisplayName("F20 a watch that returns at once is rate-limited")
-    void watchThatReturnsAtOnceIsRateLimited() {
+    void rateLimitsWatchThatReturnsImmediately() {
         registry.pushes = false;
         fixture.followed("users");
         registry.watchRequests.clear();
@@ -147,7 +147,7 @@ class WatchFeedTest {
 
     @Test
     @DisplayName("F20 a watch that is connected for a moment only is rate-limited too")
-    void watchThatIsConnectedForAMomentIsRateLimited() {
+    void rateLimitsWatchThatConnectsOnlyBriefly() {
         fixture.followed("users");
         registry.watchRequests.clear();
 
@@ -161,7 +161,7 @@ class WatchFeedTest {
 
     @Test
     @DisplayName("F80 a watch that fell silent is replaced after 35 s")
-    void aWatchWithoutASignOfLifeIsReplaced() {
+    void replacesWatchWithoutKeepAlive() {
         fixture.followed("users");
         OpenWatch silent = registry.open.get(0);
         registry.silent = true;
@@ -214,7 +214,7 @@ class WatchFeedTest {
 
     @Test
     @DisplayName("F19 after an outage clients do not return together")
-    void clientsDoNotReturnTogether() {
+    void staggersClientReconnectsAfterOutage() {
         Set<Duration> moments = new HashSet<>();
         for (int seed = 1; seed <= 20; seed++) {
             try (DiscoveryFixture client = new DiscoveryFixture(seed, DiscoveryFixture.PROTECTION)) {

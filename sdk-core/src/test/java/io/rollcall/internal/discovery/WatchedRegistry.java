@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A registry whose responses a test sets, and which records when it receives requests. For one thread. */
+/** A fake registry that returns scripted responses and records the time of each request. Not thread-safe. */
 final class WatchedRegistry implements RegistryBackend {
 
     /** A request for a service, and when it was received. */
@@ -63,16 +63,16 @@ final class WatchedRegistry implements RegistryBackend {
     RuntimeException batchFailure;
 
     boolean pushes = true;
-    /** What it says before a service is followed. */
+    /** The capabilities that the registry reports before any service is watched. */
     Set<Capability> capabilities = EnumSet.allOf(Capability.class);
 
-    /** Whether it cannot tell of any service yet. */
+    /** Whether the registry has no information about any service yet. */
     boolean knowsNothing;
 
     boolean silent;
-    /** Whether its signs of life confirm all services. */
+    /** Whether a keep-alive confirms that all services are up to date. */
     boolean confirms;
-    /** Runs between the request and the response of a pull. */
+    /** Runs between the request and the response of a fetch. */
     Runnable onFetch = () -> {};
 
     Runnable onWatch = () -> {};
@@ -106,7 +106,7 @@ final class WatchedRegistry implements RegistryBackend {
         push(holds(incarnation, revision, instances));
     }
 
-    /** Pushes {@code view} to all watches, whatever the state is. */
+    /** Pushes {@code view} to all watches, regardless of the stored state. */
     void push(ServiceView view) {
         List.copyOf(open).forEach(watch -> watch.listener.changed(view));
     }

@@ -37,7 +37,7 @@ class HealthMonitorTest {
     private Executor threads = Runnable::run;
 
     @Test
-    void withoutChecksItIsUpAndNothingRuns() {
+    void isUpAndRunsNothingWithoutChecks() {
         assertThat(started().health()).isEqualTo(Health.UNCHECKED);
         assertThat(time.pending()).isZero();
     }
@@ -60,7 +60,7 @@ class HealthMonitorTest {
     }
 
     @Test
-    void firstResultTakesEffectAtOnce() {
+    void appliesFirstResultImmediately() {
         checks.put("db", () -> {
             throw new IllegalStateException("connection\nrefused");
         });
@@ -72,7 +72,7 @@ class HealthMonitorTest {
     }
 
     @Test
-    void aCheckIsWrittenAsWhatItCalls() {
+    void acceptsChecksWithDifferentReturnTypes() {
         AtomicInteger closed = new AtomicInteger();
         Connection connection = made(Connection.class, closed::incrementAndGet);
         DataSource dataSource = made(DataSource.class, () -> connection);
@@ -98,7 +98,7 @@ class HealthMonitorTest {
     }
 
     @Test
-    void aFutureWithoutAValueIsUpOnceItIsDone() {
+    void treatsFutureCompletedWithoutValueAsUp() {
         checks.put("ping", () -> CompletableFuture.runAsync(() -> {}, Runnable::run));
         HealthMonitor monitor = started();
         time.runDue();
@@ -107,7 +107,7 @@ class HealthMonitorTest {
     }
 
     @Test
-    void aStageIsWaitedForAsAFutureIs() {
+    void awaitsCompletionStageLikeFuture() {
         checks.put("up", () -> CompletableFuture.completedStage(true));
         checks.put("down", () -> CompletableFuture.completedStage(false));
         HealthMonitor monitor = started();
@@ -122,7 +122,7 @@ class HealthMonitorTest {
     }
 
     @Test
-    void takesThreeFailuresInARowToFallAndTwoSuccessesToRise() {
+    void goesDownAfterThreeConsecutiveFailuresAndUpAfterTwoSuccesses() {
         finds("db", Result.up());
         HealthMonitor monitor = started();
         time.runDue();
@@ -148,7 +148,7 @@ class HealthMonitorTest {
     }
 
     @Test
-    void oneCheckThatIsDownMakesTheResultDownAndIsNamed() {
+    void reportsDownAndNamesCheckIfOneCheckIsDown() {
         finds("db", Result.up());
         finds("cache", Result.down("full"));
         HealthMonitor monitor = started();
@@ -158,7 +158,7 @@ class HealthMonitorTest {
     }
 
     @Test
-    void hungCheckCountsWithEachIntervalAndIsNotStartedAgain() {
+    void countsHungCheckEachIntervalWithoutRestartingIt() {
         List<Runnable> runs = new ArrayList<>();
         Runnable[] hang = {() -> {}};
         checks.put("db", () -> {
@@ -181,7 +181,7 @@ class HealthMonitorTest {
     }
 
     @Test
-    void checkThatWaitsForAThreadDoesNotTimeOutButCountsWithEachInterval() {
+    void countsQueuedCheckEachIntervalWithoutTimingItOut() {
         List<Runnable> runs = new ArrayList<>();
         finds("db", Result.up());
         HealthMonitor monitor = started(runs::add);
@@ -200,7 +200,7 @@ class HealthMonitorTest {
     }
 
     @Test
-    void hungCheckIsInterruptedAndItsThreadIsUsedAgainUnharmed() throws Exception {
+    void interruptsHungCheckAndReusesItsThread() throws Exception {
         ExecutorService one = Executors.newSingleThreadExecutor();
         CountDownLatch hanging = new CountDownLatch(1);
         AtomicInteger interrupted = new AtomicInteger();
@@ -279,7 +279,7 @@ class HealthMonitorTest {
     }
 
     @Test
-    void runThatWaitsWhenTheMonitorClosesIsNotRun() {
+    void skipsQueuedCheckAfterClose() {
         List<Runnable> waiting = new ArrayList<>();
         AtomicInteger runs = new AtomicInteger();
         checks.put("db", () -> {
@@ -296,7 +296,7 @@ class HealthMonitorTest {
     }
 
     @Test
-    void closedBeforeItIsStartedItNeverRuns() {
+    void neverRunsIfClosedBeforeStart() {
         finds("db", Result.up());
         HealthMonitor monitor = new HealthMonitor("orders", checks, HealthConfig.defaults(), time, threads::execute);
         monitor.close();
@@ -307,7 +307,7 @@ class HealthMonitorTest {
     }
 
     @Test
-    void combinedHealthIsTheWorseAndHasTheReasonsOfAllThatAreAsBad() {
+    void combinesToWorstStatusWithAllItsReasons() {
         Health up = Health.of(InstanceStatus.UP, "");
         Health starting = Health.of(InstanceStatus.STARTING, "db: no result yet");
         Health down = Health.of(InstanceStatus.DOWN, "cache: full");

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Leases that no registry should grant, and turns of the loop that fail. */
+/** Tests leases with extreme durations, and failed iterations of the registration loop. */
 class AbsurdLeaseTest extends OnVirtualTime {
 
     @ParameterizedTest
@@ -38,14 +38,14 @@ class AbsurdLeaseTest extends OnVirtualTime {
     }
 
     @Test
-    void leaseWithinTheBoundsStaysAsItIs() {
+    void keepsLeaseWithinBoundsUnchanged() {
         Lease lease = new Lease(ofSeconds(30), ofSeconds(20));
 
         assertThat(LeaseBounds.clamp(lease)).isEqualTo(lease);
     }
 
     @Test
-    void boundsAreASecondAndADay() {
+    void clampsLeaseBetweenOneSecondAndOneDay() {
         assertThat(LeaseBounds.clamp(new Lease(ofMillis(2), ofMillis(1))))
                 .isEqualTo(new Lease(ofSeconds(1), ofMillis(100)));
         assertThat(LeaseBounds.clamp(new Lease(Duration.ofDays(9), Duration.ofDays(8))))
@@ -54,7 +54,7 @@ class AbsurdLeaseTest extends OnVirtualTime {
 
     @Test
     @DisplayName("F40 a turn of the loop that fails is followed by a wait, however long that lasts")
-    void failedTurnIsFollowedByABackoff() {
+    void backsOffAfterFailedIteration() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
         AtomicInteger turns = new AtomicInteger();

@@ -19,7 +19,7 @@ class AddressChangeTest extends OnVirtualTime {
     private static final String OLD = "192.0.2.7";
     private static final String NEW = "192.0.2.8";
 
-    /** Detection returns the first. */
+    /** Address detection returns the first address in this list. */
     private final List<String> addresses = new ArrayList<>(List.of(OLD));
 
     @BeforeEach

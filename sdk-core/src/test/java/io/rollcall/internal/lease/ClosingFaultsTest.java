@@ -24,12 +24,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The rows of the fault catalogue about how a registration ends. */
+/** Tests the faults in docs/project/faults.md that concern closing a registration. */
 class ClosingFaultsTest extends OnVirtualTime {
 
     @Test
     @DisplayName("F01 a removal waits for the request that is under way")
-    void removalWaitsForTheRequestUnderWay() {
+    void removalWaitsForRequestInFlight() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
         registry.before(request -> {
@@ -50,7 +50,7 @@ class ClosingFaultsTest extends OnVirtualTime {
 
     @Test
     @DisplayName("F01 a first registration that is under way when all is closed is removed after it")
-    void registrationUnderWayIsRemovedAfterIt() {
+    void removesInstanceAfterRegistrationInFlight() {
         registry.before(request -> registrar.closeAsync());
 
         LeaseLoop loop = register(orders());
@@ -63,7 +63,7 @@ class ClosingFaultsTest extends OnVirtualTime {
 
     @Test
     @DisplayName("F01 an instance that closes before its registration has a response drains first: callers may know it")
-    void registrationUnderWayIsDrainedAfterIt() {
+    void drainsInstanceAfterRegistrationInFlight() {
         registry.after(request -> {
             if (request.kind() == REGISTER) {
                 registrar.closeAsync();
@@ -78,7 +78,7 @@ class ClosingFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    void whatNoEndpointTookAConnectionForNeedsNoRemoval() {
+    void skipsRemovalIfNoEndpointAcceptedConnection() {
         registry.before(request -> {
             RegistryException failure = unreachable(new ConnectException("Connection refused"));
             failure.addSuppressed(unreachable(new UnknownHostException("registry-2")));
@@ -94,7 +94,7 @@ class ClosingFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    void refusedConnectionEndsWhatWasClosedMeanwhile() {
+    void refusedConnectionCompletesPendingClose() {
         registry.before(request -> {
             registrar.closeAsync();
             throw unreachable(new ConnectException("Connection refused"));
@@ -108,7 +108,7 @@ class ClosingFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    void whatOneEndpointMayHaveReceivedIsRemoved() {
+    void removesInstanceIfAnyEndpointMayHaveReceivedIt() {
         registry.before(request -> {
             if (request.kind() == REGISTER) {
                 RegistryException failure = unreachable(new ConnectException("Connection refused"));
@@ -132,7 +132,7 @@ class ClosingFaultsTest extends OnVirtualTime {
     @ParameterizedTest(
             name = "F01 the response to a request that was under way does not delay the removal, failed: {0}")
     @ValueSource(booleans = {false, true})
-    void responseUnderWayDoesNotDelayTheRemoval(boolean fails) {
+    void pendingResponseDoesNotDelayRemoval(boolean fails) {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
         registry.before(request -> {
@@ -189,7 +189,7 @@ class ClosingFaultsTest extends OnVirtualTime {
 
     @ParameterizedTest(name = "F03 the response to a removal that was given up changes nothing, failed: {0}")
     @ValueSource(booleans = {false, true})
-    void responseAfterTheEndChangesNothing(boolean fails) {
+    void ignoresResponseAfterClose(boolean fails) {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
         registry.before(request -> {
@@ -208,7 +208,7 @@ class ClosingFaultsTest extends OnVirtualTime {
 
     @Test
     @DisplayName("F04 a registry that comes back does not bring back what was removed")
-    void reconnectDoesNotResurrect() {
+    void doesNotRegisterRemovedInstanceAfterReconnect() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
         registry.fails(Kind.UNAVAILABLE);
@@ -225,7 +225,7 @@ class ClosingFaultsTest extends OnVirtualTime {
 
     @Test
     @DisplayName("F04 a pause longer than the lease while draining does not bring the instance back")
-    void pauseWhileDrainingDoesNotResurrect() {
+    void doesNotRegisterAgainAfterPauseWhileDraining() {
         OnVirtualTime patient = with(new RegistrationConfig(null, ofMinutes(2), ofSeconds(5), false));
         LeaseLoop loop = patient.register(orders());
         patient.time.advance(ofSeconds(1));
@@ -295,7 +295,7 @@ class ClosingFaultsTest extends OnVirtualTime {
 
     @Test
     @DisplayName("F07 the order of a shutdown is draining, wait, deregister, and only then the transport")
-    void shutdownKeepsItsOrder() {
+    void drainsWaitsAndDeregistersBeforeClosingTransport() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
 

@@ -18,7 +18,7 @@ class LeaseTimingTest {
 
     @Test
     @DisplayName("F16 without a lease no wait is longer than the configured heartbeat")
-    void withoutLeaseTheHeartbeatBoundsTheWait() {
+    void capsDelayAtHeartbeatIntervalWithoutLease() {
         LeaseTiming timing = new LeaseTiming(MOST, Duration.ofSeconds(1));
 
         assertThat(timing.untilNextAttempt(MANY, null)).isLessThanOrEqualTo(seconds(1));
@@ -26,7 +26,7 @@ class LeaseTimingTest {
 
     @Test
     @DisplayName("F16 no wait is longer than a third of the TTL")
-    void aThirdOfTheTtlBoundsTheWait() {
+    void capsDelayAtThirdOfTtl() {
         Lease lease = new Lease(Duration.ofSeconds(12), Duration.ofSeconds(4));
 
         assertThat(new LeaseTiming(MOST, Duration.ofSeconds(1)).untilNextAttempt(MANY, lease))
@@ -36,7 +36,7 @@ class LeaseTimingTest {
 
     @Test
     @DisplayName("F19 heartbeats are spread by a tenth, so that a fleet that started together does not renew together")
-    void heartbeatsAreSpread() {
+    void addsJitterToHeartbeats() {
         Lease lease = new Lease(Duration.ofSeconds(30), Duration.ofSeconds(10));
 
         assertThat(new LeaseTiming(LEAST, null).untilNextHeartbeat(lease)).isEqualTo(seconds(9));

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Loop, guard and backend together, on real sockets and threads. */
+/** Tests the registration loop, the failover layer and the backend together, on real sockets and threads. */
 class LiveRegistryTest {
     private final VirtualClock registryTime = VirtualClock.create();
     private final MockRegistry registry = MockRegistry.builder()
@@ -91,7 +91,7 @@ class LiveRegistryTest {
 
     @Test
     @DisplayName("F08 a registry restarted empty has the instance back within a heartbeat or two")
-    void restartedRegistryGetsItBack() {
+    void registersAgainAfterRegistryRestart() {
         LeaseLoop registration = register(registrar, orders(80));
         registration.awaitUp(ofSeconds(60));
 
@@ -103,7 +103,7 @@ class LiveRegistryTest {
 
     @Test
     @DisplayName("F15 an instance that falls silent is gone within the TTL and one sweep")
-    void silentInstanceIsGone() {
+    void unresponsiveInstanceExpires() {
         LeaseLoop registration = register(registrar(ofSeconds(1)), orders(80));
         registration.awaitUp(ofSeconds(60));
         blocking.shutdownNow();
@@ -127,7 +127,7 @@ class LiveRegistryTest {
 
     @Test
     @DisplayName("F18 the successor of a killed process whose clock ran ahead does not wait for its lease to end")
-    void successorOfAClockThatRanAheadDoesNotWait() {
+    void successorDoesNotWaitIfPredecessorClockWasAhead() {
         RegistrationRequest killed = RegistrationRequest.of("orders", "127.0.0.1", 79)
                 .id("o-1")
                 .generation(System.currentTimeMillis() + Duration.ofHours(1).toMillis())
@@ -145,7 +145,7 @@ class LiveRegistryTest {
     }
 
     @Test
-    void executorsThatAreGoneBeforeTheRegistrarAreSurvivedAndReported() {
+    void survivesAndReportsEarlyExecutorShutdown() {
         LeaseLoop registration = register(registrar(ofMillis(200)), orders(80));
         registration.awaitUp(ofSeconds(60));
         scheduler.shutdownNow();
@@ -158,7 +158,7 @@ class LiveRegistryTest {
 
     @Test
     @DisplayName("F34 a registry that starts later than the app is joined when it is there")
-    void registryThatComesLaterIsJoined() {
+    void registersWhenRegistryStartsLater() {
         registry.stop();
         LeaseLoop registration = register(registrar, orders(80));
         await().atMost(ofSeconds(60)).until(() -> registration.lastError() != null);
@@ -196,7 +196,7 @@ class LiveRegistryTest {
     }
 
     @Test
-    void thousandRegistrationsTakeNoThreadOfTheirOwn() {
+    void thousandRegistrationsNeedNoExtraThreads() {
         backend.watch(Set.of("orders"), new RecordingListener());
         register(registrar, orders(80));
         List<? extends LeaseLoop> all = IntStream.rangeClosed(1, 1_000)
@@ -207,7 +207,7 @@ class LiveRegistryTest {
         all.forEach(registration -> registration.awaitUp(ofSeconds(300)));
 
         assertThat(registry.instances().size()).isEqualTo(1_001);
-        // One schedules, three call, one reads the stream; OkHttp adds two or three for the whole process.
+        // One thread schedules, three make calls, and one reads the stream. OkHttp adds two or three per process.
         assertThat(ownThreads()).hasSizeLessThanOrEqualTo(5);
 
         registrar.close();

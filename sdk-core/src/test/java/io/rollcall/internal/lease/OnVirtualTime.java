@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** A registrar and a scripted registry on virtual time. Calls to the registry run on the thread that moves time. */
+/** A registrar and a scripted registry on virtual time. Registry calls run on the thread that advances time. */
 class OnVirtualTime {
     final VirtualScheduler time = new VirtualScheduler();
     final ScriptedRegistry registry = new ScriptedRegistry(time);

@@ -62,7 +62,7 @@ class RegistrationChecksTest {
     }
 
     @Test
-    void checkOfOneServiceTakesOutThatServiceAlone() {
+    void serviceCheckAffectsOnlyItsService() {
         register("orders", "db");
         register("users", "ldap");
         time.advance(ofSeconds(1));
@@ -78,7 +78,7 @@ class RegistrationChecksTest {
     }
 
     @Test
-    void checkOfTheProcessTakesAllServicesOut() {
+    void processCheckAffectsAllServices() {
         register("orders", "db");
         register("users");
         time.advance(ofSeconds(1));
@@ -168,7 +168,7 @@ class RegistrationChecksTest {
 
     @Test
     @DisplayName("F24 closing a registration ends its checks and no others")
-    void closingOneEndsItsChecksAlone() {
+    void closingRegistrationStopsOnlyItsChecks() {
         Registration orders = register("orders", "db", "cache");
         register("users", "ldap");
         time.advance(ofSeconds(1));
@@ -185,7 +185,7 @@ class RegistrationChecksTest {
 
     @Test
     @DisplayName("F10 F24 the checks of a registration that a newer process took over end as well")
-    void checksOfASupersededRegistrationEnd() {
+    void stopsChecksOfSupersededRegistration() {
         Registration orders = registrations.register(
                 ServiceInstance.named("orders").id("o-1").port(80).build(), options("db"));
         time.advance(ofSeconds(1));
@@ -202,7 +202,7 @@ class RegistrationChecksTest {
 
     @Test
     @DisplayName("F24 a thousand registrations that come and go leave no check behind")
-    void comingAndGoingLeavesNothing() {
+    void leaksNoChecksOfClosedRegistrations() {
         register("users", "ldap");
         time.advance(ofSeconds(1));
         int tasks = time.pending();
@@ -217,7 +217,7 @@ class RegistrationChecksTest {
     }
 
     @Test
-    void nameOfACheckOfTheProcessIsRefusedAndNothingIsRegistered() {
+    void rejectsCheckWithNameOfProcessCheck() {
         assertThatThrownBy(() -> register("orders", "disk"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("healthCheck: \"disk\" is in use (expected: a unique name)");
@@ -227,7 +227,7 @@ class RegistrationChecksTest {
     }
 
     @Test
-    void registrationThatIsRefusedRunsNoChecks() {
+    void rejectedRegistrationRunsNoChecks() {
         register("orders", "db");
         time.advance(ofSeconds(1));
 
@@ -263,8 +263,8 @@ class RegistrationChecksTest {
     }
 
     /**
-     * Closes it; the drain delay passes while the registry handles DRAINING, because closing blocks and virtual time
-     * does not move.
+     * Closes the registration. Closing blocks the thread that advances virtual time, so the drain delay elapses while
+     * the registry handles DRAINING.
      */
     private void closed(Registration registration) {
         registry.after(message -> {

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The events of a registration that a listener receives: each change once, in order. */
+/** Checks that a listener receives each change of a registration once and in order. */
 class RegistrationEventsTest extends OnVirtualTime {
 
     @Test
@@ -110,7 +110,7 @@ class RegistrationEventsTest extends OnVirtualTime {
     }
 
     @Test
-    void drainingThatTheRegistryDoesNotAcknowledgeEndsWithinABound() {
+    void drainTimesOutIfRegistryDoesNotAcknowledge() {
         register(orders());
         time.advance(ofSeconds(1));
         registry.fails(Kind.UNAVAILABLE);

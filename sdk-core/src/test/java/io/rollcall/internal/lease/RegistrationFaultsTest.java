@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The rows of the fault catalogue about how a registration is kept alive. */
+/** Tests the faults in docs/project/faults.md that concern keeping a registration alive. */
 class RegistrationFaultsTest extends OnVirtualTime {
 
     @Test
     @DisplayName("F06 registering again sends the newest metadata, never the first")
-    void registeringAgainSendsTheNewest() {
+    void registeringAgainSendsLatestMetadata() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
         registry.fails(Kind.UNAVAILABLE);
@@ -64,7 +64,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
 
     @Test
     @DisplayName("F21 an instance whose host is not known yet is registered as soon as it is")
-    void unknownHostIsLookedForAgain() {
+    void retriesDetectionOfUnknownHost() {
         ServiceInstance anywhere = ServiceInstance.named("orders").port(8080).build();
         ownAddress = () -> {
             throw new IllegalStateException("host: none was found");
@@ -89,7 +89,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
 
     @Test
     @DisplayName("F77 a turn that fails, and cannot even be logged, is followed by a wait")
-    void failureWithoutALogIsFollowedByAWait() {
+    void backsOffIfFailureCannotBeLogged() {
         ownAddress = () -> {
             throw new IllegalStateException("host: none was found");
         };
@@ -118,7 +118,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
 
     @Test
     @DisplayName("F21 a host that is set while it is looked for stays")
-    void hostThatIsSetDuringTheLookUpStays() {
+    void keepsHostSetDuringDetection() {
         ownAddress = () -> {
             throw new IllegalStateException("host: none was found");
         };
@@ -162,7 +162,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
 
     @Test
     @DisplayName("F08 an emptied registry gets the instance back with the next heartbeat")
-    void emptiedRegistryGetsItBack() {
+    void registersAgainAfterRegistryIsEmptied() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(25));
         registry.forgetsAll();
@@ -179,7 +179,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
 
     @Test
     @DisplayName("F08 silent loss, where renewals go on succeeding, is found by the self-check")
-    void silentLossIsFound() {
+    void selfCheckDetectsLostEntry() {
         register(orders());
         time.advance(ofSeconds(5));
         registry.losesSilently();
@@ -259,7 +259,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
 
     @Test
     @DisplayName("F16 between attempts never more than a third of the TTL passes, however long the outage")
-    void attemptsAreNeverFurtherApartThanAThirdOfTheTtl() {
+    void retriesAtLeastEveryThirdOfTtl() {
         registry.fails(Kind.TIMEOUT);
         register(orders());
 
@@ -272,7 +272,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
 
     @Test
     @DisplayName("F16 an outage shorter than the TTL less one beat costs no lease")
-    void shortOutageCostsNoLease() {
+    void keepsLeaseDuringShortOutage() {
         register(orders());
         for (int outage = 0; outage < 50; outage++) {
             time.advance(ofSeconds(20));
@@ -318,7 +318,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
 
     @Test
     @DisplayName("F18 a stepping wall clock moves no heartbeat")
-    void wallClockMovesNoHeartbeat() {
+    void wallClockDoesNotAffectHeartbeats() {
         register(orders());
         time.advance(ofSeconds(5));
         time.stepWallClock(Duration.ofDays(-400));
@@ -383,7 +383,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     @EnumSource(
             value = Kind.class,
             names = {"UNAVAILABLE", "TIMEOUT", "UNAUTHORIZED", "INVALID"})
-    void registryDownAtStartIsJoinedLater(Kind kind) {
+    void registersLaterIfRegistryIsDownAtStartup(Kind kind) {
         registry.fails(kind);
         LeaseLoop loop = register(orders());
         time.advance(Duration.ofHours(1));
@@ -397,7 +397,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    void leaseThatRanOutDuringAnOutageIsShownAsLost() {
+    void reportsLeaseAsLostIfItExpiresDuringOutage() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
         registry.fails(Kind.UNAVAILABLE);
@@ -446,7 +446,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
 
     @Test
     @DisplayName("F11 an exception in the timers' own code ends no timer")
-    void timersOutliveAnExceptionOfTheirOwn() {
+    void timersSurviveInternalException() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
         AtomicInteger thrown = new AtomicInteger();

@@ -27,7 +27,7 @@ class RegistrationHealthTest extends OnVirtualTime {
     }
 
     @Test
-    void isStartingUntilThereIsAResultAndThenUpAtOnce() {
+    void isStartingUntilFirstResultAndThenUp() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
         assertThat(statuses()).containsExactly(InstanceStatus.STARTING);
@@ -43,7 +43,7 @@ class RegistrationHealthTest extends OnVirtualTime {
     }
 
     @Test
-    void resultThatExistsBeforeIsRegisteredAtOnce() {
+    void registersWithExistingResultImmediately() {
         checksReport(InstanceStatus.UP);
         register(orders());
         time.runDue();
@@ -52,7 +52,7 @@ class RegistrationHealthTest extends OnVirtualTime {
     }
 
     @Test
-    void resultIsSentAtOnceAndNotWithTheNextHeartbeat() {
+    void sendsResultWithoutWaitingForHeartbeat() {
         LeaseLoop loop = registeredAndUp();
 
         checksReport(InstanceStatus.DOWN);
@@ -67,7 +67,7 @@ class RegistrationHealthTest extends OnVirtualTime {
     }
 
     @Test
-    void drainingByTheUserIsNotOverriddenAndItsEndSendsTheResult() {
+    void keepsUserDrainAndSendsResultAfterIt() {
         LeaseLoop loop = registeredAndUp();
         loop.drain();
         time.runDue();
@@ -83,7 +83,7 @@ class RegistrationHealthTest extends OnVirtualTime {
     }
 
     @Test
-    void updateWhileDownDoesNotTakeTheResultForTheUsersChoice() {
+    void updateWhileDownDoesNotStoreCheckResultAsUserStatus() {
         LeaseLoop loop = registeredAndUp();
         checksReport(InstanceStatus.DOWN);
 

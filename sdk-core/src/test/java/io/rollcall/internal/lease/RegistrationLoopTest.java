@@ -49,7 +49,7 @@ class RegistrationLoopTest extends OnVirtualTime {
     }
 
     @Test
-    void statusIsSentAtOnceAndNotWithTheNextHeartbeat() {
+    void sendsStatusWithoutWaitingForHeartbeat() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
 
@@ -63,7 +63,7 @@ class RegistrationLoopTest extends OnVirtualTime {
     }
 
     @Test
-    void metadataIsSentAtOnceByRegisteringAgain() {
+    void sendsMetadataImmediatelyByRegisteringAgain() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
 
@@ -109,7 +109,7 @@ class RegistrationLoopTest extends OnVirtualTime {
     }
 
     @Test
-    void closingWhatWasNeverRegisteredNeedsNoRegistry() {
+    void closesUnregisteredInstanceWithoutRegistry() {
         registry.fails(Kind.UNAUTHORIZED);
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(60));

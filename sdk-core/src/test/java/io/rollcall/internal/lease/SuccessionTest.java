@@ -12,12 +12,12 @@ import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** A process of a higher generation holds the id of one that registers. */
+/** Tests registering an id that a process with a higher generation already holds. */
 class SuccessionTest extends OnVirtualTime {
 
     @Test
     @DisplayName("F18 the successor of a killed process whose clock ran an hour ahead is registered at once")
-    void successorOfAClockThatRanAheadIsRegisteredAtOnce() {
+    void registersImmediatelyIfPredecessorClockWasAhead() {
         ServiceInstance killed = killedProcess(Duration.ofHours(1));
         time.advance(ofSeconds(20));
 
@@ -80,7 +80,7 @@ class SuccessionTest extends OnVirtualTime {
 
     @Test
     @DisplayName("F40 there is no generation above the highest: its lease is waited for")
-    void highestGenerationIsWaitedFor() {
+    void waitsForLeaseOfHighestGeneration() {
         registry.holdsFromElsewhere(
                 orders().toBuilder().generation(Long.MAX_VALUE).build());
         time.advance(ofSeconds(20));
@@ -94,7 +94,7 @@ class SuccessionTest extends OnVirtualTime {
     }
 
     @Test
-    void generationsThatTheUserNumbersAreTheOnlyOrder() {
+    void ordersOnlyByUserDefinedGenerations() {
         registry.holdsFromElsewhere(orders().toBuilder().generation(7).build());
         time.advance(ofSeconds(20));
 
@@ -107,7 +107,7 @@ class SuccessionTest extends OnVirtualTime {
 
     @Test
     @DisplayName("F40 a registry that always names a higher generation is asked no more often than one that fails")
-    void registryThatAlwaysRefusesIsNotAskedWithoutEnd() {
+    void backsOffIfRegistryAlwaysReportsHigherGeneration() {
         registry.before(request -> {
             ServiceInstance higher = request.instance().toBuilder()
                     .generation(request.instance().generation() + 1)
@@ -122,7 +122,7 @@ class SuccessionTest extends OnVirtualTime {
         assertThat(registry.requestKinds()).containsOnly(RequestKind.REGISTER).hasSizeLessThan(60);
     }
 
-    /** What a process has left whose clock was ahead by so much. */
+    /** Returns the entry left by a killed process whose clock was ahead by the given duration. */
     private ServiceInstance killedProcess(Duration ahead) {
         ServiceInstance killed = orders().toBuilder()
                 .generation(Generations.next(time) + ahead.toMillis())

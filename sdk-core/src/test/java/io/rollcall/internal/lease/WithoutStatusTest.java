@@ -13,7 +13,7 @@ import io.rollcall.registry.Capability;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A registry that keeps no status lists an instance only while it is UP. */
+/** A registry without status support lists an instance only while the instance is UP. */
 class WithoutStatusTest extends OnVirtualTime {
 
     @BeforeEach
@@ -22,7 +22,7 @@ class WithoutStatusTest extends OnVirtualTime {
     }
 
     @Test
-    void closingInstanceLeavesFirstAndThenWaitsForItsCallers() {
+    void deregistersBeforeWaitingForCallersOnClose() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(5));
 
@@ -36,7 +36,7 @@ class WithoutStatusTest extends OnVirtualTime {
     }
 
     @Test
-    void itIsAwayWhileItDrainsAndBackWhenItIsUp() {
+    void deregistersWhileDrainingAndRegistersWhenUp() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
 
@@ -55,7 +55,7 @@ class WithoutStatusTest extends OnVirtualTime {
     }
 
     @Test
-    void itIsRegisteredOnceItsChecksAreUp() {
+    void registersOnceChecksAreUp() {
         health = Health.of(InstanceStatus.STARTING, "db: no result yet");
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(60));

@@ -9,7 +9,7 @@ class LibraryTest {
 
     @ParameterizedTest
     @EnumSource
-    void theVersionsToPutIntoThePomAreThoseOfTheBuild(Library library) {
+    void suggestedVersionsMatchBuild(Library library) {
         assertThat(library.remedy)
                 .extracting(coordinates -> coordinates.split(":", -1)[2])
                 .containsOnly(library.foundJars().get(0).version());

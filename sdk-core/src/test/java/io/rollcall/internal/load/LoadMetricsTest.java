@@ -21,7 +21,7 @@ class LoadMetricsTest {
                 "{\"cpu_utilization\":0.62,\"rps_fractional\":140,\"named_metrics\":{\"queue\":3}}",
                 "BIN " + MESSAGE + "QhAKBXF1ZXVlEQAAAAAAAAhA",
             })
-    void allFormatsMeanTheSame(String value) {
+    void parsesAllFormatsToSameMetrics(String value) {
         assertThat(LoadMetrics.of(value))
                 .containsOnly(
                         Map.entry("cpu_utilization", 0.62),
@@ -30,7 +30,7 @@ class LoadMetricsTest {
     }
 
     @Test
-    void gRpcSendsOnlyTheMessage() {
+    void parsesBareGrpcMessage() {
         assertThat(LoadMetrics.ofMessage(MESSAGE))
                 .containsOnly(Map.entry("cpu_utilization", 0.62), Map.entry("rps_fractional", 140.0));
     }
@@ -49,7 +49,7 @@ class LoadMetricsTest {
                 "BIN CdejcD0K",
                 "BIN //////////////",
             })
-    void whatIsNotValidIsIgnored(String value) {
+    void ignoresInvalidReports(String value) {
         assertThat(LoadMetrics.of(value)).isEmpty();
     }
 

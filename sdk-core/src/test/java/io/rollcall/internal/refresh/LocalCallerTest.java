@@ -159,7 +159,7 @@ class LocalCallerTest {
     }
 
     @Test
-    void forgetsEjectionOnResetButKeepsPolicy() {
+    void clearsEjectionOnResetButKeepsPolicy() {
         List.of(1, 2, 3)
                 .forEach(port -> registry.register(
                         RegistrationRequest.of("users", "127.0.0.1", port).build()));

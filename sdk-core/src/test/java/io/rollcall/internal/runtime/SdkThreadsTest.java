@@ -40,7 +40,7 @@ class SdkThreadsTest {
     }
 
     @Test
-    void aStageThatIsCompletedAfterTheEndRunsNonetheless() {
+    void runsStageCompletedAfterClose() {
         SdkThreads threads = new SdkThreads();
         CompletableFuture<String> registration = new CompletableFuture<>();
         CompletableFuture<String> stage = registration.whenCompleteAsync((end, failure) -> {}, threads.callbacks());

@@ -22,10 +22,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The site of two relays whose line keeps its connections open and passes nothing, as lines do that are cut; later it
- * passes one direction. Meanwhile instances come and go, and a relay dies.
+ * Tests a site with two relays whose uplink keeps connections open but drops all traffic. Later, the uplink works in
+ * one direction only. Meanwhile, instances come and go, and one relay dies.
  */
-@Tag("process") // a busy machine loses its short leases
+@Tag("process") // The short leases would expire on a busy machine.
 class CutLineTest {
     private static final Duration LEASE = Duration.ofMillis(1_500);
     private static final Duration HEARTBEAT = Duration.ofMillis(400);
@@ -65,14 +65,14 @@ class CutLineTest {
                 .start());
     }
 
-    /** A process of the site, which knows both relays. */
+    /** Returns a builder for a process in the site, configured with both relays. */
     private RollcallBuilder process() {
         return Rollcall.builder()
                 .registry("http://127.0.0.1:" + ports[0], "http://127.0.0.1:" + ports[1])
                 .drainDelay(Duration.ofMillis(200));
     }
 
-    /** Registers at the first relay, as long as that lives: with this randomness, endpoints stay in their order. */
+    /** Registers with the first relay while that relay is alive. The fixed randomness keeps the endpoints in order. */
     private Rollcall provider() {
         return opened(process().randomness(() -> -1).build());
     }
@@ -96,7 +96,7 @@ class CutLineTest {
     }
 
     @Test
-    void noCallFailsInASiteThatIsCutOff() {
+    void noCallFailsWhileSiteIsOffline() {
         Relay first = relay(0);
         relay(1);
         till(provider(), "old");
@@ -127,7 +127,7 @@ class CutLineTest {
         pass(LEASE);
         assertThat(upstreamIds()).containsExactly("new", "newest", "old");
         Set<String> served = calls.servedFromNow();
-        await().atMost(LIMIT).until(() -> served.size() >= 3); // a new one gets few calls at first
+        await().atMost(LIMIT).until(() -> served.size() >= 3); // A new instance gets few calls at first.
         assertThat(served).containsExactlyInAnyOrder("new", "newest", "old");
         assertThat(calls.failures()).isEmpty();
     }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** What a relay logs while its files cannot be written. Folders in their places have the effect of a full disk. */
+/** Tests what a relay logs while it cannot write its files. Directories at the file paths simulate a full disk. */
 @Isolated("reads what the process logs")
 class FullDiskTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -50,14 +50,14 @@ class FullDiskTest {
                 .toList();
     }
 
-    /** One for each file. */
+    /** Waits for one log line per file. */
     private void awaitLines(String text) {
         await().atMost(LIMIT)
                 .untilAsserted(() -> assertThat(lines(text)).as("%s", log).hasSize(2));
     }
 
     @Test
-    void oneLineSaysWhatIsLostAndOneThatItHasEnded() throws IOException {
+    void logsFullDiskAndRecoveryOnceEach() throws IOException {
         Path list = Files.createDirectories(data.resolve("services.new"));
         Path snapshot = Files.createDirectories(data.resolve("upstream/rollcall-users.json"));
         try (MockRegistry upstream =

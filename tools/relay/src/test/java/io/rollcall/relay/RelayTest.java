@@ -65,7 +65,7 @@ class RelayTest {
     }
 
     @Test
-    void firstCallInTheSiteFindsWhatIsRegisteredUpstream() {
+    void firstLocalCallFindsUpstreamInstance() {
         upstream.register(RegistrationRequest.of("users", "10.0.0.1", 80).build());
         Relay relay = opened(relay().start());
 
@@ -73,7 +73,7 @@ class RelayTest {
     }
 
     @Test
-    void firstCallInTheSiteWaitsForASlowLine() throws Exception {
+    void firstLocalCallWaitsForSlowUplink() throws Exception {
         upstream.register(RegistrationRequest.of("users", "10.0.0.1", 80).build());
         TcpProxy line = opened(TcpProxy.to(upstream.uri()));
         Relay relay = opened(Relay.to(Patient.to(line.uri())).start());
@@ -111,7 +111,7 @@ class RelayTest {
     }
 
     @Test
-    void relayWhoseLineWorksAnswersForTheOther() {
+    void usesConnectedRelayIfOtherRelayIsOffline() {
         upstream.register(RegistrationRequest.of("users", "10.0.0.1", 80).build());
         TcpProxy line = opened(TcpProxy.to(upstream.uri()));
         line.refuse();
@@ -119,7 +119,7 @@ class RelayTest {
                 Relay.to(Rollcall.builder().registry(line.uri().toString())).start());
         Relay other = opened(relay().start());
 
-        for (int process = 0; process < 8; process++) { // Each has its own order of the two.
+        for (int process = 0; process < 8; process++) { // Each client orders the two relays differently.
             Rollcall client = opened(Rollcall.builder()
                     .registry(cutOff.uri().toString(), other.uri().toString())
                     .requestTimeout(LIMIT)
@@ -170,7 +170,7 @@ class RelayTest {
     }
 
     @Test
-    void whatLeavesTheSiteLeavesTheRegistryUpstream() {
+    void deregistersUpstreamWhenInstanceLeavesSite() {
         Relay relay = opened(relay().register("till").start());
         Registration till = client(relay).register(instance("till", 1));
         await().until(() -> upstream.instances("till").size() == 1);
@@ -183,7 +183,7 @@ class RelayTest {
     }
 
     @Test
-    void operatorUpstreamDrainsAnInstanceOfTheSiteUntilHeEndsThat() {
+    void drainsLocalInstanceWhileUpstreamOverrideIsSet() {
         Relay relay = opened(relay().register("till").start());
         Rollcall client = client(relay);
         ServiceInstance till = client.register(instance("till", 1)).instance();
@@ -198,7 +198,7 @@ class RelayTest {
     }
 
     @Test
-    void instanceThatRestartsWhileAnOperatorDrainsItIsUpAgainAfterwards() {
+    void instanceRestartedDuringOperatorDrainIsUpAfterwards() {
         Relay relay = opened(relay().register("till").start());
         Rollcall client = client(relay);
         try (Rollcall first = client(relay)) {
@@ -217,7 +217,7 @@ class RelayTest {
     }
 
     @Test
-    void relayThatRestartsStillObeysTheOperatorUpstream(@TempDir Path data) {
+    void keepsUpstreamOverrideAfterRelayRestart(@TempDir Path data) {
         String id;
         try (Relay first = relay().register("till").dataDirectory(data).start()) {
             Rollcall client = client(first);
@@ -256,7 +256,7 @@ class RelayTest {
     }
 
     @Test
-    void whatEndedStaysAwayAfterARestartWithoutTheRegistryUpstream(@TempDir Path data) {
+    void doesNotRestoreRemovedInstanceAfterOfflineRestart(@TempDir Path data) {
         try (Relay first = relay().register("till").dataDirectory(data).start()) {
             Rollcall client = client(first);
             Registration ending = client.register(instance("till", 1));
@@ -277,7 +277,7 @@ class RelayTest {
     }
 
     @Test
-    void relayFollowsARelayAndRegistersThroughIt() {
+    void watchesAndRegistersThroughAnotherRelay() {
         Relay region = opened(relay().register("*").start());
         Relay site = opened(Relay.to(Patient.to(region.uri())).register("till").start());
         Rollcall client = client(site);

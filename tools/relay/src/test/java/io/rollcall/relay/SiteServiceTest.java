@@ -37,7 +37,7 @@ class SiteServiceTest {
     }
 
     @Test
-    void whatAnOperatorSaysUpstreamIsNeverReportedThereAsTheInstancesOwnStatus() {
+    void neverReportsUpstreamOverrideAsInstanceStatus() {
         site.register(RegistrationRequest.of("till", "10.0.0.1", 1).build());
         refresh(null);
         ServiceInstance till = connection.registrations().get(0).instance();

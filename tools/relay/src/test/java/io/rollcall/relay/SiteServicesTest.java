@@ -42,7 +42,7 @@ class SiteServicesTest {
     }
 
     @Test
-    void namesThatNobodyHasKeepNoServiceOut() {
+    void unknownNamesDoNotCrowdOutServices() {
         upstream.register(RegistrationRequest.of("users", "10.0.0.1", 80).build());
         SiteServices services = new SiteServices(connection, above, null, new StoredServices(null), thread, 2);
         services.start(site, Duration.ofMillis(10));
@@ -56,7 +56,7 @@ class SiteServicesTest {
     }
 
     @Test
-    void aRoundThatFailsIsFollowedByOthers() {
+    void keepsRunningAfterFailedIteration() {
         site.register(RegistrationRequest.of("orders", "10.0.0.1", 80).build());
         SiteServices services = new SiteServices(connection, above, null, new StoredServices(null), thread, 2);
         services.start(site, Duration.ofMillis(10));

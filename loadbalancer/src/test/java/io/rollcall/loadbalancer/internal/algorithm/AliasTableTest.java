@@ -42,7 +42,7 @@ class AliasTableTest {
     }
 
     @Test
-    void oneHasAll() {
+    void alwaysPicksOnlyEntry() {
         AliasTable table = AliasTable.of(new double[] {3});
 
         assertThat(table.at(0)).isZero();

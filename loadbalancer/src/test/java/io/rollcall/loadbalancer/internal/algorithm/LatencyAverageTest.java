@@ -15,7 +15,7 @@ class LatencyAverageTest {
     private final LatencyAverage average = new LatencyAverage();
 
     @Test
-    void firstSampleIsBelieved() {
+    void usesFirstSampleAsAverage() {
         assertThat(average.nanos()).isEqualTo(LatencyAverage.UNKNOWN);
         average.record(3e6, START, TAU);
 
@@ -23,7 +23,7 @@ class LatencyAverageTest {
     }
 
     @Test
-    void worseNewsIsBelievedAtOnceAndBetterNewsByAndBy() {
+    void risesImmediatelyAndFallsGradually() {
         average.record(1e6, START, TAU);
         average.record(9e6, START, TAU);
         assertThat(average.nanos()).isEqualTo(9e6);
@@ -47,7 +47,7 @@ class LatencyAverageTest {
     }
 
     @Test
-    void isNeverForgottenAltogether() {
+    void neverDecaysCompletely() {
         average.record(8e6, START, TAU);
         average.decay(START + Long.MAX_VALUE / 2, TAU);
 
@@ -55,7 +55,7 @@ class LatencyAverageTest {
     }
 
     @Test
-    void nothingIsLearnedFromACallThatWasGivenUpSoon() {
+    void ignoresCallCancelledEarly() {
         average.recordAtLeast(5e6, START, TAU, 30e6);
         assertThat(average.nanos()).isEqualTo(LatencyAverage.UNKNOWN);
 
@@ -68,14 +68,14 @@ class LatencyAverageTest {
 
     @Test
     @DisplayName("F56 a first call that was given up late is the first sample")
-    void aFirstCallThatWasGivenUpLateIsTheFirstSample() {
+    void usesCallCancelledLateAsFirstSample() {
         average.recordAtLeast(300e6, START, TAU, 30e6);
 
         assertThat(average.nanos()).isEqualTo(300e6);
     }
 
     @Test
-    void aReadingOfTheClockFromBeforeIsNoHarm() {
+    void toleratesEarlierClockReading() {
         average.record(3e6, START, TAU);
         average.record(1e6, START - 1_000_000, TAU);
 

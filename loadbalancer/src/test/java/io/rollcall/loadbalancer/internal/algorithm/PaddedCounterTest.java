@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class PaddedCounterTest {
     @Test
-    void losesNoAddOfAnyThread() {
+    void losesNoConcurrentUpdate() {
         PaddedCounter counter = new PaddedCounter(5);
         IntStream.range(0, 100_000).parallel().forEach(i -> counter.getAndAdd(i % 2 == 0 ? 3 : -2));
 

@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Test;
 
 class ScheduleTest {
     @Test
-    void spreadsTheTurnsOfTheHeavy() {
+    void spreadsTurnsOfHighWeightEntry() {
         assertThat(Schedule.of(new double[] {5, 1, 1})).containsExactly(0, 1, 0, 0, 2, 0, 0);
         assertThat(Schedule.of(new double[] {1, 1})).containsExactly(0, 1);
         assertThat(Schedule.of(new double[] {90, 10})).hasSize(10).containsOnlyOnce(1);
     }
 
     @Test
-    void oneHeavyTakesEachSecondTurnBesideManyLight() {
+    void interleavesOneHighWeightWithManyLowWeights() {
         double[] weights = new double[1_001];
         Arrays.fill(weights, 1);
         weights[0] = 1_000;
@@ -52,7 +52,7 @@ class ScheduleTest {
     }
 
     @Test
-    void weight0HasNoTurn() {
+    void skipsEntryWithWeightZero() {
         assertThat(Schedule.of(new double[] {0, 3, 0, 1})).hasSize(4).doesNotContain(0, 2);
         assertThat(Schedule.of(new double[] {0, 0.5, 0.7})).doesNotContain(0);
     }
@@ -74,7 +74,7 @@ class ScheduleTest {
     }
 
     @Test
-    void weightsThatAreNotWholeMakeAShortRound() {
+    void buildsShortScheduleForFractionalWeights() {
         int[] round = Schedule.of(new double[] {100, 33.3, 66.6});
 
         assertThat(round.length).isLessThan(1_000);

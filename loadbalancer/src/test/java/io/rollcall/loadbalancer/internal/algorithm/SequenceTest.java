@@ -13,7 +13,7 @@ class SequenceTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, -1, Integer.MIN_VALUE, Integer.MAX_VALUE, ALMOST_HIGH})
-    void goesRoundFromAnyStart(int start) {
+    void wrapsAroundFromAnyStart(int start) {
         Sequence sequence = new Sequence(start);
         int first = sequence.next(7);
 
@@ -23,7 +23,7 @@ class SequenceTest {
     }
 
     @Test
-    void theCounterIsBroughtBackLongBeforeItOverflows() {
+    void resetsCounterBeforeOverflow() {
         Sequence sequence = new Sequence(ALMOST_HIGH);
         for (int i = 0; i < 20; i++) {
             sequence.next(7);
@@ -33,7 +33,7 @@ class SequenceTest {
     }
 
     @Test
-    void threadsShareTheTurnsEvenlyAlsoWhereTheCounterIsBroughtBack() {
+    void sharesTurnsEvenlyAmongThreadsAcrossCounterReset() {
         Sequence sequence = new Sequence(ALMOST_HIGH - 10_000);
         AtomicIntegerArray turns = new AtomicIntegerArray(7);
         IntStream.range(0, 70_000).parallel().forEach(i -> turns.incrementAndGet(sequence.next(7)));

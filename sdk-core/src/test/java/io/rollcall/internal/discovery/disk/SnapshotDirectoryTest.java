@@ -76,7 +76,7 @@ class SnapshotDirectoryTest {
 
     @Test
     @DisplayName("F11 a lack of threads costs one version on disk, and no change")
-    void lackOfThreadsCostsOneVersion() {
+    void skipsOneWriteIfNoThreadIsAvailable() {
         AtomicBoolean lacksThreads = new AtomicBoolean(true);
         SnapshotFile file = new SnapshotFile(directory(REGISTRY), "users", time, time, task -> {
             if (lacksThreads.getAndSet(false)) {
@@ -93,9 +93,9 @@ class SnapshotDirectoryTest {
                         stored -> assertThat(stored.view().instances()).hasSize(2));
     }
 
-    /** Windows has no files whose names have a colon. */
+    /** Windows does not allow a colon in file names. */
     @Test
-    void noFilesNameHasAColon() throws IOException {
+    void fileNamesContainNoColon() throws IOException {
         String service = "providers:com.example.Api:1.0.0:";
         directory(REGISTRY).write(view(service, 1));
 
@@ -106,7 +106,7 @@ class SnapshotDirectoryTest {
     }
 
     @Test
-    void oneEndpointInCommonMakesItTheSameRegistry() {
+    void treatsRegistriesWithSharedEndpointAsSame() {
         directory(REGISTRY, "http://two:8848").write(view(1));
 
         assertThat(directory("http://two:8848", "http://three:8848").read("users"))
@@ -161,7 +161,7 @@ class SnapshotDirectoryTest {
     }
 
     @Test
-    void aClockThatWasSetBackMakesAFileNewAndOneFarAheadIsIgnored() {
+    void acceptsFileFromNearFutureAndIgnoresFileFromFarFuture() {
         directory(REGISTRY).write(view(1));
         time.stepWallClock(Duration.ofHours(-2));
         assertThat(directory(REGISTRY).read("users")).map(StoredView::age).contains(Duration.ZERO);
@@ -171,7 +171,7 @@ class SnapshotDirectoryTest {
     }
 
     @Test
-    void onlyTheOwnerMayReadIt() throws IOException {
+    void makesFileReadableOnlyByOwner() throws IOException {
         Assumptions.assumeTrue(
                 FileSystems.getDefault().supportedFileAttributeViews().contains("posix"));
         directory(REGISTRY).write(view(1));
@@ -200,7 +200,7 @@ class SnapshotDirectoryTest {
     }
 
     @Test
-    void whatAKilledProcessLeftIsRemovedOnceItIsOld() throws IOException {
+    void removesOldLeftoversOfKilledProcess() throws IOException {
         Path snapshots = Files.createDirectory(parent.resolve("snapshots"));
         Path old = Files.writeString(snapshots.resolve(".rollcall-1.tmp"), "");
         Path young = Files.writeString(snapshots.resolve(".rollcall-2.tmp"), "");

@@ -1,4 +1,4 @@
-/** The files themselves: complete, broken, and written concurrently. */
+/** Tests complete, corrupt and concurrently written snapshot files. */
 @NullMarked
 package io.rollcall.internal.discovery.disk;
 

@@ -44,7 +44,7 @@ class GuardedRegistryTest {
                 new Listeners(List.of()));
     }
 
-    /** Keeps the given order of endpoints, and yields the longest wait of every jitter. */
+    /** Returns randomness that keeps the endpoints in order and always yields the maximum jittered delay. */
     private static Randomness inGivenOrder() {
         return () -> -1L;
     }
@@ -63,7 +63,7 @@ class GuardedRegistryTest {
     @EnumSource(
             value = Kind.class,
             names = {"UNAVAILABLE", "TIMEOUT"})
-    void failsOverAtOnceAndLeavesTheFailedEndpointAlone(Kind kind) {
+    void failsOverImmediatelyAndSkipsFailedEndpoint(Kind kind) {
         a.fails(kind);
         for (int call = 0; call < 20; call++) {
             guarded.renew(ORDERS);
@@ -90,7 +90,7 @@ class GuardedRegistryTest {
     }
 
     @Test
-    void endpointThatStaysDownIsTriedLessAndLess() {
+    void backsOffFromEndpointThatStaysDown() {
         a.fails(Kind.UNAVAILABLE);
         for (int second = 0; second < 60; second++) {
             guarded.renew(ORDERS);
@@ -105,7 +105,7 @@ class GuardedRegistryTest {
     @EnumSource(
             value = Kind.class,
             names = {"NOT_FOUND", "CONFLICT", "UNAUTHORIZED", "INVALID"})
-    void rejectionIsTheResultAndOpensNoBreaker(Kind kind) {
+    void returnsRejectionWithoutOpeningBreaker(Kind kind) {
         a.fails(kind);
         for (int call = 0; call < 10; call++) {
             assertThatThrownBy(() -> guarded.renew(ORDERS))
@@ -130,7 +130,7 @@ class GuardedRegistryTest {
     }
 
     @Test
-    void readsAreRetriedOnceAfterAPause() {
+    void retriesReadsOnceAfterDelay() {
         a.failsOnce(Kind.UNAVAILABLE);
         b.failsOnce(Kind.TIMEOUT);
 
@@ -142,7 +142,7 @@ class GuardedRegistryTest {
     }
 
     @Test
-    void leaseRequestsAreNotRetriedHereSinceTheirLoopSchedulesThem() {
+    void doesNotRetryLeaseRequests() {
         a.fails(Kind.UNAVAILABLE);
         b.fails(Kind.TIMEOUT);
 
@@ -154,7 +154,7 @@ class GuardedRegistryTest {
     }
 
     @Test
-    void readsFailAtOnceWhileEveryBreakerIsOpenButLeaseRequestsAreSent() {
+    void failsReadsButSendsLeaseRequestsIfAllBreakersAreOpen() {
         a.fails(Kind.UNAVAILABLE);
         b.fails(Kind.UNAVAILABLE);
         openBoth();
@@ -221,7 +221,7 @@ class GuardedRegistryTest {
 
     @Test
     @DisplayName("F19 each process draws its own order of endpoints")
-    void orderIsDrawnByEachProcess() {
+    void randomizesEndpointOrderPerProcess() {
         Set<String> orders = new HashSet<>();
         for (int seed = 0; seed < 50; seed++) {
             List<ScriptedEndpoint> endpoints = List.of(a, b, new ScriptedEndpoint("c"));
@@ -239,7 +239,7 @@ class GuardedRegistryTest {
     }
 
     @Test
-    void watchThatBreaksCountsAgainstItsEndpointAndOneThatConnectsForIt() {
+    void countsBrokenWatchAsFailureAndConnectedWatchAsSuccess() {
         for (int time = 0; time < 2; time++) {
             guarded.watch(Set.of("orders"), new NoOpListener());
             a.listener().ended(new RegistryException(Kind.UNAVAILABLE, "broken"));
@@ -257,7 +257,7 @@ class GuardedRegistryTest {
     }
 
     @Test
-    void aWatchWithoutASignOfLifePreventsNoRequest() {
+    void watchWithoutKeepAliveBlocksNoRequest() {
         for (int time = 0; time < 2; time++) {
             guarded.watch(Set.of("orders"), new NoOpListener());
             a.listener().ended(new RegistryException(Kind.UNAVAILABLE, "broken"));
@@ -280,7 +280,7 @@ class GuardedRegistryTest {
 
     @Test
     @DisplayName("F42 unreadable responses about one service leave the endpoint open for all others")
-    void unreadableServiceCountsAgainstItselfOnly() {
+    void unreadableServiceDoesNotOpenEndpointBreaker() {
         GuardedRegistry alone = over(a);
         a.isUnreadableFor("huge");
         for (int i = 0; i < 20; i++) {
@@ -292,7 +292,7 @@ class GuardedRegistryTest {
 
     @Test
     @DisplayName("F42 several unreadable services among readable ones leave the endpoint open as well")
-    void unreadableServicesAmongOthersCountAgainstThemselves() {
+    void severalUnreadableServicesDoNotOpenEndpointBreaker() {
         GuardedRegistry alone = over(a);
         List<String> unreadable = List.of("huge", "large");
         unreadable.forEach(a::isUnreadableFor);
@@ -319,7 +319,7 @@ class GuardedRegistryTest {
     }
 
     @Test
-    void endpointWhoseResponsesAreAllUnreadableIsLeftAlone() {
+    void skipsEndpointWhoseResponsesAreAllUnreadable() {
         a.isUnreadableFor("orders");
         a.isUnreadableFor("users");
         for (int i = 0; i < 4; i++) {

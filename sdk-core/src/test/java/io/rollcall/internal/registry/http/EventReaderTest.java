@@ -34,7 +34,7 @@ class EventReaderTest {
         "'data: ü||', message=ü",
         "'id: 7|retry: 10|what: ever|: comment|data: x||', message=x"
     })
-    void anEventIsItsTypeAndItsData(String stream, String event) throws IOException {
+    void readsEventTypeAndData(String stream, String event) throws IOException {
         read(stream.replace("|", "\n"));
         read(stream.replace("|", "\r\n"));
 
@@ -53,21 +53,21 @@ class EventReaderTest {
                 "dataset: x||",
                 "a field without a colon||"
             })
-    void whatHasNoDataIsNoEvent(String stream) throws IOException {
+    void ignoresEventWithoutData(String stream) throws IOException {
         read(stream.replace("|", "\n"));
 
         assertThat(events).isEmpty();
     }
 
     @Test
-    void theTypeOfAnEventDoesNotPassToTheNext() throws IOException {
+    void resetsTypeAfterEachEvent() throws IOException {
         read("event: snapshot\ndata: 1\n\ndata: 2\n\nevent: snapshot\n\ndata: 3\n\n");
 
         assertThat(events).containsExactly("snapshot=1", "message=2", "message=3");
     }
 
     @Test
-    void everyArrivalIsASignOfLife() throws IOException {
+    void treatsAnyInputAsKeepAlive() throws IOException {
         read(oneByOne(new Buffer().writeUtf8(": beat\n\ndata: x\r\n\r\n")));
 
         assertThat(events).containsExactly("message=x");
@@ -75,14 +75,14 @@ class EventReaderTest {
     }
 
     @Test
-    void ofManyLinesThatTogetherAreTooMuchTheEndIsSkipped() throws IOException {
+    void skipsRestOfOversizedMultilineEvent() throws IOException {
         read(lines(33).writeUtf8("\ndata: next\n\n"));
 
         assertThat(events).containsExactly("message, cut", "message=next");
     }
 
     @Test
-    void ofALineThatIsTooLongTheEndIsSkipped() throws IOException {
+    void skipsRestOfOverlongLine() throws IOException {
         Buffer stream = new Buffer().writeUtf8("event: snapshot\r\ndata: ");
         read(stream.write(new byte[33 << 20]).writeUtf8("\r\nid: 7\r\n\r\ndata: next\r\n\r\n"));
 
@@ -90,14 +90,14 @@ class EventReaderTest {
     }
 
     @Test
-    void anEventThatIsTooLargeAndEndsWithTheStreamIsDropped() throws IOException {
+    void dropsOversizedEventAtEndOfStream() throws IOException {
         read(lines(33));
 
         assertThat(events).isEmpty();
     }
 
     @Test
-    void anEventWithoutEndFailsTheStream() {
+    void failsStreamOnEndlessEvent() {
         assertThatThrownBy(() -> read(lines(161)))
                 .isInstanceOf(UnreadableException.class)
                 .hasMessage("an event is larger than 134217728 bytes");

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** How the list of a service's instances is read, whatever a registry sends. */
+/** Tests how a service's instance list is parsed, including invalid registry responses. */
 class FetchedListTest {
     private static final WireMockServer SERVER =
             new WireMockServer(WireMockConfiguration.options().dynamicPort());
@@ -71,7 +71,7 @@ class FetchedListTest {
     }
 
     @Test
-    void aRelayThatKnowsNothingYetHasNoEmptyList() {
+    void doesNotTreatUnsyncedRelayAsEmptyList() {
         respond(aResponse()
                 .withStatus(202)
                 .withHeader("Content-Type", "application/problem+json")
@@ -161,7 +161,7 @@ class FetchedListTest {
     }
 
     @Test
-    void ofTwoEntriesOfOneIdTheNewerGenerationWins() {
+    void prefersNewerGenerationForDuplicateId() {
         ServiceInstance newer = ORDERS.toBuilder().generation(9).port(81).build();
         respond(RegistryStubs.list("orders", 1, newer, ORDERS));
 

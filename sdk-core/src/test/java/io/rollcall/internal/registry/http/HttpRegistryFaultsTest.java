@@ -49,9 +49,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Faulty responses of a registry, or of something in front of it. */
+/** Tests faulty responses from a registry or from a proxy in front of it. */
 class HttpRegistryFaultsTest {
-    /** Without compression, which would buffer bodies that are sent slowly. */
+    /** Compression is disabled because it would buffer slowly sent bodies. */
     private static final WireMockServer SERVER =
             new WireMockServer(WireMockConfiguration.options().dynamicPort().gzipDisabled(true));
 
@@ -139,7 +139,7 @@ class HttpRegistryFaultsTest {
         "404, services, INVALID",
         "503, services, UNAVAILABLE"
     })
-    void statusDeterminesTheKind(int status, String call, Kind kind) {
+    void mapsStatusCodeToFailureKind(int status, String call, Kind kind) {
         respond(RegistryStubs.problem(status));
 
         assertThat(failureOf(call)).isNotNull().satisfies(failure -> {
@@ -197,7 +197,7 @@ class HttpRegistryFaultsTest {
     }
 
     @Test
-    @EnabledOnOs(OS.LINUX) // which ignores connections that nobody will accept soon
+    @EnabledOnOs(OS.LINUX) // Relies on the OS ignoring connection attempts when the backlog is full.
     void aCallThatIsInterruptedWhileItConnectsFailsLikeOthers() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
                 SocketChannel one = SocketChannel.open(server.getLocalSocketAddress());
@@ -265,7 +265,7 @@ class HttpRegistryFaultsTest {
     }
 
     @Test
-    void errorThatRepeatsTheSecretDoesNotShowIt() {
+    void redactsSecretEchoedInError() {
         backend = connect(Duration.ofSeconds(60), Credentials.basic("ann", "s3cret"));
         respond(RegistryStubs.json(401, "{\"detail\":\"s3cret is wrong\",\"action\":\"do not use s3cret\"}"));
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The bound of a list on either side of the contract, which share no class. */
+/** Checks that the SDK and the registry, which share no class, have compatible list size limits. */
 @Tag("extended")
 class LargestListTest {
 
@@ -34,7 +34,7 @@ class LargestListTest {
         }
     }
 
-    /** Registers the largest instances until one is refused. */
+    /** Registers instances of the maximum size until the registry rejects one. */
     private static int fill(MockRegistry registry) {
         for (int accepted = 0; true; accepted++) {
             RegistrationRequest.Builder large =

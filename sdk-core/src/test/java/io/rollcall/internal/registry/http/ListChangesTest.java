@@ -47,7 +47,7 @@ class ListChangesTest {
     }
 
     @Test
-    void onlyWhatHasChangedIsAnotherInstance() throws UnreadableException {
+    void createsNewObjectsOnlyForChangedInstances() throws UnreadableException {
         ServiceView before = list(5, instance("a", 1), instance("c", 3), instance("d", 4));
 
         ServiceView after =
@@ -62,7 +62,7 @@ class ListChangesTest {
     }
 
     @Test
-    void changesFollowEachOtherAndOnlyWhatTheyNameAsSince() throws UnreadableException {
+    void appliesChangesOnlyToTheirBaseRevision() throws UnreadableException {
         assertThat(lists.change(changes(5, "", ""))).isNull();
         list(5, instance("a", 1));
 
@@ -74,14 +74,14 @@ class ListChangesTest {
     }
 
     @Test
-    void aListOutOfOrderGetsNoInstanceTwice() throws UnreadableException {
+    void addsNoDuplicatesToUnsortedList() throws UnreadableException {
         list(5, instance("c", 3), instance("a", 1), instance("b", 2));
 
         assertThat(ids(change(5, instance("c", 33), ""))).containsExactly("a", "b", "c");
     }
 
     @Test
-    void suspectsAndRefusedEntriesEndWithTheNextChangeOfTheirInstance() throws UnreadableException {
+    void clearsSuspectsAndRejectedEntriesWhenInstanceChanges() throws UnreadableException {
         list(5, instance("a", 1), instance("b", 0));
         ServiceView suspect = change(5, "{'instanceId':'a','ip':'10.0.0.1','port':1,'status':'UP','suspect':true}", "");
         assertThat(suspect.suspects()).containsExactly("a");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lists that follow each other: what did not change is the same object, and nothing else is. */
+/** Checks that consecutive lists reuse the objects of unchanged instances, and of no others. */
 class ListReaderTest {
     private final List<String> reported = new ArrayList<>();
     private final ListReader reader =
@@ -38,7 +38,7 @@ class ListReaderTest {
     }
 
     @Test
-    void anInstanceThatDidNotChangeIsTheSameObject() throws UnreadableException {
+    void reusesUnchangedInstance() throws UnreadableException {
         List<ServiceInstance> before = read(list(entry("a", 1), entry("b", 1), entry("c", 1), entry("d", 1)));
         List<ServiceInstance> after = read(list(entry("a", 1), entry("b", 2), entry("c", 1), entry("d", 1)));
 
@@ -49,7 +49,7 @@ class ListReaderTest {
     }
 
     @Test
-    void othersMayComeAndGoAroundIt() throws UnreadableException {
+    void reusesInstanceWhenOthersAreAddedOrRemoved() throws UnreadableException {
         ServiceInstance last = read(list(entry("b", 1), entry("c", 1), entry("e", 1), entry("f", 1)))
                 .get(3);
 
@@ -62,7 +62,7 @@ class ListReaderTest {
     }
 
     @Test
-    void spacesAndOtherOrdersAreReadAsWell() throws UnreadableException {
+    void acceptsWhitespaceAndDifferentOrder() throws UnreadableException {
         List<ServiceInstance> before = read(list(entry("a", 1), entry("b", 2)));
 
         assertThat(read(list(entry("b", 2), entry("a", 1)))).containsExactly(before.get(1), before.get(0));
@@ -75,7 +75,7 @@ class ListReaderTest {
     }
 
     @Test
-    void anEntryCountsForItsOwnServiceOnly() throws UnreadableException {
+    void reusesEntryOnlyForSameService() throws UnreadableException {
         read(list(entry("a", 1)));
 
         String other = list(entry("a", 1)).replaceFirst("orders", "users");
@@ -96,7 +96,7 @@ class ListReaderTest {
     }
 
     @Test
-    void whatIsNotHeardFromIsToldEachTime() throws UnreadableException {
+    void reportsSuspectsEachTime() throws UnreadableException {
         byte[] json = list(entry("a", 1), entry("b", 1).replace("{\"i", "{\"suspect\":true,\"i"))
                 .getBytes(UTF_8);
 
@@ -108,7 +108,7 @@ class ListReaderTest {
     }
 
     @Test
-    void fieldsMayStandOnEitherSideOfTheInstances() throws UnreadableException {
+    void acceptsFieldsBeforeAndAfterInstances() throws UnreadableException {
         String departed = "],\"departures\":[{\"instanceId\":\"c\",\"reason\":\"drained\"}] , \"x\":{}}";
         byte[] json =
                 list(entry("a", 1), entry("b\\\"]", 1)).replace("]}", departed).getBytes(UTF_8);
@@ -122,7 +122,7 @@ class ListReaderTest {
     }
 
     @Test
-    void aListThatIsCutOffAnywhereIsUnreadable() throws UnreadableException {
+    void rejectsTruncatedList() throws UnreadableException {
         byte[] json = list(entry("a", 1), entry("b", 1)).getBytes(UTF_8);
         reader.read(json, null);
 
@@ -148,7 +148,7 @@ class ListReaderTest {
                 "[1 2]",
                 "[],\"instances\":[]"
             })
-    void entriesThatAreNoJsonMakeTheListUnreadable(String instances) {
+    void rejectsListWithInvalidJsonEntry(String instances) {
         byte[] json = ("{\"serviceName\":\"orders\",\"revision\":7,\"instances\":" + instances + "}").getBytes(UTF_8);
 
         assertThatThrownBy(() -> reader.read(json, null)).isInstanceOf(UnreadableException.class);
@@ -156,7 +156,7 @@ class ListReaderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"\"x\":\"\u00FC\",", "\"x\":[{\"y\":\"\u00FC\"}],", "\"incarnation\":\"\u00FC\","})
-    void textThatIsNotUtf8MakesTheListUnreadableWhereverItIs(String field) {
+    void rejectsInvalidUtf8Anywhere(String field) {
         byte[] json = list(entry("a", 1)).replaceFirst("\\{", "{" + field).getBytes(ISO_8859_1);
 
         assertThatThrownBy(() -> reader.read(json, null)).isInstanceOf(UnreadableException.class);

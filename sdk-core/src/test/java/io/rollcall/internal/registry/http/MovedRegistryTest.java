@@ -109,7 +109,7 @@ class MovedRegistryTest {
         return watch;
     }
 
-    /** Waits until the next look-up runs; the previous one has ended then. */
+    /** Waits until the next lookup starts, which means that the previous lookup has completed. */
     private void awaitLookUp() {
         int soFar = lookups.get();
         time.advance(DnsWatch.INTERVAL);
@@ -139,7 +139,7 @@ class MovedRegistryTest {
     }
 
     @Test
-    void callsFollowAsSoonAsANewWatchIsConnected() {
+    void callsUseNewAddressOnceNewWatchConnects() {
         Watch old = watch(listener);
         assertThat(incarnationFetched()).isEqualTo(before.incarnation());
         resolved = List.of(AFTER);
@@ -158,7 +158,7 @@ class MovedRegistryTest {
     }
 
     @Test
-    void anotherOrderAndFurtherAddressesAreNoMove() {
+    void ignoresReorderedAndAdditionalAddresses() {
         Watch watch = watch(listener);
         for (List<String> next : List.of(List.of(AFTER, BEFORE), List.of(BEFORE, AFTER), List.of(BEFORE))) {
             resolved = next;
@@ -171,7 +171,7 @@ class MovedRegistryTest {
     }
 
     @Test
-    void anAddressThatIsMissingOccasionallyIsNoMove() {
+    void ignoresOccasionallyMissingAddress() {
         Watch watch = watch(listener);
         for (int i = 0; i < 3; i++) {
             resolved = List.of(AFTER);
@@ -185,7 +185,7 @@ class MovedRegistryTest {
 
     @Test
     @DisplayName("F26 a name that cannot be looked up does not affect a working stream")
-    void failingDnsIsNoMove() {
+    void ignoresDnsFailure() {
         Watch watch = watch(listener);
         resolved = List.of();
         for (int i = 0; i < 5; i++) {
@@ -200,7 +200,7 @@ class MovedRegistryTest {
     }
 
     @Test
-    void anAddressIsNotLookedUp() {
+    void doesNotResolveIpLiteral() {
         backend.close();
         backend = connect(BEFORE);
         Watch watch = watch(listener);

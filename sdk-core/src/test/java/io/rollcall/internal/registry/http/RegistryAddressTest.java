@@ -51,7 +51,7 @@ class RegistryAddressTest {
         servers.forEach(server -> server.stop(0));
     }
 
-    /** It responds with the address at which it was reached. */
+    /** Starts a server that responds with the address on which it received the request. */
     private int serve(String host, int wanted) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(host, wanted), 0);
         server.createContext("/", exchange -> {
@@ -76,7 +76,7 @@ class RegistryAddressTest {
     }
 
     @Test
-    void aRegistryThatMovesIsFollowedWhenTheOldAddressIsGone() {
+    void usesNewAddressWhenOldAddressIsGone() {
         try (HttpRegistry backend = connect()) {
             assertThat(backend.services()).containsExactly(BEFORE);
 
@@ -89,7 +89,7 @@ class RegistryAddressTest {
     }
 
     @Test
-    void aRegistryThatMovesIsFollowedInFiveMinutesThoughTheOldAddressResponds() {
+    void usesNewAddressWithinFiveMinutesIfOldAddressResponds() {
         try (HttpRegistry backend = connect()) {
             assertThat(backend.services()).containsExactly(BEFORE);
             address = AFTER;
@@ -104,7 +104,7 @@ class RegistryAddressTest {
 
     @Test
     @DisplayName("F22 an IPv6 address serves as the registry's URL, and as an instance's host")
-    void addressesInBracketsWork() {
+    void supportsIpv6Addresses() {
         assumeThatCode(() -> HttpServer.create(new InetSocketAddress("::1", 0), 0))
                 .as("this machine has no IPv6")
                 .doesNotThrowAnyException();

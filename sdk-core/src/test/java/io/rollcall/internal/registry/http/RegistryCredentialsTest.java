@@ -84,7 +84,7 @@ class RegistryCredentialsTest {
     }
 
     @Test
-    void aRejectedWatchSendsTheRenewedTokenAtOnce() throws IOException {
+    void rejectedWatchSendsRenewedTokenImmediately() throws IOException {
         Path file = Files.writeString(directory.resolve("token"), "before");
         RecordingListener listener = new RecordingListener();
         try (RegistryBackend backend = connect(Credentials.tokenFile(file, TimeSource.system()))) {
@@ -111,7 +111,7 @@ class RegistryCredentialsTest {
     }
 
     @Test
-    void tokensThatAreAlwaysNewAreSentTwiceAtMost() {
+    void sendsAtMostTwiceIfTokenAlwaysChanges() {
         AtomicInteger count = new AtomicInteger();
         try (RegistryBackend backend = connect(Credentials.token(() -> "new-" + count.incrementAndGet()))) {
             assertThatThrownBy(backend::services).isInstanceOf(RegistryException.class);

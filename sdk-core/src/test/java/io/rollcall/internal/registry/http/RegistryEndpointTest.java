@@ -10,7 +10,7 @@ class RegistryEndpointTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"http://discovery:8761/eureka", "http://discovery:8761/eureka/"})
-    void theAddressThatEurekasClientsHaveIsExplained(String defaultZone) {
+    void explainsEurekaStyleUrl(String defaultZone) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> RegistryEndpoint.of(URI.create(defaultZone)))
                 .withMessageContainingAll("eureka://discovery:8761", "rollcall-backend-eureka");

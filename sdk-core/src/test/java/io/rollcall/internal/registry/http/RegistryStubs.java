@@ -21,7 +21,7 @@ import io.rollcall.registry.internal.json.Json;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Responses of the contract, as WireMock stubs. */
+/** WireMock stubs for the responses of the registry contract. */
 final class RegistryStubs {
     static final String LEASE = """
             {"instanceId":"orders-1","ttlMillis":30000,"heartbeatMillis":10000,"generation":42,"timestamp":0}""";
@@ -36,7 +36,7 @@ final class RegistryStubs {
 
     private RegistryStubs() {}
 
-    /** An empty registry: unknown instances, empty services. */
+    /** Stubs an empty registry, in which all instances are unknown and all services are empty. */
     static void empty(WireMockServer server) {
         server.stubFor(any(anyUrl()).atPriority(10).willReturn(problem(404)));
         server.stubFor(

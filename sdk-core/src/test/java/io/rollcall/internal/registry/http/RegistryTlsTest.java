@@ -117,7 +117,7 @@ class RegistryTlsTest {
     }
 
     @Test
-    void keysOfBothKindsMayBeInOneFileWithTheirChain() throws IOException {
+    void readsBothKeyTypesFromFileWithChain() throws IOException {
         HeldCertificate own = issued("rsa-client").rsa2048().build();
         Path all = pem("all.pem", own.privateKeyPkcs8Pem() + own.certificatePem() + AUTHORITY.certificatePem());
         Tls tls = Tls.builder()
@@ -149,7 +149,7 @@ class RegistryTlsTest {
     }
 
     @Test
-    void anUnknownAuthorityIsNotTrusted() throws IOException {
+    void rejectsUnknownCa() throws IOException {
         HeldCertificate own = issued("orders").build();
         try (RegistryBackend withOther = connect(tls(STRANGER, own));
                 RegistryBackend withTheJvms = connect(null)) {
@@ -159,7 +159,7 @@ class RegistryTlsTest {
     }
 
     @Test
-    void theNameIsVerifiedThoughTheAuthorityIsTrusted() throws IOException {
+    void verifiesHostNameEvenIfCaIsTrusted() throws IOException {
         server.stop(0);
         server = serving(
                 issued("x").addSubjectAlternativeName("elsewhere.example").build());
@@ -184,7 +184,7 @@ class RegistryTlsTest {
     }
 
     @Test
-    void aRenewedAuthorityIsTrustedWithoutARestart() throws IOException {
+    void trustsRenewedCaWithoutRestart() throws IOException {
         HeldCertificate own = issued("orders").build();
         try (RegistryBackend backend = connect(tls(STRANGER, own))) {
             assertThatThrownBy(backend::services).isInstanceOf(RegistryException.class);
@@ -196,7 +196,7 @@ class RegistryTlsTest {
     }
 
     @Test
-    void keysWithAPasswordAreRejectedWithTheCommandThatConvertsThem() throws IOException {
+    void rejectsEncryptedKeyAndSuggestsConversionCommand() throws IOException {
         HeldCertificate own = issued("orders").rsa2048().build();
         Path chain = pem("own.pem", own.certificatePem());
         String encrypted = own.privateKeyPkcs1Pem().replaceFirst("KEY-----\n", "KEY-----\nProc-Type: 4,ENCRYPTED\n\n");
@@ -208,7 +208,7 @@ class RegistryTlsTest {
     }
 
     @Test
-    void filesThatDoNotMatchAreReportedAtOnce() throws IOException {
+    void reportsMismatchedFilesImmediately() throws IOException {
         HeldCertificate one = issued("one").build();
         HeldCertificate other = issued("other").build();
         Path chain = pem("own.pem", one.certificatePem());

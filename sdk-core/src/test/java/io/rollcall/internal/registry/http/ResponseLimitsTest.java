@@ -74,14 +74,14 @@ class ResponseLimitsTest {
     }
 
     @Test
-    void aBodyBeyondTheBoundIsNotReadToItsEnd() {
+    void stopsReadingOversizedBody() {
         handler = exchange -> blanks(begin(exchange, "application/json"), BOUND);
 
         assertThatThrownBy(backend::services).hasMessageContaining("larger than " + BOUND + " bytes");
     }
 
     @Test
-    void aSmallBodyThatUnpacksToALargeOneIsRejected() {
+    void rejectsDecompressionBombInBody() {
         handler = exchange -> {
             exchange.getResponseHeaders().add("Content-Encoding", "gzip");
             try (OutputStream out = new GZIPOutputStream(begin(exchange, "application/json"))) {
@@ -93,7 +93,7 @@ class ResponseLimitsTest {
     }
 
     @Test
-    void aSmallEventThatUnpacksToALargeOneIsNotKept() {
+    void discardsDecompressionBombInEvent() {
         handler = exchange -> {
             exchange.getResponseHeaders().add("Content-Encoding", "gzip");
             try (OutputStream out = new GZIPOutputStream(begin(exchange, "text/event-stream"))) {
@@ -115,7 +115,7 @@ class ResponseLimitsTest {
     }
 
     @Test
-    void longTextsAndDeepTreesAreRejected() {
+    void rejectsLongStringsAndDeepNesting() {
         handler = exchange -> begin(exchange, "application/json")
                 .write(("{\"services\":[{\"name\":\"" + "a".repeat(70_000) + "\"}]}").getBytes(UTF_8));
         assertThatThrownBy(backend::services).isInstanceOf(RegistryException.class);
@@ -133,7 +133,7 @@ class ResponseLimitsTest {
         byte[] many = event.repeat(256).getBytes(UTF_8);
         handler = exchange -> {
             OutputStream out = begin(exchange, "text/event-stream");
-            out.write(":x\n".getBytes(UTF_8)); // so that no event ends where a read does
+            out.write(":x\n".getBytes(UTF_8)); // This prevents an event from ending exactly at the end of a read.
             for (long sent = 0; sent < BOUND * 2L; sent += many.length) {
                 out.write(many);
             }

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Pushed events that cannot be used: the stream goes on, and other services are told their changes. */
+/** Checks that after an unusable event, the stream stays open and other services still receive their changes. */
 class UnusableEventsTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final int BOUND = 32 << 20;
@@ -110,7 +110,7 @@ class UnusableEventsTest {
                 "{\"x\":[{}],\"serviceName\":\"bad\",\"revision\":1,\"instances\":[[[[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]]]]} | that is too deep",
                 "{\"x\":\"serviceName\",\"y\":1,\"serviceName\":\"bad\" garbage | with garbage in it"
             })
-    void unreadableEventConcernsItsServiceOnly(String json, String name) {
+    void unreadableEventAffectsOnlyItsService(String json, String name) {
         stream = out -> {
             event(out, json);
             event(out, list("good"));
@@ -142,7 +142,7 @@ class UnusableEventsTest {
                 "{\"serviceName\":\"../x\",\"revision\":1,\"instances\":[{",
                 "{\"revision\":[,\"serviceName\":\"bad\"}"
             })
-    void unknownEventConcernsAnyService(String json) {
+    void unidentifiableEventAffectsAllServices(String json) {
         stream = out -> {
             event(out, json);
             event(out, list("good"));
@@ -159,7 +159,7 @@ class UnusableEventsTest {
 
     @ParameterizedTest(name = "F37 an event beyond the bound concerns its service only, where lines end with {0}")
     @ValueSource(strings = {"LF", "CRLF"})
-    void eventBeyondTheBoundConcernsItsServiceOnly(String newline) {
+    void oversizedEventAffectsOnlyItsService(String newline) {
         String line = newline.equals("LF") ? "\n" : "\r\n";
         stream = out -> {
             out.write((": x" + line + "event: snapshot" + line + "data: {\"serviceName\":\"bad\",\"x\":\"")
@@ -186,7 +186,7 @@ class UnusableEventsTest {
 
     @Test
     @DisplayName("F37 the bound may be passed anywhere in the mark between two events")
-    void boundBetweenEvents() {
+    void handlesSizeLimitInsideEventDelimiter() {
         stream = out -> {
             for (int more = 0; more < 4; more++) {
                 String head = "event: snapshot\ndata: {\"serviceName\":\"bad\",\"x\":\"";
@@ -229,7 +229,7 @@ class UnusableEventsTest {
 
     @Test
     @DisplayName("F37 a comment beyond the limit is skipped, and the next event is read")
-    void commentBeyondTheBound() {
+    void skipsOversizedComment() {
         stream = out -> {
             out.write(":".getBytes(UTF_8));
             for (int i = 0; i < BOUND / CHUNK.length + 2; i++) {
@@ -248,7 +248,7 @@ class UnusableEventsTest {
 
     @Test
     @DisplayName("F37 a failure where one service's view is used ends no watch")
-    void aFailureInOneViewHarmsNoOther() {
+    void failureInOneServiceDoesNotAffectOthers() {
         stream = out -> {
             event(out, list("bad"));
             event(out, list("good"));

@@ -14,7 +14,7 @@ import io.rollcall.registry.test.RegistryBackendContract;
 import java.net.URI;
 import org.junit.jupiter.api.AfterAll;
 
-/** The same contract against fixed responses, so that it does not depend on the mock registry being right. */
+/** Runs the backend contract against fixed responses, so that the result does not depend on the mock registry. */
 class WireMockContractTest extends RegistryBackendContract {
     private static final WireMockServer SERVER =
             new WireMockServer(WireMockConfiguration.options().dynamicPort());

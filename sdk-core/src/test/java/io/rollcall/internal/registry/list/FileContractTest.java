@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The contract of all backends for a file. */
+/** Runs the backend contract against the file backend. */
 class FileContractTest extends RegistryBackendContract {
     @TempDir
     Path folder;
@@ -40,7 +40,7 @@ class FileContractTest extends RegistryBackendContract {
         write(List.of());
     }
 
-    /** Nobody writes down when a process was started. */
+    /** A hand-written file does not record when a process started. */
     @Override
     protected ServiceInstance kept(ServiceInstance instance) {
         return instance.toBuilder().generation(0).registeredAt(0).build();

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A file that people and platforms change while it is read. */
+/** Tests a services file that users or platforms modify while Rollcall reads it. */
 class ServicesFileTest {
     private static final String TWO = """
             services:
@@ -63,7 +63,7 @@ class ServicesFileTest {
         return registry.fetch("user-service", null).orElseThrow();
     }
 
-    /** What is read now and, unchanged, a moment later. */
+    /** Reads the file, and reads it again unchanged a moment later. */
     private ServiceView settled() {
         users();
         time.advance(ofSeconds(1));
@@ -75,7 +75,7 @@ class ServicesFileTest {
     }
 
     @Test
-    void addressesMayStateMoreAndTextStaysText() throws IOException {
+    void readsExtendedAddressesAndPreservesStrings() throws IOException {
         write(TWO);
 
         ServiceView users = users();
@@ -89,7 +89,7 @@ class ServicesFileTest {
 
     @Test
     @DisplayName("F12 a file that is being written, damaged, emptied or gone changes nothing")
-    void lastGoodFileStaysInForce() throws IOException {
+    void keepsLastValidFile() throws IOException {
         write(TWO);
         ServiceView before = users();
 
@@ -108,7 +108,7 @@ class ServicesFileTest {
 
     @Test
     @DisplayName("F37 an invalid entry does not affect the others, and its problem is reported")
-    void badEntryCostsItself() throws IOException {
+    void skipsOnlyInvalidEntry() throws IOException {
         write("""
                 services:
                   user-service:
@@ -134,7 +134,7 @@ class ServicesFileTest {
     }
 
     @Test
-    void whatItsAuthorTakesOutWasRemovedOnPurpose() throws IOException {
+    void treatsDeletedEntryAsDeliberateRemoval() throws IOException {
         write(TWO);
         ServiceView before = users();
 
@@ -149,7 +149,7 @@ class ServicesFileTest {
     }
 
     @Test
-    void linkThatIsPointedElsewhereIsFollowedAsKubernetesSwapsConfigMaps() throws IOException {
+    void followsSymlinkSwapOfKubernetesConfigMap() throws IOException {
         for (String version : List.of("..1", "..2")) {
             Files.createDirectory(folder.resolve(version));
             Files.writeString(
@@ -167,7 +167,7 @@ class ServicesFileTest {
     }
 
     @Test
-    void fileThatIsNotThereYetIsAnOutageAndNoEmptyRegistry() throws IOException {
+    void treatsMissingFileAsOutage() throws IOException {
         assertThatThrownBy(this::users)
                 .isInstanceOfSatisfying(
                         RegistryException.class,
@@ -181,7 +181,7 @@ class ServicesFileTest {
     }
 
     @Test
-    void aliasesCannotBlowUpTheFile() throws IOException {
+    void limitsAliasExpansion() throws IOException {
         StringBuilder bomb = new StringBuilder("a0: &a0 [x, x]\n");
         for (int i = 1; i < 30; i++) {
             bomb.append("a%d: &a%d [*a%d, *a%d]\n".formatted(i, i, i - 1, i - 1));
@@ -191,9 +191,9 @@ class ServicesFileTest {
         assertThatThrownBy(this::users).hasMessageContaining("is not YAML");
     }
 
-    /** As an application without rollcall-rules or the Spring starter has it. */
+    /** Simulates an application without rollcall-rules or the Spring starter. */
     @Test
-    void withoutTheLibraryForYamlTheMessageNamesIt() throws Exception {
+    void namesMissingYamlLibrary() throws Exception {
         write(TWO);
         Files.writeString(folder.resolve("services.json"), "{\"services\":{\"user-service\":[\"10.0.0.1:8080\"]}}");
         List<URL> jars = new ArrayList<>();

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StaticListTest {
 
     @Test
-    void servicesStandInTheUrl() {
+    void readsServicesFromUrl() {
         try (Rollcall rollcall = Rollcall.connect("static:user-service=host-a:8080,host-b:8080?zone=eu-1a&weight=50,"
                 + "[2001:db8::7]:8443?secure=true;order-service=10.0.0.3:9090")) {
             assertThat(rollcall.services()).containsExactly("order-service", "user-service");
@@ -37,7 +37,7 @@ class StaticListTest {
                 "static:user-service=10.0.0.1:8080?weight=heavy",
                 "static:user_service!=10.0.0.1:8080"
             })
-    void mistakeIsSaidAtTheStart(String url) {
+    void reportsInvalidListAtStartup(String url) {
         assertThatThrownBy(() -> Rollcall.connect(url))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("(expected: ");
