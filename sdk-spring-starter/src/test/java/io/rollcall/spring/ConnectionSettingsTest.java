@@ -121,7 +121,7 @@ class ConnectionSettingsTest {
                         + Base64.getEncoder().encodeToString("shop:very-secret".getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** As {@code @DynamicPropertySource} sets it; Spring Cloud's refresh compares all values. */
+    /** {@code @DynamicPropertySource} can set a {@code Path} object, and Spring Cloud's refresh compares all values. */
     @Test
     void acceptsPathObjectAsFileProperty(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("token"), "secret");
@@ -164,7 +164,7 @@ class ConnectionSettingsTest {
         }
     }
 
-    /** What Boot does when it finds changed files, for bundles with {@code reload-on-update}. */
+    /** Simulates what Spring Boot does when the files of a bundle with {@code reload-on-update} change. */
     @Test
     void usesReloadedSslBundleForNextConnection(@TempDir Path folder) throws Exception {
         Certificate renewed = Certificate.of("127.0.0.1");
@@ -197,7 +197,7 @@ class ConnectionSettingsTest {
                 "spring.ssl.bundle.jks.registry.truststore.type=PKCS12");
     }
 
-    /** A registry that presents a certificate, and demands it. */
+    /** Starts a registry that presents the certificate and requires the same certificate from clients. */
     private static HttpsServer registry(Certificate certificate) throws IOException {
         HttpsServer registry = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         registry.setHttpsConfigurator(new HttpsConfigurator(certificate.context()) {
@@ -227,7 +227,7 @@ class ConnectionSettingsTest {
         return file;
     }
 
-    /** Credentials of two kinds would be refused. */
+    /** If Rollcall used both the properties and the bean, it would reject the two kinds of credentials. */
     @Test
     void connectionDetailsBeanOverridesProperties() {
         try (MockRegistry registry = Fleet.registry()) {

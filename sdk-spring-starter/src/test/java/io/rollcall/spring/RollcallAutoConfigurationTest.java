@@ -206,7 +206,7 @@ class RollcallAutoConfigurationTest {
                         .hasStackTraceContaining("InvalidSettingException: " + message));
     }
 
-    /** A condition takes it for false. */
+    /** A Spring condition would silently treat the invalid value as false. */
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -47,7 +47,7 @@ class RollcallPropertiesTest {
                         .isEqualTo("x-user"));
     }
 
-    /** Templates write that if they have nothing to add. */
+    /** Configuration templates generate empty maps if they have no entries. */
     @Test
     void ignoresEmptyMapsInYaml() throws IOException {
         with(yaml("""

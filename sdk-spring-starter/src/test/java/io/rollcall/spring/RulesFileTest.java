@@ -19,7 +19,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
-/** Rules from a file, beside those of the properties. */
+/** Tests rules from a file in combination with rules from properties. */
 class RulesFileTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

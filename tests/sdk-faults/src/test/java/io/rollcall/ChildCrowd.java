@@ -13,16 +13,16 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A process that registers many instances and counts its threads: for {@link ChildProcess}. Its arguments are the
- * registry's URL and the number of instances. It prints {@code threads …}, those that an empty JVM does not have, then
- * closes and prints {@code closed …} with the duration in milliseconds and the states of the registrations.
+ * A main class for {@link ChildProcess} that registers many instances and counts its threads. The arguments are the
+ * registry URL and the number of instances. Prints {@code threads …} for the threads that an empty JVM does not have.
+ * Then closes Rollcall and prints {@code closed …} with the duration in milliseconds and the registration states.
  */
 final class ChildCrowd {
     private static final Duration SOON = Duration.ofMinutes(2);
 
     private ChildCrowd() {}
 
-    /** Runs to its end. */
+    /** Registers the instances, prints the results and exits. */
     public static void main(String[] args) {
         PrintStream out = System.out;
         TimeSource time = TimeSource.system();

@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What callers notice of instances that are dead and still listed: nothing. */
+/** Checks that callers do not notice dead instances that are still listed. */
 @Isolated("replaces the proxies of the process")
 class DeadInstancesTest {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -98,7 +98,7 @@ class DeadInstancesTest {
     }
 
     @Test
-    @EnabledOnOs(OS.LINUX) // which ignores connections that nobody will accept soon
+    @EnabledOnOs(OS.LINUX) // Linux ignores connection attempts if the backlog is full.
     @DisplayName("F55 hosts that are gone without refusing cost seconds, but no call, and are then left alone")
     void noCallFailsIfHostsAreUnreachable() throws Exception {
         String sockets = silentHost() + "," + silentHost() + ","
@@ -116,7 +116,7 @@ class DeadInstancesTest {
     @Test
     @DisplayName("F55 an instance returns whose host only the client's own Dns knows")
     void restoresInstanceResolvedByCustomDns() {
-        AtomicReference<String> address = new AtomicReference<>("127.0.0.2"); // where nothing listens
+        AtomicReference<String> address = new AtomicReference<>("127.0.0.2"); // Nothing listens at this address.
         Dns dns = host -> List.of(InetAddress.getByName(address.get()));
 
         assertThatItReturns("o-0", new OkHttpClient.Builder().dns(dns).build(), () -> address.set("127.0.0.1"));
@@ -152,7 +152,7 @@ class DeadInstancesTest {
         await().atMost(SOON).untilAsserted(() -> assertThat(call(http, "GET")).isEqualTo(id));
     }
 
-    /** For the sockets to one port of any host; a proxy that refuses connections. */
+    /** Selects a proxy that refuses connections, for sockets to one port of any host. */
     private static final class DeadSocksProxy extends ProxySelector {
         private final int port;
         private final ProxySelector usual;
@@ -173,7 +173,7 @@ class DeadInstancesTest {
         public void connectFailed(URI uri, SocketAddress address, IOException e) {}
     }
 
-    /** The address of a socket that does not respond to whoever wants to connect. */
+    /** Returns the address of a socket that does not respond to connection attempts. */
     private String silentHost() throws IOException {
         ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         open.add(server);
@@ -220,7 +220,7 @@ class DeadInstancesTest {
         assertThat(calls).hasSizeGreaterThan(perSecond);
     }
 
-    /** The URL of a list that somebody keeps by hand. */
+    /** Returns a {@code static:} URL that lists all instances. */
     private String listed() {
         return instances.stream()
                 .map(instance -> instance.instance().build())
@@ -228,7 +228,7 @@ class DeadInstancesTest {
                 .collect(Collectors.joining(",", "static:orders=", ""));
     }
 
-    /** The URL of a registry that lists all of them until their leases expire. */
+    /** Returns the URL of a registry that lists all instances until their leases expire. */
     private String leased() {
         MockRegistry registry = MockRegistry.builder().refreshCallers(false).start();
         open.add(registry);
@@ -255,7 +255,7 @@ class DeadInstancesTest {
         return rollcall.httpClient();
     }
 
-    /** The caller's, which was opened last. */
+    /** Returns the caller's Rollcall, which is the last resource that was opened. */
     private Rollcall rollcall() {
         return (Rollcall) open.get(open.size() - 1);
     }
@@ -270,7 +270,7 @@ class DeadInstancesTest {
                 .toList();
     }
 
-    /** What calls returned that no instance answered. */
+    /** Returns the results of the calls that got no response from an instance. */
     private static List<String> failures(List<Future<String>> calls) throws Exception {
         List<String> failures = new ArrayList<>();
         for (Future<String> call : calls) {
@@ -293,7 +293,7 @@ class DeadInstancesTest {
         }
     }
 
-    /** A server that dies may have begun a response, which nobody can take over. */
+    /** Reads the body. If a server dies in the middle of a response, no other instance can complete that response. */
     private static String text(Response response) {
         try {
             return response.body().string();

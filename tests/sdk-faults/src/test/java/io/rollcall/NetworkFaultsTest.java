@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The network between the SDK and the registry fails; everything else is real. Each test asserts what callers see. */
+/** Injects network faults between the SDK and a real registry. Each test asserts what callers see. */
 class NetworkFaultsTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final Duration TTL = Duration.ofMillis(1_500);
@@ -91,7 +91,8 @@ class NetworkFaultsTest {
                         .build())
                 .service("user-service");
         service.awaitInstances(1, SOON);
-        // The response of the first fetch may arrive after the first push, and is in force until something changes.
+        // The response to the first fetch may arrive after the first push. That response stays active until the next
+        // change.
         first.update(instance -> instance.weight(7));
         await().atMost(SOON).until(() -> service.snapshot().source() == Source.PUSH);
 
@@ -210,7 +211,7 @@ class NetworkFaultsTest {
         return closeable;
     }
 
-    /** The system's time, moved forward. */
+    /** The system time plus an offset. */
     private static final class ShiftedTime implements TimeSource {
         private volatile long moved;
 

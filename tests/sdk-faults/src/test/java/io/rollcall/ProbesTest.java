@@ -36,7 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
-/** Health checks and probes as an orchestrator and a registry see them, over sockets and with real threads. */
+/** Tests health checks and probes as an orchestrator and a registry see them, with real sockets and threads. */
 class ProbesTest {
     private static final Duration SOON = ofSeconds(60);
 

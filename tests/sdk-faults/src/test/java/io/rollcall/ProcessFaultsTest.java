@@ -41,7 +41,7 @@ class ProcessFaultsTest {
     private static final Request ORDERS =
             new Request.Builder().url("http://orders/").build();
 
-    /** It stands still, so that no lease expires because this machine is busy. */
+    /** The clock does not advance by itself, so a busy machine cannot make a lease expire. */
     private final VirtualClock clock = VirtualClock.create();
 
     private final MockRegistry registry = MockRegistry.builder()
@@ -158,7 +158,7 @@ class ProcessFaultsTest {
         assertThat(child.lines()).doesNotContain("state SUPERSEDED", "state CLOSED");
     }
 
-    /** Starts {@code o-1}, beside {@code o-2} in this process. */
+    /** Starts {@code o-1} in a child process and {@code o-2} in this process. */
     private ChildProcess childBesideAnother(Rollcall caller) {
         caller.register(opened(HttpInstance.start("orders", "o-2")).instance().build());
         ChildProcess child = child("o-1");
@@ -166,11 +166,13 @@ class ProcessFaultsTest {
         return child;
     }
 
-    /** Lets the time of {@code o-1} run out but for one moment, while {@code o-2} goes on to send its heartbeats. */
+    /**
+     * Advances the clock to just before the lease of {@code o-1} expires, while {@code o-2} keeps sending heartbeats.
+     */
     private void awaitLastMomentOfTheLease() {
         clock.advance(TTL.minusNanos(1));
         int before = heartbeats("o-2");
-        await().atMost(SOON).until(() -> heartbeats("o-2") > before + 1); // The first may have been under way.
+        await().atMost(SOON).until(() -> heartbeats("o-2") > before + 1); // The first may have been in flight.
     }
 
     private int heartbeats(String id) {
@@ -232,7 +234,7 @@ class ProcessFaultsTest {
         return statuses.toString();
     }
 
-    /** How many of twenty calls fail. One to a suspended process does not end by itself. */
+    /** Makes 20 calls and returns the number of failures. A call to a suspended process needs a timeout to complete. */
     private static long failedCalls(Rollcall caller) {
         OkHttpClient patient =
                 caller.httpClient().newBuilder().callTimeout(SOON).build();

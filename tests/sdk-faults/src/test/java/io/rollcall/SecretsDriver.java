@@ -32,11 +32,11 @@ import java.util.function.UnaryOperator;
 import okhttp3.tls.HeldCertificate;
 import org.jspecify.annotations.Nullable;
 
-/** Provokes every kind of failure with secrets in use, and prints all output of the SDK. Runs in a JVM of its own. */
+/** Provokes every kind of failure with secrets in use, and prints all output of the SDK. Runs in a separate JVM. */
 final class SecretsDriver {
     static final String SECRET = "s3cr3t-marker";
     private static final Duration SHORT = Duration.ofMillis(1_000);
-    /** The server answers everything at once, but this machine may be busy. */
+    /** The server responds immediately, but this machine may be busy. */
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final Path directory;
@@ -66,7 +66,7 @@ final class SecretsDriver {
         }
     }
 
-    /** Each response has its own path, so that all can be tried at the same time. */
+    /** Each response has its own path, so all responses can be tested concurrently. */
     private void driveEveryResponse() throws IOException {
         Path file = Files.writeString(directory.resolve("token"), SECRET);
         String echo = "{\"title\":\"No\",\"detail\":\"The token %s is unknown\",\"action\":\"Drop %s\"}"

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** No secret in logs, messages, events, thread names or files, whatever fails. */
+/** Checks that no failure leaks a secret into logs, messages, events, thread names or files. */
 class SecretsTest {
     private static final String MARKER = "s3cr3t";
 
@@ -51,7 +51,7 @@ class SecretsTest {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Runs {@code main} in a JVM of its own, with all loggers at TRACE. */
+    /** Runs {@code main} in a separate JVM, with all loggers at TRACE. */
     private String outputOf(Class<?> main) throws IOException, InterruptedException {
         File log = directory.resolve("output").toFile();
         Process process = new ProcessBuilder(

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The network between instances and registry stands still for longer than a lease, the one of callers does not. */
+/** Stalls the network between instances and the registry for longer than a lease. Callers stay connected. */
 class StandstillTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final int INSTANCES = 6;
@@ -150,7 +150,7 @@ class StandstillTest {
         return others;
     }
 
-    /** No call fails meanwhile: what one instance refuses, another answers. */
+    /** No call fails in the meantime, because a refused connection is retried on another instance. */
     private static void callUntilDropped(Rollcall caller, DiscoveredService users) {
         Request request = new Request.Builder().url("http://users/").build();
         await().atMost(SOON).pollInterval(Duration.ofMillis(5)).until(() -> {

@@ -12,7 +12,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.context.ConfigurationPropertiesAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** What {@code /actuator/configprops} and {@code /actuator/env} tell with {@code show-values: always}. */
+/** Tests what {@code /actuator/configprops} and {@code /actuator/env} show with {@code show-values: always}. */
 class ShownPropertiesTest {
 
     @Test

@@ -24,7 +24,7 @@ import org.springframework.cloud.client.discovery.event.HeartbeatMonitor;
 import org.springframework.cloud.commons.util.UtilAutoConfiguration;
 import org.springframework.context.ApplicationListener;
 
-/** When Spring Cloud is notified that services or their instances have changed. */
+/** Tests the events that notify Spring Cloud of changed services and instances. */
 @Isolated("counts threads")
 class CatalogWatchTest {
     private static final Duration SOON = Duration.ofSeconds(60);

@@ -200,7 +200,7 @@ class RollcallDiscoveryClientTest {
     }
 
     private void register(String id, String weight, RegisteredStatus status) {
-        int port = id.length(); // Callers count an address once.
+        int port = id.length(); // Use distinct ports, because callers merge instances that have the same address.
         registry.register(RegistrationRequest.of("user-service", "127.0.0.1", port)
                 .id(id)
                 .metadata("weight", weight)

@@ -65,7 +65,7 @@ class RollcallReactiveDiscoveryClientTest {
         app.run(context -> {
             ReactiveDiscoveryClient client = context.getBean(ReactiveDiscoveryClient.class);
 
-            // On a busy machine the first requests may come too late.
+            // On a busy machine, the first requests may time out.
             await().atMost(Duration.ofSeconds(60))
                     .ignoreExceptions()
                     .untilAsserted(() -> assertThat(client.getServices()

@@ -257,7 +257,7 @@ class RollcallServiceRegistryTest {
         }
     }
 
-    /** Of another registry, whose registrations it needs. */
+    /** A lifecycle bean of another registry, which only accepts that registry's registrations. */
     private static final class ForeignLifecycle implements RegistrationLifecycle<Sidecar> {
         private final List<String> calls;
 

@@ -1,2 +1,2 @@
-/** Spring Cloud's discovery clients over a real registry. */
+/** Tests of Spring Cloud's discovery clients against a real registry. */
 package io.rollcall.spring.cloud;

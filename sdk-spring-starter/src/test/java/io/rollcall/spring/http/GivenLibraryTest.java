@@ -43,10 +43,10 @@ import org.springframework.web.service.annotation.GetExchange;
 import org.springframework.web.service.registry.HttpServiceGroup.ClientType;
 import org.springframework.web.service.registry.ImportHttpServices;
 
-/** Balanced builders whose HTTP library the application chooses, as it does for a timeout or a pool. */
+/** Tests balanced builders with a custom HTTP library, which applications set to configure timeouts or pools. */
 class GivenLibraryTest {
     private static final Duration SOON = Duration.ofSeconds(60);
-    /** So many that each of two instances would get some. */
+    /** Enough calls to reach each of two instances. */
     private static final int CALLS = 8;
 
     private final MockRegistry registry = Fleet.registry();
@@ -198,7 +198,7 @@ class GivenLibraryTest {
     @ImportHttpServices(group = "elsewhere", types = Others.class)
     static class Elsewhere {}
 
-    /** {@link URI} and HTTP libraries take more characters than Spring's builder of URLs. */
+    /** {@link URI} and HTTP libraries accept more characters than Spring's URI builder. */
     @Test
     void passesUrlToInstanceUnchanged() {
         app.run(context -> {
@@ -257,7 +257,7 @@ class GivenLibraryTest {
         });
     }
 
-    /** Of two instances, the first is dead. */
+    /** Asserts that all calls reach the second instance, because the first instance is dead. */
     private static void assertBalanced(Call call) {
         for (int i = 0; i < CALLS; i++) {
             assertThat(call.send()).isEqualTo("u-2");

@@ -80,7 +80,7 @@ class RollcallHttpClientsTest {
             .withBean(Clients.class)
             .withPropertyValues("rollcall.registry=" + registry.uri());
 
-    /** As an application has them injected. */
+    /** Receives the clients by injection, as an application bean would. */
     static class Clients {
         private final RestClient.Builder balanced;
         private final RestClient.Builder plain;
@@ -161,7 +161,7 @@ class RollcallHttpClientsTest {
         });
     }
 
-    /** Spring also takes a qualifier from a setter, and from another annotation. */
+    /** Spring also reads qualifiers from setters and from meta-annotations. */
     @Test
     void injectsBalancedClientWithEachInjectionStyle() {
         app.withBean(Injected.class).run(context -> {
@@ -219,7 +219,7 @@ class RollcallHttpClientsTest {
     @RollcallBalanced
     @interface Composed {}
 
-    /** Where each group leads is stated for one of them, which has a URL. */
+    /** Only one of the groups has a configured URL. */
     @Test
     void interfacesCallTheServiceThatTheirGroupNames() {
         String instance = "http://" + users.instance(1).instance().build().authority();
@@ -344,7 +344,7 @@ class RollcallHttpClientsTest {
                 });
     }
 
-    /** Otherwise a call would end after the ten seconds of Rollcall's own client. */
+    /** If the timeouts were ignored, a call would time out after the built-in client's 10 seconds. */
     @ParameterizedTest
     @ValueSource(strings = {"rollcallRestClientBuilder", "rollcallWebClientBuilder"})
     void buildersHaveTheApplicationsTimeouts(String builder) throws IOException {
@@ -356,7 +356,7 @@ class RollcallHttpClientsTest {
                     .withPropertyValues("spring.http.clients.read-timeout=100ms")
                     .run(context -> {
                         Object client = context.getBean(builder);
-                        // One of several, on a busy machine.
+                        // Retry, because a single call may be slow on a busy machine.
                         await().atMost(SOON)
                                 .untilAsserted(() -> assertThat(CompletableFuture.supplyAsync(
                                                 () -> get(client, "http://report-service/")))

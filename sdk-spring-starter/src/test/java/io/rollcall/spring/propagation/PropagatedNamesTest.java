@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 
-/** Which headers are sent on, and when anything is set up for it. */
+/** Tests which headers are propagated, and when propagation is set up. */
 class PropagatedNamesTest {
     private final WebApplicationContextRunner app = new WebApplicationContextRunner()
             .withConfiguration(

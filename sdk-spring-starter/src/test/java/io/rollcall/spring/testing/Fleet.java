@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Instances of a service in this process that respond with their ids: {@code u-1}, {@code u-2} and so on. */
+/** In-process instances of a service that respond with their ids: {@code u-1}, {@code u-2} and so on. */
 public final class Fleet implements AutoCloseable {
     private final MockRegistry registry;
     private final String service;
@@ -20,7 +20,7 @@ public final class Fleet implements AutoCloseable {
         this.service = service;
     }
 
-    /** A registry in which instances stay that nobody renews. */
+    /** Starts a registry that keeps instances without heartbeats for one hour. */
     public static MockRegistry registry() {
         return MockRegistry.builder()
                 .refreshCallers(false)
@@ -37,13 +37,13 @@ public final class Fleet implements AutoCloseable {
         return fleet;
     }
 
-    /** Starts an instance more. */
+    /** Starts another instance. */
     public HttpInstance add(String version) {
         String id = nextId();
         return add(version, exchange -> HttpInstance.answer(exchange, 200, id));
     }
 
-    /** Starts an instance more, with a handler. */
+    /** Starts another instance with the given handler. */
     public HttpInstance add(String version, HttpHandler handler) {
         HttpInstance started = HttpInstance.start(service, nextId(), handler);
         instances.add(started);
@@ -59,22 +59,22 @@ public final class Fleet implements AutoCloseable {
         return "u-" + (instances.size() + 1);
     }
 
-    /** The service's name. */
+    /** Returns the service name. */
     public String service() {
         return service;
     }
 
-    /** The instance with this number, from 1 on. */
+    /** Returns the instance with this number, starting at 1. */
     public HttpInstance instance(int number) {
         return instances.get(number - 1);
     }
 
-    /** Ends an instance as a kill does, which the registry does not notice. */
+    /** Stops an instance without deregistering it. */
     public void kill(int number) {
         instance(number).close();
     }
 
-    /** The number of requests that all instances received. */
+    /** Returns the total number of requests that the instances received. */
     public int requests() {
         return instances.stream()
                 .mapToInt(instance -> instance.requests().size())

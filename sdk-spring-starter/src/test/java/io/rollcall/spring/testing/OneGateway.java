@@ -7,9 +7,8 @@ import org.springframework.context.EnvironmentAware;
 import org.springframework.core.env.Environment;
 
 /**
- * Both of Spring Cloud's gateways are on the class path of these tests, where an application has one or none. This
- * leaves out the auto-configuration of each that {@code test.gateway}, {@code webflux} or {@code webmvc}, does not ask
- * for.
+ * Disables the auto-configuration of each gateway that {@code test.gateway} ({@code webflux} or {@code webmvc}) does
+ * not select. These tests have both Spring Cloud gateways on the class path, but a real application has at most one.
  */
 public final class OneGateway implements AutoConfigurationImportFilter, EnvironmentAware {
     private static final String GATEWAYS = "org.springframework.cloud.gateway.";

@@ -9,11 +9,11 @@ import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.cloud.client.loadbalancer.Response;
 import org.springframework.cloud.client.loadbalancer.ResponseData;
 
-/** An application's own life cycle bean, which records what it is called with. */
+/** A custom lifecycle bean that records its callbacks. */
 public final class RecordedLifecycle implements LoadBalancerLifecycle<Object, Object, ServiceInstance> {
     private final List<String> calls = new Latest<>();
 
-    /** What was called for an instance of {@code service}. */
+    /** Returns the recorded callbacks for instances of {@code service}. */
     public List<String> calls(String service) {
         return calls.stream()
                 .filter(call -> call.contains(" " + service + "/"))
@@ -21,7 +21,7 @@ public final class RecordedLifecycle implements LoadBalancerLifecycle<Object, Ob
                 .toList();
     }
 
-    /** What was called, without the service's name. */
+    /** Returns all recorded callbacks, without the service name. */
     public List<String> calls() {
         return calls.stream().map(call -> call.replaceAll(" \\S+/", " ")).toList();
     }

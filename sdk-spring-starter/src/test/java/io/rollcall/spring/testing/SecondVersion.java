@@ -10,7 +10,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import reactor.core.publisher.Flux;
 
-/** For one service or for all: the instances with version 2.0.0. */
+/** A load balancer configuration that lists only instances of version 2.0.0, for one service or for all. */
 public class SecondVersion {
     @Bean
     ServiceInstanceListSupplier instancesOfSecondVersion(ConfigurableApplicationContext context) {

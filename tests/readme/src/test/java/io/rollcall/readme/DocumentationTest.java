@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
-/** What the README and the other pages show compiles, their links lead somewhere, and the README stays short. */
+/** Checks that the documentation's examples compile, that its links resolve, and that the README stays short. */
 class DocumentationTest {
     private static final Path README = Path.of("../..", "README.md");
     private static final Pattern LINK = Pattern.compile("]\\((?!http)([^)#]*)#?([^)]*)\\)");
@@ -110,7 +110,7 @@ class DocumentationTest {
         assertThat(EXAMPLES.errors(code, classes)).as("an example of " + page).isEmpty();
     }
 
-    /** Its programs and commands are run by ReadmeTest, when all is packaged. */
+    /** ReadmeTest runs the README's programs and commands after packaging. */
     @Test
     void readmeTestExamplePasses() throws Exception {
         String test = JavaExamples.of(README)
@@ -158,7 +158,7 @@ class DocumentationTest {
         }
     }
 
-    /** Paths from the repository's root. A reader may write the file, and a build a module's target. */
+    /** Checks paths relative to the repository root. Files that the reader or the build creates need not exist. */
     @ParameterizedTest
     @MethodSource("pages")
     void namedFoldersExist(Path page) throws IOException {
@@ -235,7 +235,7 @@ class DocumentationTest {
         return sources;
     }
 
-    /** The headings, as GitHub names them in links. */
+    /** Returns the anchors that GitHub generates for the page's headings. */
     private static Stream<String> anchors(Path page) throws IOException {
         return HEADING.matcher(Files.readString(page))
                 .results()

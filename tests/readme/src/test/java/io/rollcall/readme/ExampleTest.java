@@ -17,14 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/**
- * The command of the README that runs the example, with a registry of its own, with a relay, and with a real Consul.
- */
+/** Runs the README's example command with the example's own registry, with a relay, and with a real Consul. */
 @DisabledOnOs(OS.WINDOWS)
 @Tag("slow")
 class ExampleTest {
     private static final Path RUN = Path.of("../..", "examples", "run");
-    /** It starts eleven processes. */
+    /** The example starts 11 processes. */
     private static final Duration PATIENCE = Duration.ofMinutes(10);
 
     private static final int TERMINATED = 128 + 15;
@@ -140,7 +138,7 @@ class ExampleTest {
                 .orElseThrow(() -> new AssertionError(text + " is not in " + lines)));
     }
 
-    /** The number in the one line that the pattern matches. */
+    /** Returns the number in the first line that matches the pattern. */
     private static int number(Pattern pattern, List<String> lines) {
         return lines.stream()
                 .map(pattern::matcher)
@@ -150,7 +148,7 @@ class ExampleTest {
                 .orElseThrow(() -> new AssertionError(pattern + " matches none of " + lines));
     }
 
-    /** How many calls each instance answered, as {@code uniq -c} prints it. */
+    /** Parses the output of {@code uniq -c} into the number of calls per instance. */
     private static Map<String, Integer> answers(List<String> lines) {
         return lines.stream()
                 .skip(1)

@@ -19,11 +19,11 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
 /**
- * The Java that a page of the documentation shows, to be compiled. What is no whole file is put into a frame, which has
- * the imports and the variables that the page takes for granted.
+ * Compiles the Java examples of a documentation page. A fragment is wrapped in a class that provides the imports and
+ * variables that the page assumes.
  *
- * @param header imports
- * @param members what the examples refer to
+ * @param header the imports
+ * @param members the declarations that the examples refer to
  */
 record JavaExamples(String header, String members) {
     private static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
@@ -31,10 +31,10 @@ record JavaExamples(String header, String members) {
             Pattern.compile("^(?:public |final )*(?:class|record|interface) (\\w+)", Pattern.MULTILINE);
 
     private static final JavaCompiler JAVAC = ToolProvider.getSystemJavaCompiler();
-    /** For all examples: it keeps what it has read of the class path. */
+    /** Shared by all examples, because the file manager caches the class path. */
     private static final StandardJavaFileManager FILES = JAVAC.getStandardFileManager(null, null, null);
 
-    /** The examples of a page, as they stand there. */
+    /** Returns the page's Java examples, unchanged. */
     static Stream<String> of(Path page) {
         try {
             return JAVA.matcher(Files.readString(page)).results().map(found -> found.group(1));
@@ -43,7 +43,7 @@ record JavaExamples(String header, String members) {
         }
     }
 
-    /** What the compiler says against an example, with this test's class path; empty if it compiles. */
+    /** Compiles an example against this test's class path, and returns the errors. */
     List<String> errors(String example, Path classes) {
         DiagnosticCollector<JavaFileObject> found = new DiagnosticCollector<>();
         List<String> options =
@@ -68,7 +68,7 @@ record JavaExamples(String header, String members) {
         return header + "class Frame {\n" + members + body + "\n}\n";
     }
 
-    /** A chain begins at the builder; what goes on is left out. */
+    /** Turns a fragment into statements: removes ellipses, and prepends a builder to a partial call chain. */
     private static String statements(String example) {
         String code = example.replace("…", "").strip();
         String begun = code.startsWith(".") ? "Rollcall.builder().registry(\"http://registry:8848\")" + code : code;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a reader of the README copies, in its order, with its commands; only the registry's port is another. */
+/** Runs the README's programs and commands in order. Only the registry port differs from the README. */
 @DisabledOnOs(OS.WINDOWS)
 @Tag("process")
 class ReadmeTest {
@@ -70,9 +70,7 @@ class ReadmeTest {
         }
     }
 
-    /**
-     * Saves the program that the README shows, and runs the command that it gives for it in the repository's folder.
-     */
+    /** Saves a program from the README, and runs the README's command for it in the repository root. */
     private ChildProcess run(String program, MockRegistry registry) throws IOException {
         Path file = save(program, shown("java", "class " + program.replace(".java", " ")), registry);
         String command = found("(java -cp \\S+) " + program) + " " + file;

@@ -27,17 +27,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The programs of docs/integrations/ai-tools.md, with its commands' arguments; only the registry's port is another. */
+/** Runs the programs of docs/integrations/ai-tools.md with the page's arguments. Only the registry port differs. */
 @Tag("process")
 class ToolsTest {
-    /** Six applications start at a time. */
+    /** Six applications start concurrently. */
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private static final Path PROJECT = Path.of("..", "model-apps", "tools");
     private static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-    /** No lease runs out on a busy machine. */
+    /** The long TTL keeps leases from expiring on a busy machine. */
     private final MockRegistry registry =
             MockRegistry.builder().ttl(Duration.ofMinutes(10)).start();
 
@@ -84,7 +84,7 @@ class ToolsTest {
                 .group(1);
     }
 
-    /** Starts a program as the page does {@code shown}, with its arguments changed by {@code other}. */
+    /** Starts a program with the arguments that the page gives for {@code shown}, modified by {@code other}. */
     private ChildProcess start(String program, String shown, UnaryOperator<String> other) {
         String arguments =
                 found("com.example." + shown + " \\S+arguments=\"([^\"]*)\"").replace("8848", "" + registry.port());
@@ -119,7 +119,7 @@ class ToolsTest {
         return HTTP.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());
     }
 
-    /** How many of 100 calls fail, after the tenth of which {@code end} ends a server. */
+    /** Makes 100 calls and returns the number of failures. After the tenth call, {@code end} stops a server. */
     private int failures(String tool, Runnable end) throws Exception {
         int failures = 0;
         for (int i = 0; i < 100; i++) {
@@ -131,7 +131,7 @@ class ToolsTest {
         return failures;
     }
 
-    /** Its class path is the one that the build gives the programs here. */
+    /** The programs in this test run with the class path that the build creates from the project's pom. */
     @Test
     void documentedDependenciesMatchProject() throws IOException {
         String built = Files.readString(PROJECT.resolve("pom.xml")).replaceAll("\\s+", "");

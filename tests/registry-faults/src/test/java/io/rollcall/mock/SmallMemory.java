@@ -1,14 +1,14 @@
 package io.rollcall.mock;
 
-/** Registries whose limits in bytes are reached soon. Others divide the heap, which no test fills. */
+/** Configures registries with low memory limits. The default limits derive from the heap size, which no test fills. */
 public final class SmallMemory {
     private SmallMemory() {}
 
     /**
-     * The same registry with little memory.
+     * Sets low memory limits on the builder.
      *
-     * @param subscriptions the bytes for the services that event streams name
-     * @param unsent the bytes for what clients have not read
+     * @param subscriptions the limit in bytes for event stream subscriptions
+     * @param unsent the limit in bytes for data that clients have not read yet
      */
     public static MockRegistryBuilder of(MockRegistryBuilder registry, long subscriptions, long unsent) {
         registry.config.subscriptionBytes = subscriptions;

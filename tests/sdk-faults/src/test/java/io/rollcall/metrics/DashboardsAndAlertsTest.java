@@ -23,9 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * The dashboards and alerts of docs/observability, in a real Prometheus that scrapes a real process and its registry.
- */
+/** Tests the dashboards and alerts of docs/observability with a real Prometheus, process and registry. */
 class DashboardsAndAlertsTest {
     private static final Path DOCS = Path.of("../..", "docs", "observability");
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -62,7 +60,7 @@ class DashboardsAndAlertsTest {
         return DOCS.resolve("rollcall-alerts.yaml");
     }
 
-    /** The same rules with seconds instead of minutes. */
+    /** Shortens the durations in the rules from minutes to seconds. */
     private static String accelerated(String rules) {
         return rules.replaceAll("for: \\d+m", "for: 1s").replaceAll("\\[\\d+m]", "[5s]");
     }
@@ -140,7 +138,7 @@ class DashboardsAndAlertsTest {
                         && rule.get("state").asString().equals("firing"));
     }
 
-    /** The queries of a dashboard, its variables filled in as Grafana would. */
+    /** Returns the queries of a dashboard, with variables substituted as in Grafana. */
     private static List<String> expressions(JsonNode dashboard) {
         Stream<String> panels = dashboard.findValuesAsString("expr").stream();
         Stream<String> variables = dashboard.findValuesAsString("definition").stream()

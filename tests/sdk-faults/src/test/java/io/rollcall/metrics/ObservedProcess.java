@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A process to observe: an order-service that is registered and constantly calls a user-service in another zone, one of
- * whose two instances fails, so that there are retries and ejections. It exposes its meters to Prometheus.
+ * A registered order-service that exposes its meters to Prometheus and constantly calls a user-service in another zone.
+ * One of the two user-service instances fails, which causes retries and ejections.
  */
 final class ObservedProcess implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ObservedProcess.class);
@@ -73,7 +73,7 @@ final class ObservedProcess implements AutoCloseable {
         }
     }
 
-    /** The address of its meters. */
+    /** Returns the address that Prometheus scrapes. */
     String target() {
         return "127.0.0.1:" + server.getAddress().getPort();
     }

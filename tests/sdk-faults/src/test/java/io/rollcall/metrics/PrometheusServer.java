@@ -53,7 +53,9 @@ final class PrometheusServer implements AutoCloseable {
         }
     }
 
-    /** Starts one that scrapes {@code targets}, host and port by job, and evaluates {@code rules}. */
+    /**
+     * Starts a Prometheus that evaluates {@code rules} and scrapes {@code targets}, a map from job to host and port.
+     */
     static PrometheusServer start(Path folder, Map<String, String> targets, String rules) throws IOException {
         binary("prometheus");
         Files.writeString(folder.resolve("rules.yaml"), rules);
@@ -73,7 +75,7 @@ final class PrometheusServer implements AutoCloseable {
                 .toString();
     }
 
-    /** The exit code and output of {@code promtool}. */
+    /** Runs {@code promtool} and returns its exit code and output. */
     static String promtool(Path folder, String... arguments) throws IOException, InterruptedException {
         String[] command = new String[arguments.length + 1];
         command[0] = binary("promtool");
@@ -86,15 +88,15 @@ final class PrometheusServer implements AutoCloseable {
         return tool.waitFor() + " " + output;
     }
 
-    /** The data of {@code /api/v1/…}. */
+    /** Returns the data of a response from {@code /api/v1/…}. */
     JsonNode get(String path) {
         return data(path, "", "");
     }
 
     /**
-     * The current series of {@code expression}.
+     * Returns the current series of {@code expression}.
      *
-     * @throws IllegalArgumentException if it is not an expression
+     * @throws IllegalArgumentException if the expression is invalid
      */
     JsonNode query(String expression) {
         return data("query", "query", expression).get("result");

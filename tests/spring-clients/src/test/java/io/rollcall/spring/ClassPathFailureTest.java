@@ -11,7 +11,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** What an application prints that does not start because of its class path. */
+/** Tests the output of an application that fails to start because of its class path. */
 @ExtendWith(OutputCaptureExtension.class)
 @Isolated("reads what the process prints")
 class ClassPathFailureTest {

@@ -35,7 +35,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.mock.env.MockEnvironment;
 
-/** The registry that an application starts in its own process, for development. */
+/** Tests the in-process registry that an application starts for development. */
 @ExtendWith(OutputCaptureExtension.class)
 @Isolated("reads what the process prints")
 class DevRegistryTest {

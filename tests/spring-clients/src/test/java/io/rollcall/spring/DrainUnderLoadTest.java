@@ -26,7 +26,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.WebApplicationType;
 
-/** A servlet and a WebFlux application are stopped under constant calls, with requests that outlast the drain delay. */
+/** Stops a servlet application and a WebFlux application under load, with requests that outlast the drain delay. */
 class DrainUnderLoadTest {
     private static final String SERVICE = "drained-service";
     private static final Duration SOON = Duration.ofMinutes(2);
@@ -52,7 +52,7 @@ class DrainUnderLoadTest {
             OkHttpClient client = caller.httpClient();
             List<CompletableFuture<Void>> load = constantCalls(client);
             await().atMost(SOON).untilAsserted(() -> assertThat(answers).containsKeys(POSTS.toArray(String[]::new)));
-            // Each to the one instance, which has to respond itself, however busy the machine is.
+            // Each long call targets one instance, which must respond even on a busy machine.
             OkHttpClient patient = new OkHttpClient.Builder().readTimeout(SOON).build();
             List<CompletableFuture<Void>> longCalls = caller.service(others.service()).instances().stream()
                     .filter(instance -> !instance.id().equals("u-1"))
@@ -82,7 +82,7 @@ class DrainUnderLoadTest {
         return application.lines().contains(DrainedApplication.BEGUN);
     }
 
-    /** One thread each for requests that may be sent again, and for those that may not. */
+    /** Starts one thread for retryable requests and one thread for non-retryable requests. */
     private List<CompletableFuture<Void>> constantCalls(OkHttpClient client) {
         return Stream.of("GET", "POST")
                 .map(method -> run(() -> {

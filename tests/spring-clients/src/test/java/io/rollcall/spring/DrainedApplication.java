@@ -17,9 +17,9 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * A web application in a process of its own, whose answers are its kind: {@code SERVLET} or {@code REACTIVE}. A request
- * for {@code /long} lasts until the application has drained and deregistered, and a while longer; it prints
- * {@link #BEGUN} when it begins.
+ * A web application in a separate process that responds with its type: {@code SERVLET} or {@code REACTIVE}. A request
+ * for {@code /long} prints {@link #BEGUN} when it starts. That request completes some time after the application has
+ * drained and deregistered.
  */
 @SpringBootConfiguration(proxyBeanMethods = false)
 @Import(SmallApplication.class)
@@ -60,7 +60,7 @@ class DrainedApplication {
         return kind.name();
     }
 
-    /** Keeps the thread of the request, unless that is an event loop. */
+    /** Blocks the request thread, unless that thread is an event loop. */
     @GetMapping("/long")
     Mono<String> longRequest() {
         Mono<String> answer = Mono.fromSupplier(this::afterDeregistration);

@@ -25,7 +25,7 @@ import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.MapPropertySource;
 
-/** Applications whose dependencies have changed, and whose settings are still those of another registry's client. */
+/** Tests applications that have switched to Rollcall but still have the settings of another registry's client. */
 class OldSettingsTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 
@@ -132,7 +132,7 @@ class OldSettingsTest {
         }
     }
 
-    /** What the bootstrap context translates would also apply in the application's context. */
+    /** Settings translated in the bootstrap context would also apply to the application context. */
     @Test
     void ignoresTheBootstrapContext() {
         try (ConfigurableApplicationContext app = small().properties("eureka.instance.prefer-ip-address=true")

@@ -5,8 +5,8 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.http.client.ReactorResourceFactory;
 
 /**
- * Gives each application of these tests event loops and connections of its own. Otherwise all share those of the
- * process, and the first that closes ends them.
+ * Gives each test application its own event loops and connections. By default, all applications in a JVM share these
+ * resources, and the first application to close shuts them down.
  */
 public final class OwnEventLoops implements ApplicationContextInitializer<GenericApplicationContext> {
     @Override

@@ -22,7 +22,7 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Which status an application has in the registry, over real sockets. */
+/** Tests an application's status in the registry, over real sockets. */
 class RegisteredStatusTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 
@@ -140,7 +140,7 @@ class RegisteredStatusTest {
                         .equals(List.of(status)));
     }
 
-    /** The status of the one instance, once it is there. */
+    /** Waits until the only instance is registered, and returns its status. */
     private RegisteredStatus registered() {
         return await().atMost(SOON)
                 .until(() -> registry.instances("order-service"), list -> list.size() == 1)

@@ -72,7 +72,7 @@ class RollcallRegistrationTest {
         }
     }
 
-    /** The registry is on the loopback interface, whose address is found otherwise. */
+    /** The registry runs on loopback, so Rollcall would detect the loopback address by default. */
     @Test
     void registersWebServerBindAddress() throws SocketException {
         String address = NetworkInterface.networkInterfaces()

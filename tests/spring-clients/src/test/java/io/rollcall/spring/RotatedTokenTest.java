@@ -16,7 +16,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.MapPropertySource;
 import tools.jackson.databind.JsonNode;
 
-/** A vault renews the token in the environment of an application, whose registry is a Consul that asks for one. */
+/** Simulates a vault that rotates the token in an application's environment. The registry is a Consul with ACLs. */
 @Tag("process")
 class RotatedTokenTest {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -60,10 +60,10 @@ class RotatedTokenTest {
             JsonNode second = newToken();
             delete(first);
             awaitHeartbeats();
-            vault.remove("consul.token"); // The last one is used on.
+            vault.remove("consul.token"); // Rollcall keeps using the last token.
             awaitHeartbeats();
 
-            delete(second); // Before there is another.
+            delete(second); // Revoke the token before a new token exists.
             await().atMost(SOON).until(() -> !isPassing());
             newToken();
             await().atMost(SOON).until(this::isPassing);
@@ -73,7 +73,7 @@ class RotatedTokenTest {
         assertThat(consul.get("/v1/health/service/orders")).hasSize(1);
     }
 
-    /** For longer than the lease. */
+    /** Asserts that the check keeps passing for longer than the lease. */
     private void awaitHeartbeats() {
         await().during(Duration.ofSeconds(5)).atMost(SOON).until(this::isPassing);
     }

@@ -20,7 +20,7 @@ import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestContextManager;
 
-/** Several applications in one JVM, as a test suite has them: Spring's test framework caches and pauses contexts. */
+/** Tests several applications in one JVM, as in a test suite where Spring caches and pauses contexts. */
 class SeveralContextsTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final MockRegistry REGISTRY = MockRegistry.start();

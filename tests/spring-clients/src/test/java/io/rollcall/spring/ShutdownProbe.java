@@ -9,7 +9,7 @@ import okhttp3.Response;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.SmartLifecycle;
 
-/** Records the state at the start of the web server's graceful shutdown: it stops just before. */
+/** Records the state at the start of the web server's graceful shutdown. This bean stops just before the web server. */
 final class ShutdownProbe implements SmartLifecycle {
     private final Supplier<List<?>> registered;
     private final String url;

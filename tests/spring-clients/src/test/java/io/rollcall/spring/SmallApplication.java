@@ -23,8 +23,8 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * An application with Rollcall and a web server, and without Actuator and Spring Cloud: {@link TestApplication}, which
- * has all that is on the class path, takes three times as long to start.
+ * An application with Rollcall and a web server, but without Actuator and Spring Cloud. {@link TestApplication} enables
+ * everything on the class path and takes three times as long to start.
  */
 @SpringBootConfiguration(proxyBeanMethods = false)
 @ImportAutoConfiguration({
@@ -50,17 +50,17 @@ public class SmallApplication {
         return "hello";
     }
 
-    /** Starts one named {@code name} that uses {@code registry}. */
+    /** Starts an application named {@code name} that uses {@code registry}. */
     public static ConfigurableApplicationContext start(String name, URI registry, String... properties) {
         return builder(name, registry, properties).run();
     }
 
-    /** Starts one without a web server. */
+    /** Starts an application without a web server. */
     public static ConfigurableApplicationContext startWithoutWeb(String name, URI registry, String... properties) {
         return builder(name, registry, properties).web(WebApplicationType.NONE).run();
     }
 
-    /** An application that is not yet started. */
+    /** Returns a builder for the application. */
     public static SpringApplicationBuilder builder(String name, URI registry, String... properties) {
         return TestApplication.builder(SmallApplication.class, name, registry, properties);
     }

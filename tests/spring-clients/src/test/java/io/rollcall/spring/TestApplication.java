@@ -16,8 +16,8 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * A web application as a user writes it, on a free port of the loopback address, with all that is on the class path.
- * {@link SmallApplication} starts faster.
+ * A typical web application on a free loopback port, with everything on the class path enabled. {@link
+ * SmallApplication} starts faster.
  */
 @SpringBootConfiguration
 @EnableAutoConfiguration
@@ -29,17 +29,17 @@ public class TestApplication {
         return "hello";
     }
 
-    /** Starts one named {@code name} that uses {@code registry}. */
+    /** Starts an application named {@code name} that uses {@code registry}. */
     public static ConfigurableApplicationContext start(String name, URI registry, String... properties) {
         return builder(name, registry, properties).run();
     }
 
-    /** Starts one without a web server. */
+    /** Starts an application without a web server. */
     public static ConfigurableApplicationContext startWithoutWeb(String name, URI registry, String... properties) {
         return builder(name, registry, properties).web(WebApplicationType.NONE).run();
     }
 
-    /** An application that is not yet started. */
+    /** Returns a builder for the application. */
     public static SpringApplicationBuilder builder(String name, URI registry, String... properties) {
         return builder(TestApplication.class, name, registry, properties);
     }
@@ -56,12 +56,12 @@ public class TestApplication {
         return new SpringApplicationBuilder(application).properties(all.toArray(new String[0]));
     }
 
-    /** The port of its web server. */
+    /** Returns the port of the application's web server. */
     public static int port(ConfigurableApplicationContext app) {
         return Integer.parseInt(app.getEnvironment().getRequiredProperty("local.server.port"));
     }
 
-    /** The body of the response to a balanced GET through the application's {@link Rollcall}. */
+    /** Sends a balanced GET through the application's {@link Rollcall}, and returns the response body. */
     public static String get(ConfigurableApplicationContext app, String url) throws IOException {
         Request request = new Request.Builder().url(url).build();
         try (Response response =

@@ -22,7 +22,7 @@ import org.springframework.boot.web.servlet.support.SpringBootServletInitializer
 import org.springframework.web.context.WebApplicationContext;
 import org.springframework.web.context.support.WebApplicationContextUtils;
 
-/** An application in a server that Spring Boot does not start. */
+/** Tests an application that is deployed to an external servlet container. */
 @ExtendWith(OutputCaptureExtension.class)
 @Isolated("reads what the process prints")
 class WarTest {

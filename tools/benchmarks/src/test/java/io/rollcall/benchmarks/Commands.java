@@ -3,19 +3,19 @@ package io.rollcall.benchmarks;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 
-/** Runs a command as the shell would, without a process. */
+/** Runs a command line in this JVM. */
 public final class Commands {
     private Commands() {}
 
-    /** How a command ended. */
+    /** The exit code and output of a command. */
     public record Ended(int code, String out, String err) {
-        /** The last line of its output. */
+        /** Returns the last line of the standard output. */
         public String lastLine() {
             return out.strip().substring(out.strip().lastIndexOf('\n') + 1);
         }
     }
 
-    /** Runs it. */
+    /** Runs the command with the given arguments. */
     public static Ended run(String... args) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();

@@ -21,7 +21,7 @@ import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** When the gateway's filter is replaced; what it does is in {@code BalancedClientsTest}. */
+/** Tests when Rollcall replaces the gateway's filter. {@code BalancedClientsTest} tests the filter's behavior. */
 class RollcallGatewayTest {
     private final MockRegistry registry = MockRegistry.start();
     private final ReactiveWebApplicationContextRunner app = new ReactiveWebApplicationContextRunner()

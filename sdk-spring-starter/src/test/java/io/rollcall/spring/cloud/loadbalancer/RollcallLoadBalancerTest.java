@@ -274,7 +274,7 @@ class RollcallLoadBalancerTest {
                 "spring.cloud.discovery.client.simple.instances.billing[0].uri=http://127.0.0.1:9"
             })
     void logsNoSpringCacheAdviceAtStartup(String property) {
-        app.withBean("caffeineWarnLogger", Object.class) // as Spring Cloud names it
+        app.withBean("caffeineWarnLogger", Object.class) // Spring Cloud's bean name
                 .withPropertyValues(property)
                 .run(context -> assertThat(context).doesNotHaveBean("caffeineWarnLogger"));
     }
@@ -394,7 +394,9 @@ class RollcallLoadBalancerTest {
     @LoadBalancerClients(defaultConfiguration = SecondVersion.class)
     static class ListForAllServices {}
 
-    /** Its name is found after that of Rollcall's configuration, the other's before it: a map decides. */
+    /**
+     * Spring keeps configurations in a map by name. This class's name comes after Rollcall's, unlike the other one's.
+     */
     static class Late {
         @Configuration(proxyBeanMethods = false)
         @LoadBalancerClients(defaultConfiguration = RandomConfiguration.class)

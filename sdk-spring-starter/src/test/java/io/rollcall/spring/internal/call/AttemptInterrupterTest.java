@@ -47,7 +47,7 @@ class AttemptInterrupterTest {
                         new CountDownLatch(1).await();
                         return "never";
                     } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt(); // As Spring's request factories do.
+                        Thread.currentThread().interrupt(); // Spring's request factories do the same.
                         throw new IOException(e);
                     }
                 }))

@@ -12,7 +12,7 @@ import org.springframework.http.HttpMethod;
 import org.springframework.web.reactive.function.client.WebClientRequestException;
 import reactor.netty.channel.AbortedException;
 
-/** Exceptions of Reactor Netty when a connection of its pool has ended. They are no {@code IOException}s. */
+/** Tests the exceptions that Reactor Netty throws for a closed pooled connection. None is an {@code IOException}. */
 class ConnectionFailuresTest {
 
     @Test
@@ -28,7 +28,7 @@ class ConnectionFailuresTest {
                 .isEqualTo(AttemptFailure.BROKEN);
     }
 
-    /** Reactor Netty ends the body that a gateway receives with this exception. */
+    /** Reactor Netty fails the incoming request body with this exception when the gateway's client disconnects. */
     @Test
     void doesNotBlameInstanceIfGatewayClientDisconnects() {
         assertThat(ConnectionFailures.of(new AbortedException("Connection has been closed")))

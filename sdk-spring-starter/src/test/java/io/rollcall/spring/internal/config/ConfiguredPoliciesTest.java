@@ -36,7 +36,7 @@ import org.springframework.core.io.ByteArrayResource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
-/** Properties to policies, without an application. */
+/** Tests the conversion of properties to policies, without an application context. */
 class ConfiguredPoliciesTest {
     private static final String EVERYTHING = """
             services:
@@ -111,7 +111,7 @@ class ConfiguredPoliciesTest {
         assertThat(users.timeout()).isEqualTo(Duration.ofSeconds(3));
     }
 
-    /** So that a new key of the rules cannot be forgotten here. */
+    /** Fails if a key is added to the rules schema but not to the properties. */
     @Test
     void propertyKeysMatchRulesSchema() {
         JsonNode definitions =

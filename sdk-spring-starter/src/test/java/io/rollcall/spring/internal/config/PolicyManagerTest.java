@@ -20,7 +20,7 @@ import org.springframework.mock.env.MockEnvironment;
 
 class PolicyManagerTest {
 
-    /** As an application may write it: no two are equal. */
+    /** A custom strategy without {@code equals}, so no two instances are equal. */
     private static final class First implements Strategy {
         @Override
         public String name() {

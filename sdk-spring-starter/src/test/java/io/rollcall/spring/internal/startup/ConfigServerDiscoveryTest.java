@@ -37,7 +37,7 @@ import org.springframework.core.env.StandardEnvironment;
 
 class ConfigServerDiscoveryTest {
 
-    /** The config server may be where {@code rollcall.registry} comes from. */
+    /** The config server itself may provide {@code rollcall.registry}. */
     @ParameterizedTest
     @ValueSource(strings = {"", "http://127.0.0.1:1"})
     void usesOtherDiscoveryClientIfRollcallHasNoRegistry(String registry) {
@@ -73,7 +73,7 @@ class ConfigServerDiscoveryTest {
         }
     }
 
-    /** Boot imports what the command line names before it reads the application's files. */
+    /** Spring Boot processes imports from the command line before it reads the application's files. */
     @ParameterizedTest
     @CsvSource({
         "command line, rollcall.registry=",

@@ -31,7 +31,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.test.annotation.DirtiesContext;
 
-/** Test classes as users write them, run by JUnit inside of tests. */
+/** Each test runs nested example test classes through JUnit. */
 class AutoConfigureMockRegistryTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final Set<MockRegistry> SEEN = new CopyOnWriteArraySet<>();
@@ -79,7 +79,7 @@ class AutoConfigureMockRegistryTest {
         @Order(2)
         void resetsRegistryButKeepsApplicationRegistered() {
             assertThat(registry.instances()).extracting("serviceName").containsExactly("shop");
-            // The SDK may still avoid an endpoint that answered 503.
+            // The SDK may still skip a registry endpoint that responded with 503.
             await().atMost(SOON)
                     .ignoreExceptions()
                     .until(() -> rollcall.services().equals(List.of("shop")));
@@ -95,7 +95,7 @@ class AutoConfigureMockRegistryTest {
         }
     }
 
-    /** Rollcall reads that setting, and would be off, too. */
+    /** Rollcall reads {@code eureka.client.enabled}, which would normally disable Rollcall too. */
     @SpringBootTest(
             classes = Shop.class,
             properties = {"spring.application.name=shop", "rollcall.instance.port=7001", "eureka.client.enabled=false"})

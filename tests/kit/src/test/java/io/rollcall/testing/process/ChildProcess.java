@@ -15,16 +15,16 @@ import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * Another JVM with this one's class path or that of a jar, or a script, for faults of whole processes. A {@code main}
- * of the tests prints {@link #READY} when it is ready; other output can be read line by line.
+ * Runs another JVM or a script, to test faults of whole processes. The JVM uses this JVM's class path or a jar. A
+ * test's {@code main} method prints {@link #READY} when it is ready. Other output can be read line by line.
  *
- * <p>Needs a POSIX system for {@link #suspend} and {@link #resume}. Threadsafe.
+ * <p>{@link #suspend} and {@link #resume} need a POSIX system. Thread-safe.
  */
 public final class ChildProcess implements AutoCloseable {
     /** The line that a child prints when it is ready. */
     public static final String READY = "ready";
 
-    /** A JVM that starts on a busy machine, and registers a thousand instances. */
+    /** Long enough for a JVM to start on a busy machine and register 1,000 instances. */
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     private final List<String> lines = new CopyOnWriteArrayList<>();
@@ -38,12 +38,12 @@ public final class ChildProcess implements AutoCloseable {
         reader.start();
     }
 
-    /** Starts {@code main} with {@code args}, and does not wait for it. */
+    /** Starts {@code main} with {@code args} and returns without waiting. */
     public static ChildProcess start(Class<?> main, String... args) {
         return start(main, List.of(), args);
     }
 
-    /** The same with options for Java, such as another class path. */
+    /** Starts {@code main} with JVM options, such as a different class path, and returns without waiting. */
     public static ChildProcess start(Class<?> main, List<String> options, String... args) {
         List<String> what = new ArrayList<>(List.of("-cp", System.getProperty("java.class.path")));
         what.addAll(options);
@@ -70,7 +70,7 @@ public final class ChildProcess implements AutoCloseable {
         return launch(command);
     }
 
-    /** Starts a script with {@code args} and this Java as its {@code JAVA_HOME}, and does not wait for it. */
+    /** Starts a script with {@code args} and returns without waiting. Sets {@code JAVA_HOME} to the current JDK. */
     public static ChildProcess startScript(Path script, String... args) {
         List<String> command = new ArrayList<>(List.of(script.toString()));
         command.addAll(List.of(args));
@@ -97,20 +97,20 @@ public final class ChildProcess implements AutoCloseable {
         }
     }
 
-    /** Waits until it has printed {@link #READY}. */
+    /** Waits until the process has printed {@link #READY}. */
     public ChildProcess awaitReady() {
         awaitLine(READY);
         return this;
     }
 
-    /** Waits for a line with this beginning, and returns it. */
+    /** Waits for a line that starts with {@code beginning}, and returns the line. */
     public String awaitLine(String beginning) {
         try {
             await().atMost(PATIENCE)
                     .until(() ->
                             !reader.isAlive() || line(beginning).findFirst().isPresent());
         } catch (ConditionTimeoutException late) {
-            // Shows the output below.
+            // The exception below includes the process's output.
         }
         return line(beginning)
                 .findFirst()
@@ -122,22 +122,22 @@ public final class ChildProcess implements AutoCloseable {
         return lines.stream().filter(line -> line.startsWith(beginning));
     }
 
-    /** The output so far. */
+    /** Returns the lines that the process has printed so far. */
     public List<String> lines() {
         return List.copyOf(lines);
     }
 
-    /** The processes that it started and that run. */
+    /** Returns the running child processes of this process. */
     public List<ProcessHandle> children() {
         return process.children().toList();
     }
 
-    /** Whether it runs. */
+    /** Returns whether the process is running. */
     public boolean isAlive() {
         return process.isAlive();
     }
 
-    /** Sends SIGTERM. Output until its end can still be read. */
+    /** Sends SIGTERM. Output that the process prints before it exits can still be read. */
     public void terminate() {
         signal("-TERM");
     }
@@ -173,7 +173,9 @@ public final class ChildProcess implements AutoCloseable {
         }
     }
 
-    /** Waits for its end, and returns its exit code: 128 plus the signal's number if a signal ended it. */
+    /**
+     * Waits for the process to exit and returns its exit code. After a signal, the code is 128 plus the signal number.
+     */
     public int awaitExit() {
         try {
             if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
@@ -187,7 +189,7 @@ public final class ChildProcess implements AutoCloseable {
         return process.exitValue();
     }
 
-    /** Kills it if it still runs, and what it started. */
+    /** Kills the process and all its descendants. */
     @Override
     public void close() {
         process.descendants().forEach(ProcessHandle::destroyForcibly);

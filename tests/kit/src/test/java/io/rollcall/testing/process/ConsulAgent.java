@@ -19,11 +19,11 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A real Consul agent on free ports of the loopback address, with a temporary folder of its own. It can be killed and
- * started again on the same ports. Not threadsafe.
+ * Runs a real Consul agent on free loopback ports, with its own temporary folder. The agent can be killed and restarted
+ * on the same ports. Not thread-safe.
  */
 public final class ConsulAgent implements RegistryServer {
-    /** The token of the agent with ACLs that may do everything. */
+    /** The token that has all permissions when ACLs are enabled. */
     private static final String MASTER_TOKEN = "5d40d6e6-5c4b-4d6e-9c3c-0d7c6a7f9b11";
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -48,7 +48,7 @@ public final class ConsulAgent implements RegistryServer {
                 .with(options);
     }
 
-    /** Keeps everything in memory: it is empty whenever it starts. */
+    /** Starts an agent that keeps its data in memory, so it is empty after each restart. */
     public static ConsulAgent inMemory() {
         return new ConsulAgent(true, "-dev").start();
     }
@@ -66,7 +66,7 @@ public final class ConsulAgent implements RegistryServer {
         return new ConsulAgent(true, "-dev", "-dns-port=" + dnsPort, config).start();
     }
 
-    /** Keeps its data in a folder, through every kill. */
+    /** Starts an agent that stores its data on disk, so the data survives a kill. */
     public static ConsulAgent withData() {
         ConsulAgent agent = new ConsulAgent(true, "-server", "-bootstrap-expect=1");
         agent.process.with("-data-dir=" + agent.process.folder() + "/data");
@@ -74,7 +74,7 @@ public final class ConsulAgent implements RegistryServer {
         return agent.start();
     }
 
-    /** Lets nobody do anything without a token. */
+    /** Starts an agent that rejects all requests without an ACL token. */
     public static ConsulAgent withAcl() {
         return new ConsulAgent(
                         true,
@@ -85,9 +85,9 @@ public final class ConsulAgent implements RegistryServer {
     }
 
     /**
-     * Speaks TLS as well, shows a certificate, and wants to see one.
+     * Starts an agent that also serves TLS and requires client certificates.
      *
-     * @param authority of its clients
+     * @param authority the certificate authority of the client certificates
      */
     public static ConsulAgent withTls(Path certificate, Path key, Path authority) {
         return new ConsulAgent(true, "-dev")
@@ -108,7 +108,7 @@ public final class ConsulAgent implements RegistryServer {
         return this;
     }
 
-    /** Three servers that found each other, each with a folder for its data. */
+    /** Starts a cluster of three servers, each with its own data folder. */
     public static List<ConsulAgent> cluster() {
         List<ConsulAgent> servers = Stream.generate(
                         () -> new ConsulAgent(true, "-server", "-bootstrap-expect=3", "-retry-interval=200ms"))
@@ -124,20 +124,20 @@ public final class ConsulAgent implements RegistryServer {
         return servers;
     }
 
-    /** One of three servers, which waits for the others for ever. */
+    /** Starts only one of three expected servers, so no leader is ever elected. */
     public static ConsulAgent withoutLeader() {
         ConsulAgent agent = new ConsulAgent(false, "-server", "-bootstrap-expect=3");
         agent.process.with("-data-dir=" + agent.process.folder());
         return agent.start();
     }
 
-    /** Starts it, and waits until it answers and, unless it never will, has a leader. */
+    /** Starts the agent and waits until it responds. If a leader is expected, also waits for the leader. */
     public ConsulAgent start() {
         launch();
         return awaitReady();
     }
 
-    /** Starts it. */
+    /** Starts the agent without waiting. */
     public void launch() {
         process.launch();
     }
@@ -160,20 +160,20 @@ public final class ConsulAgent implements RegistryServer {
         start();
     }
 
-    /** As if its disk had been replaced. */
+    /** Restarts the agent with a new, empty data folder. */
     @Override
     public void restartEmpty() {
         process.with("-data-dir=" + process.folder() + "/data" + ++life);
         restart();
     }
 
-    /** As {@link #withData()} starts it. */
+    /** Assumes that the agent was started by {@link #withData()}. */
     @Override
     public boolean keepsData() {
         return true;
     }
 
-    /** Consul takes any text for an address. */
+    /** Consul accepts any string as an address. */
     @Override
     public void addIllegalEntry(String service) {
         registerForeign("{\"Name\":\"" + service + "\",\"ID\":\"broken\",\"Address\":\"no host!\",\"Port\":80}");
@@ -184,17 +184,17 @@ public final class ConsulAgent implements RegistryServer {
         return uri("ttl=3s");
     }
 
-    /** {@code consul://127.0.0.1:port}, with {@code query} if it is not empty. */
+    /** Returns {@code consul://127.0.0.1:port}, followed by {@code query} if that is not empty. */
     public URI uri(String query) {
         return URI.create("consul://127.0.0.1:" + port + (query.isEmpty() ? "" : "?" + query));
     }
 
-    /** The same over TLS. */
+    /** Returns the agent's {@code consuls://} URL, which uses TLS. */
     public URI secureUri(String query) {
         return URI.create("consuls://127.0.0.1:" + securePort + (query.isEmpty() ? "" : "?" + query));
     }
 
-    /** Whether it leads, as {@code other} says. */
+    /** Returns whether {@code other} reports this agent as the leader. */
     public boolean isLeader(ConsulAgent other) {
         return other.get("/v1/status/leader").asString("").equals("127.0.0.1:" + serverPort);
     }
@@ -207,7 +207,7 @@ public final class ConsulAgent implements RegistryServer {
         return "node-" + port;
     }
 
-    /** The JSON at this path of its API. */
+    /** Returns the JSON response to a GET request to the agent's API. */
     public JsonNode get(String path) {
         return call(new Request.Builder().url("http://127.0.0.1:" + port + path));
     }
@@ -234,12 +234,12 @@ public final class ConsulAgent implements RegistryServer {
         }
     }
 
-    /** Registers a service as some other tool would. */
+    /** Registers a service directly, as a third-party tool would. */
     public void registerForeign(String json) {
         put("/v1/agent/service/register", json);
     }
 
-    /** Removes every service from the agent, and waits until the catalog knows. */
+    /** Removes every service from the agent, and waits until the catalog is updated. */
     public void clear() {
         get("/v1/agent/services").propertyNames().forEach(id -> put("/v1/agent/service/deregister/" + id, ""));
         await().atMost(PATIENCE)
@@ -247,7 +247,7 @@ public final class ConsulAgent implements RegistryServer {
                 .until(() -> get("/v1/catalog/services").size() == 1);
     }
 
-    /** Closes {@code what}, as far as it was made: a test class whose agent could not start has none. */
+    /** Closes each argument that is not null. A test's fields stay null if its agent failed to start. */
     public static void closeAll(@Nullable AutoCloseable... what) throws Exception {
         for (AutoCloseable one : what) {
             if (one != null) {

@@ -18,9 +18,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Spring Cloud's Eureka server, as a process. It is an application with Spring Cloud Netflix as well, which can
- * register at another server. As a static extension it is {@link #shared()}, and emptied after each test. Not
- * threadsafe.
+ * Runs Spring Cloud's Eureka server as a process. The process is also a Spring Cloud Netflix application that can
+ * register with another server. Use {@link #shared()} as a static JUnit extension, which empties the server after each
+ * test. Not thread-safe.
  */
 public final class EurekaProcess implements RegistryServer, BeforeAllCallback, AfterEachCallback {
     private static final OkHttpClient HTTP = new OkHttpClient();
@@ -39,7 +39,7 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
                 .with("-jar", JAR.toString(), "--server.port=" + port);
     }
 
-    /** One server for all classes of tests that need no more. It starts with the first, and ends with this JVM. */
+    /** Returns the server that test classes share. The server starts on first use and stops with this JVM. */
     public static EurekaProcess shared() {
         return SHARED;
     }
@@ -50,7 +50,7 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
         return server;
     }
 
-    /** Two servers that replicate to each other. */
+    /** Starts two servers that replicate to each other. */
     public static List<EurekaProcess> startPeers() {
         EurekaProcess one = new EurekaProcess();
         EurekaProcess other = new EurekaProcess();
@@ -61,7 +61,7 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
         return List.of(one, other);
     }
 
-    /** An application with Spring Cloud Netflix that registers as {@code name}, and asks for changes each second. */
+    /** Starts a Spring Cloud Netflix application that registers as {@code name} and polls for changes every second. */
     public static EurekaProcess startApplication(String name, EurekaProcess server) {
         EurekaProcess application = new EurekaProcess();
         application.knows(server);
@@ -77,14 +77,14 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
         return application;
     }
 
-    /** By a name that is not its own, which a server takes for itself. */
+    /** Adds a peer. The peer needs a different host name, because Eureka treats its own host name as itself. */
     private void knows(EurekaProcess other) {
         process.with(
                 "--eureka.instance.hostname=127.0.0.1",
                 "--eureka.client.service-url.defaultZone=http://localhost:" + other.port + "/eureka/");
     }
 
-    /** The instances of {@code service} that Spring Cloud's discovery client finds. */
+    /** Returns the instances of {@code service} that Spring Cloud's discovery client finds. */
     public List<String> found(String service) {
         JsonNode found = call(new Request.Builder()
                 .url("http://127.0.0.1:" + port + "/found/" + service)
@@ -105,7 +105,7 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
         process.awaitReady(() -> applications().has("applications"));
     }
 
-    /** As any restart without a peer. */
+    /** Without a peer, Eureka loses its data on every restart. */
     @Override
     public void restartEmpty() {
         restart();
@@ -116,7 +116,7 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
         return false;
     }
 
-    /** Eureka takes any text for an address. */
+    /** Eureka accepts any string as an address. */
     @Override
     public void addIllegalEntry(String service) {
         String json = "{\"instance\":{\"instanceId\":\"broken\",\"app\":\"" + service.toUpperCase(Locale.ROOT)
@@ -153,7 +153,7 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
         return call(request("").build());
     }
 
-    /** Starts it, or empties it if it runs. */
+    /** Starts the server, or empties it if it is already running. */
     public EurekaProcess running() {
         if (process.isRunning()) {
             clear();

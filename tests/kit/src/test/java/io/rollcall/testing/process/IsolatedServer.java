@@ -10,16 +10,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The main class of a server that is alone in its network namespace: opens ways to its ports, and starts it. A Nacos
- * server listens at all addresses with some of its ports, and nobody else is to reach a test's.
+ * The main class for a server that runs in its own network namespace. Opens tunnels to the server's ports, then starts
+ * the server. Nacos needs this isolation because it binds some ports on all addresses, where other hosts could reach
+ * them.
  */
 final class IsolatedServer {
-    /** For HTTP, and for gRPC. */
+    /** The HTTP port and the gRPC port. */
     static final int[] PORTS = {8848, 9848};
 
     private IsolatedServer() {}
 
-    /** Where the port of a server whose folder is {@code folder} is reached. */
+    /** Returns the Unix domain socket in {@code folder} that forwards to {@code port}. */
     static UnixDomainSocketAddress address(Path folder, int port) {
         return UnixDomainSocketAddress.of(folder.resolve(port + ".socket"));
     }

@@ -17,12 +17,11 @@ import okhttp3.RequestBody;
 import okhttp3.Response;
 
 /**
- * A real Nacos server, in a network namespace of its own, with tunnels from free ports of the loopback address. It
- * takes half a minute to start on a busy machine, so tests share one, and each has a namespace of Nacos to itself. Not
- * threadsafe.
+ * Runs a real Nacos server in its own network namespace, with tunnels from free loopback ports. Startup takes 30
+ * seconds on a busy machine, so tests share one server and each uses its own Nacos namespace. Not thread-safe.
  */
 public final class NacosProcess implements RegistryServer {
-    /** Nacos' client takes the port for gRPC to be this much higher. */
+    /** The Nacos client adds this offset to the HTTP port to get the gRPC port. */
     private static final int GRPC_OFFSET = 1_000;
 
     private static final OkHttpClient HTTP = new OkHttpClient();
@@ -34,7 +33,7 @@ public final class NacosProcess implements RegistryServer {
     private final ServerProcess process = new ServerProcess(Path.of("/usr/bin/unshare"));
     private final List<Tunnel> tunnels = new ArrayList<>();
 
-    /** What can be installed. */
+    /** The Nacos versions that can be installed. */
     public enum Version {
         V2_3("2.3", "Nacos23", "/v1/ns/operator/metrics", "/v1/ns/instance"),
         V3_1("3.1", "Nacos31", "/v3/admin/core/state/readiness", "/v3/admin/ns/instance");
@@ -44,7 +43,7 @@ public final class NacosProcess implements RegistryServer {
         private final String state;
         private final String edited;
 
-        /** @param edited where operators edit an instance */
+        /** @param edited the API path at which operators edit an instance */
         Version(String folder, String main, String state, String edited) {
             this.folder = folder;
             this.main = main;
@@ -67,7 +66,7 @@ public final class NacosProcess implements RegistryServer {
                 .getPath();
         String classPath = String.join(":", own, home + "/first/*", home + "/classes", home + "/lib/*");
         boolean isRoot = "root".equals(System.getProperty("user.name"));
-        // Its database logs to where it is started.
+        // Change the directory, because the embedded database writes its log to the working directory.
         String script = "ip link set lo up && cd \"$1\" && shift && exec \"$@\"";
         process.with(isRoot ? "-n" : "-rn", "sh", "-c", script, "sh", folder.toString())
                 .with(Path.of(System.getProperty("java.home"), "bin", "java").toString())
@@ -86,7 +85,7 @@ public final class NacosProcess implements RegistryServer {
                 "nacos.server.main.port=8848",
                 "server.servlet.contextPath=/nacos",
                 "nacos.server.contextPath=/nacos",
-                // Its own database is late on a busy machine, and the server would end.
+                // The embedded database starts slowly on a busy machine, and a timeout would stop the server.
                 "db.pool.config.connectionTimeout=60000",
                 "nacos.core.auth.system.type=nacos",
                 "nacos.core.auth.enabled=" + hasUsers,
@@ -103,14 +102,14 @@ public final class NacosProcess implements RegistryServer {
         }
     }
 
-    /** A free port, of which the one that is higher by the offset is free too. */
+    /** Returns a free HTTP port whose matching gRPC port is also free. */
     private static int freePorts() {
         while (true) {
             int port = ServerProcess.freePort();
             try (ServerSocketChannel second = listen(port + GRPC_OFFSET)) {
                 return port;
             } catch (IOException | IllegalArgumentException e) {
-                // Another one.
+                // Try another port.
             }
         }
     }
@@ -126,7 +125,7 @@ public final class NacosProcess implements RegistryServer {
         return server;
     }
 
-    /** With the user {@code nacos}. */
+    /** Starts a server with the user {@code nacos} and the given password. */
     public static NacosProcess withUsers(Version version, String password) {
         NacosProcess server = new NacosProcess(version, true);
         server.launch();
@@ -170,7 +169,7 @@ public final class NacosProcess implements RegistryServer {
         launch();
     }
 
-    /** Nobody else remembers its ephemeral instances. */
+    /** Nacos keeps only one instance per host and port. */
     @Override
     public boolean holdsSeveralEntriesPerAddress() {
         return false;
@@ -181,7 +180,7 @@ public final class NacosProcess implements RegistryServer {
         return false;
     }
 
-    /** The port is legal at Nacos. */
+    /** Nacos accepts port 0, but Rollcall does not. */
     @Override
     public void addIllegalEntry(String service) {
         post("/v1/ns/instance?ip=10.0.0.9&port=0&serviceName=" + service);
@@ -192,12 +191,12 @@ public final class NacosProcess implements RegistryServer {
         return uri("ttl=3s&poll=1s");
     }
 
-    /** Of its HTTP API. */
+    /** Returns the port of the HTTP API. */
     public int port() {
         return port;
     }
 
-    /** A namespace that nobody else uses. */
+    /** Returns the name of an unused Nacos namespace. */
     public static String newNamespace() {
         return "test-" + NAMESPACES.incrementAndGet();
     }
@@ -216,7 +215,7 @@ public final class NacosProcess implements RegistryServer {
         return new Request.Builder().url("http://127.0.0.1:" + port + "/nacos" + path);
     }
 
-    /** Sends a request of another tool, with its parameters in the path. */
+    /** Sends a POST request as a third-party tool would. {@code path} includes the parameters. */
     public void post(String path) {
         send("POST", path);
     }
@@ -226,7 +225,7 @@ public final class NacosProcess implements RegistryServer {
         send("PUT", version.edited + "?" + query);
     }
 
-    /** A list of instances, as Nacos sends it. */
+    /** Returns the raw response to a request for a list of instances. */
     public String list(String query) {
         return send("GET", "/v1/ns/instance/list?" + query);
     }

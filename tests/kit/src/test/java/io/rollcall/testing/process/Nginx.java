@@ -6,7 +6,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 
-/** A real nginx on loopback, as a reverse proxy with its default settings. Not threadsafe. */
+/** Runs a real nginx on loopback, as a reverse proxy with default settings. Not thread-safe. */
 public final class Nginx implements AutoCloseable {
     private final ServerProcess process = new ServerProcess(
             () -> Prerequisite.program("nginx", "ROLLCALL_NGINX_DIR", "nginx-1.22", ".ci/install-nginx"));

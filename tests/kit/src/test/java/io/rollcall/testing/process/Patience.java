@@ -6,8 +6,8 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestPlan;
 
 /**
- * Has tests wait a minute where they state no limit, and not ten, since other programs may keep all processors busy.
- * Found by the launcher in each module that has this jar.
+ * Raises Awaitility's default timeout to one minute, because other programs may keep all CPUs busy. The JUnit launcher
+ * discovers this listener in each module that depends on this jar.
  */
 public final class Patience implements TestExecutionListener {
 

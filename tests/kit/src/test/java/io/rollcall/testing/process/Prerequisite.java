@@ -14,12 +14,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.opentest4j.TestAbortedException;
 
 /**
- * What tests need beside libraries, such as a real registry's server. The first test that asks for a program has its
- * install script fetch it, which needs no root. Tests without their prerequisite are skipped, or fail where CI=true.
- * Threadsafe.
+ * Provides external programs that tests need, such as a real registry server. The first test that requests a program
+ * runs its install script, which does not need root. If a prerequisite is missing, the test is skipped. With CI=true,
+ * the test fails instead. Thread-safe.
  */
 public final class Prerequisite {
-    /** What the scripts that ran said at their end: none runs twice in a JVM. */
+    /** The last output line of each install script that has run. Each script runs at most once per JVM. */
     private static final Map<String, String> ENDS = new ConcurrentHashMap<>();
 
     private Prerequisite() {}
@@ -34,10 +34,10 @@ public final class Prerequisite {
     }
 
     /**
-     * Returns the program {@code name}, which is in the folder that an environment variable names.
+     * Returns the path of the program {@code name}, in the folder that the environment variable {@code variable} names.
      *
-     * @param folder where it is otherwise, below {@code ~/.cache/rollcall}
-     * @param script puts it there: a path from the repository's root, and arguments
+     * @param folder the folder to use if the variable is not set, relative to {@code ~/.cache/rollcall}
+     * @param script the install script, relative to the repository root, and its arguments
      */
     public static Path program(String name, String variable, String folder, String script) {
         String where = Objects.requireNonNullElse(
@@ -45,7 +45,7 @@ public final class Prerequisite {
         return program(Path.of(where, name), script, Map.of(variable, where));
     }
 
-    /** Returns {@code program}, which {@code script} installs in the system. */
+    /** Returns {@code program}, which {@code script} installs system-wide. */
     public static Path program(Path program, String script) {
         return program(program, script, Map.of());
     }
@@ -56,9 +56,9 @@ public final class Prerequisite {
     }
 
     /**
-     * Returns {@code file}, which the build makes.
+     * Returns {@code file}, which the build creates.
      *
-     * @param next the command for that
+     * @param next the command that builds the file
      */
     public static Path present(Path file, String next) {
         return present(file, "not there", next);
@@ -99,7 +99,7 @@ public final class Prerequisite {
         }
     }
 
-    /** A path in the repository: tests run in the folder of their module. */
+    /** Resolves a path against the repository root, because tests run in their module's folder. */
     static Path fromRoot(String file) {
         Path folder = Path.of("").toAbsolutePath();
         while (!Files.exists(folder.resolve("rollcall")) && folder.getParent() != null) {

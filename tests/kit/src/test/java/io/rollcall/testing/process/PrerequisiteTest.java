@@ -51,7 +51,7 @@ class PrerequisiteTest {
         assertThat(folder.resolve("attempts")).hasContent(".");
     }
 
-    /** JUnit would report an error, and only on machines where it is missing. */
+    /** In a static field, a missing program would cause an error instead of a skip, and only on some machines. */
     @Test
     void rejectsStaticFieldEvenIfProgramIsInstalled() {
         assertThatThrownBy(() -> Set.of(InStaticField.PROGRAM))

@@ -2,7 +2,7 @@ package io.rollcall.testing.process;
 
 import java.io.IOException;
 
-/** Starts the processes of tests, unless the build allows none, as {@code mvn verify} does. */
+/** Starts processes for tests, unless the build forbids processes, as {@code mvn verify} does. */
 final class Processes {
 
     private Processes() {}

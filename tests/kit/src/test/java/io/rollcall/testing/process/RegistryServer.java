@@ -3,30 +3,30 @@ package io.rollcall.testing.process;
 import java.net.URI;
 
 /**
- * A real registry that a test kills, empties and starts again at the same address. {@link ServerProcess} does most of
- * it. Not threadsafe.
+ * A real registry that a test can kill, empty and restart at the same address. Implementations delegate most of the
+ * work to {@link ServerProcess}. Not thread-safe.
  */
 public interface RegistryServer extends AutoCloseable {
 
     /**
-     * Its URL on loopback, with a port, and with the shortest lease and the shortest interval of polling that its
-     * backend offers: a few seconds, or the tests wait in vain.
+     * Returns the registry's loopback URL, including the port. The URL must set the shortest lease and polling interval
+     * that the backend supports. With more than a few seconds, the tests time out.
      */
     URI uri();
 
-    /** Ends it as kill -9 does. */
+    /** Kills the server, like {@code kill -9}. */
     void kill();
 
-    /** Starts it again with the data that it had, and returns when it responds. */
+    /** Restarts the server with its previous data, and waits until it responds. */
     void restart();
 
-    /** Starts it again without data, and returns when it responds. */
+    /** Restarts the server without data, and waits until it responds. */
     void restartEmpty();
 
-    /** Whether a registration outlasts {@link #kill()} and {@link #restart()}. */
+    /** Returns whether a registration survives {@link #kill()} and {@link #restart()}. */
     boolean keepsData();
 
-    /** Whether clients need it for each request; not if it is only a member among equals, as where a fleet gossips. */
+    /** Returns whether clients need this server for each request. Returns false for a mere peer, as with gossip. */
     default boolean isNeeded() {
         return true;
     }
@@ -37,8 +37,8 @@ public interface RegistryServer extends AutoCloseable {
     }
 
     /**
-     * Writes an entry of {@code service} that is not a valid instance, as some other tool or a person may have; then
-     * callers are told of all others.
+     * Writes an invalid entry for {@code service}, as a third-party tool or an operator might. Callers must still
+     * discover all valid instances.
      */
     void addIllegalEntry(String service);
 

@@ -21,14 +21,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process of a real registry, with a temporary folder of its own. It can be killed and started again; it ends with
- * this JVM at the latest. Not threadsafe.
+ * Runs a real registry as a process, with its own temporary folder. The process can be killed and restarted, and it
+ * stops when this JVM exits. Not thread-safe.
  */
 public final class ServerProcess implements AutoCloseable {
-    /** A server on the JVM takes seconds, and more on a busy machine. */
+    /** A JVM-based server takes seconds to start, and longer on a busy machine. */
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-    /** Linux' default; other systems begin higher. */
+    /** The default on Linux. Other systems start at a higher port. */
     private static final int FIRST_EPHEMERAL_PORT = 32_768;
 
     private final Supplier<Path> program;
@@ -37,12 +37,15 @@ public final class ServerProcess implements AutoCloseable {
     private final Thread onExit = new Thread(this::kill);
     private @Nullable Process process;
 
-    /** Starts nothing yet. */
+    /** Creates the server without starting it. */
     public ServerProcess(Path program) {
         this(() -> program);
     }
 
-    /** Starts nothing yet, and asks for {@code program} when it does: it may be a {@link Prerequisite}. */
+    /**
+     * Creates the server without starting it. Resolves {@code program}, which may be a {@link Prerequisite}, at
+     * startup.
+     */
     public ServerProcess(Supplier<Path> program) {
         this.program = program;
         try {
@@ -54,8 +57,8 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /**
-     * A port of the loopback address that is free now. The system gives it to nobody who asks for any port: a server
-     * binds it seconds later, and a mock registry of another module's tests would answer in its place.
+     * Returns a free loopback port outside the ephemeral range. A server binds the port only seconds later. In that
+     * time, the system could assign an ephemeral port to a mock registry of another module's tests.
      */
     public static int freePort() {
         while (true) {
@@ -63,7 +66,7 @@ public final class ServerProcess implements AutoCloseable {
             try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 return socket.getLocalPort();
             } catch (BindException e) {
-                continue; // It is taken.
+                continue; // The port is in use.
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -76,17 +79,17 @@ public final class ServerProcess implements AutoCloseable {
         return this;
     }
 
-    /** The temporary folder, for its data. */
+    /** Returns the temporary folder for the server's data. */
     public Path folder() {
         return folder;
     }
 
-    /** Starts it. */
+    /** Starts the process without waiting. */
     public void launch() {
         List<String> command = new ArrayList<>(List.of(program.get().toString()));
         command.addAll(options);
         try {
-            Files.createDirectories(folder); // A class that runs again after a failure has closed its server.
+            Files.createDirectories(folder); // Missing if a failed test class closed this server and is rerun.
             process = Processes.start(new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(
@@ -96,7 +99,7 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
-    /** Waits until {@code isReady} returns true. It may throw until then. Fails at once if the process ends instead. */
+    /** Waits until {@code isReady} returns true, ignoring its exceptions. Fails immediately if the process exits. */
     public void awaitReady(Callable<Boolean> isReady) {
         await("a server, see " + folder + "/log")
                 .atMost(PATIENCE)
@@ -108,7 +111,7 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
-    /** The end of its log, which is deleted with its folder. */
+    /** Returns the end of the log for error messages, because the log is deleted with the folder. */
     private String lastWords() {
         try {
             String log = Files.readString(folder.resolve("log"));
@@ -122,13 +125,13 @@ public final class ServerProcess implements AutoCloseable {
         return process != null && !process.isAlive();
     }
 
-    /** Whether it was started and has not ended. */
+    /** Returns whether the process is running. */
     public boolean isRunning() {
         Process running = process;
         return running != null && running.isAlive();
     }
 
-    /** As kill -9 does. */
+    /** Kills the process, like {@code kill -9}. */
     public void kill() {
         Process running = process;
         if (running != null) {

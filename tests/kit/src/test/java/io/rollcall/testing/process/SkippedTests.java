@@ -14,9 +14,10 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 
 /**
- * Names test classes that were skipped for want of a {@link Prerequisite}, which Surefire counts as passed: at once,
- * and in the folder {@code target/skipped-tests} of the repository, which the whole build prints at its end. Found by
- * the launcher in each module that has this jar. Threadsafe.
+ * Reports test classes that were skipped because a {@link Prerequisite} is missing, since Surefire counts them as
+ * passed. Each class is printed immediately and recorded in the repository's {@code target/skipped-tests} folder, which
+ * the build prints at the end. The JUnit launcher discovers this listener in each module that depends on this jar.
+ * Thread-safe.
  */
 public final class SkippedTests implements TestExecutionListener {
     private final Map<String, String> reasons = new ConcurrentHashMap<>();
@@ -38,7 +39,7 @@ public final class SkippedTests implements TestExecutionListener {
                 .ifPresent(missing -> reasons.put(type, String.valueOf(missing.getMessage())));
     }
 
-    /** Also forgets what an earlier build said of the class. */
+    /** Records that the class was skipped, or deletes the record that an earlier build left. */
     private void report(String type) {
         Path note = Prerequisite.fromRoot("target/skipped-tests").resolve(type);
         String reason = reasons.remove(type);

@@ -8,8 +8,8 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 
 /**
- * Forwards connections from one address to another. Either may be a Unix domain socket, which processes reach from
- * different network namespaces.
+ * Forwards connections from one address to another. Either address may be a Unix domain socket, which works across
+ * network namespaces.
  */
 final class Tunnel implements AutoCloseable {
     private static final int BUFFER = 64 << 10;
@@ -22,7 +22,7 @@ final class Tunnel implements AutoCloseable {
         this.exit = exit;
     }
 
-    /** @param entrance is bound, and closed with the tunnel */
+    /** @param entrance a bound channel, which the tunnel closes when it is closed */
     static Tunnel open(ServerSocketChannel entrance, SocketAddress exit) {
         Tunnel tunnel = new Tunnel(entrance, exit);
         start(tunnel::accept);
@@ -40,7 +40,7 @@ final class Tunnel implements AutoCloseable {
             try {
                 connect(entrance.accept());
             } catch (IOException e) {
-                // It was closed, or there is nobody at the exit.
+                // The tunnel was closed, or nothing listens at the target address.
             }
         }
     }
@@ -55,7 +55,7 @@ final class Tunnel implements AutoCloseable {
         }
     }
 
-    /** The end of either direction ends both, as it does for HTTP and gRPC. */
+    /** Closes both channels when either direction ends, which is sufficient for HTTP and gRPC. */
     private static void copy(SocketChannel from, SocketChannel to) {
         ByteBuffer buffer = ByteBuffer.allocate(BUFFER);
         try (from;
@@ -68,7 +68,7 @@ final class Tunnel implements AutoCloseable {
                 buffer.clear();
             }
         } catch (IOException e) {
-            // Closed by the other direction, or by a process that has ended.
+            // The opposite direction closed the channel, or a process exited.
         }
     }
 

@@ -1,4 +1,4 @@
-/** Programs that tests start: other JVMs, and the servers of real registries. */
+/** Programs that tests start: other JVMs and real registry servers. */
 @NullMarked
 package io.rollcall.testing.process;
 

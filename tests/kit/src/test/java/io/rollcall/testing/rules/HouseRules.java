@@ -16,7 +16,7 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.time.Clock;
 import java.time.Instant;
 
-/** The rules of every module that is built on the SDK, to be taken over with {@code ArchTests.in}. */
+/** Architecture rules for every module that is built on the SDK. Include them with {@code ArchTests.in}. */
 public final class HouseRules {
     @ArchTest
     public static final ArchRule timeComesFromOutside = noClasses()
@@ -50,7 +50,7 @@ public final class HouseRules {
 
     private HouseRules() {}
 
-    /** Each package a slice of its own; the root too, which a pattern with dots passes over. */
+    /** Makes each package a slice, including the root package, which an ArchUnit package pattern would skip. */
     private static final class EachPackage implements SliceAssignment {
 
         @Override

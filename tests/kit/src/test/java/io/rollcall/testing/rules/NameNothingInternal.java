@@ -10,7 +10,7 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.util.stream.Stream;
 
-/** Neither supertypes nor public or protected members have a type of an internal package, type arguments included. */
+/** Checks that supertypes and public or protected members use no internal type, not even as a type argument. */
 final class NameNothingInternal extends ArchCondition<JavaClass> {
 
     NameNothingInternal() {

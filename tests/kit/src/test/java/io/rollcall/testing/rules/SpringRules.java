@@ -13,7 +13,7 @@ public final class SpringRules {
     private static final DescribedPredicate<JavaClass> SPRING_BEANS = DescribedPredicate.describe(
             "are beans that implement a Spring interface",
             type -> implementsSpringInterface(type)
-                    && !type.isAssignableTo("jakarta.servlet.Filter") // The bean is the FilterRegistrationBean.
+                    && !type.isAssignableTo("jakarta.servlet.Filter") // FilterRegistrationBean is the bean.
                     && type.getConstructorCallsToSelf().stream().anyMatch(call -> createsBeans(call.getOriginOwner())));
 
     @ArchTest

@@ -1,4 +1,4 @@
-/** The rules that hold in each module. */
+/** Architecture rules that apply to every module. */
 @NullMarked
 package io.rollcall.testing.rules;
 

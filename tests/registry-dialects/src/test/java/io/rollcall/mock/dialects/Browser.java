@@ -21,10 +21,7 @@ import org.openqa.selenium.remote.RemoteWebDriver;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * The Chromium that {@code .ci/install-chromium} installs, without a window, with a new profile that its driver makes
- * and deletes.
- */
+/** Runs the Chromium from {@code .ci/install-chromium} in headless mode, with a temporary profile. */
 final class Browser implements AutoCloseable {
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -72,7 +69,7 @@ final class Browser implements AutoCloseable {
                 "--disable-background-networking",
                 "--disable-component-update",
                 "--disable-sync",
-                // One process for all pages, and none for graphics: each takes half a second to start.
+                // Use one process for all pages and no GPU process, because each process takes 0.5 s to start.
                 "--renderer-process-limit=1",
                 "--disable-site-isolation-trials",
                 "--in-process-gpu",
@@ -84,7 +81,10 @@ final class Browser implements AutoCloseable {
         driver.get(url);
     }
 
-    /** The texts, as a reader sees them, of what a CSS selector finds; read at one moment, as the page moves on. */
+    /**
+     * Returns the visible text of each matching element. Reads all elements in one step, because the page keeps
+     * changing.
+     */
     List<String> texts(String selector) {
         Object found = driver.executeScript(
                 "return [...document.querySelectorAll(arguments[0])].filter(e => e.checkVisibility()).map(e => e.innerText)",
@@ -101,7 +101,7 @@ final class Browser implements AutoCloseable {
         return Objects.requireNonNullElse(driver.executeScript(script), "nothing");
     }
 
-    /** The size of its window. */
+    /** Resizes the browser window. */
     void resize(int width, int height) {
         driver.manage().window().setSize(new Dimension(width, height));
     }
@@ -110,14 +110,14 @@ final class Browser implements AutoCloseable {
         return Objects.requireNonNullElse(driver.getTitle(), "");
     }
 
-    /** What the console has said since this was last asked; a policy that was broken is said there, too. */
+    /** Returns the console messages since the last call, including security policy violations. */
     List<String> console() {
         return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
                 .map(LogEntry::getMessage)
                 .toList();
     }
 
-    /** The URLs that have been asked for since this was last asked. */
+    /** Returns the URLs that the browser has requested since the last call. */
     List<String> requests() {
         return driver.manage().logs().get(LogType.PERFORMANCE).getAll().stream()
                 .map(entry -> JSON.readTree(entry.getMessage()).path("message"))
@@ -126,7 +126,7 @@ final class Browser implements AutoCloseable {
                 .toList();
     }
 
-    /** What breaks a rule of accessibility, by axe-core: rules and elements. */
+    /** Returns the accessibility violations that axe-core finds, with their rules and elements. */
     List<String> accessibilityFaults() {
         driver.executeScript(resource("/axe.min.js"));
         Object found =

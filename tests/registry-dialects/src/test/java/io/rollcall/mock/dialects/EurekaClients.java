@@ -12,11 +12,11 @@ import org.springframework.cloud.netflix.eureka.EurekaClientConfigBean;
 import org.springframework.cloud.netflix.eureka.EurekaInstanceConfigBean;
 import org.springframework.cloud.netflix.eureka.InstanceInfoFactory;
 
-/** Netflix' own clients, with its own transport. Only their configuration is written in Spring's beans. */
+/** Creates Netflix's Eureka clients with Netflix's transport. Only the configuration uses Spring's beans. */
 final class EurekaClients {
     private EurekaClients() {}
 
-    /** A client that registers an instance, renews it and asks for changes every 3 s. */
+    /** Starts a client that registers an instance, renews its lease, and polls for changes every 3 s. */
     static DiscoveryClient start(MockRegistry registry, String path, String app, int port) {
         EurekaInstanceConfigBean instance = new EurekaInstanceConfigBean(new InetUtils(new InetUtilsProperties()));
         instance.setAppname(app);
@@ -33,7 +33,7 @@ final class EurekaClients {
 
         EurekaClientConfigBean client = new EurekaClientConfigBean();
         client.setServiceUrl(Map.of("defaultZone", registry.uri() + path));
-        // Also the time that a request may take.
+        // This interval is also the request timeout.
         client.setRegistryFetchIntervalSeconds(3);
         client.setInitialInstanceInfoReplicationIntervalSeconds(0);
         client.setInstanceInfoReplicationIntervalSeconds(1);

@@ -6,7 +6,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 
-/** A web page of another site: a browser takes {@code localhost} and {@code 127.0.0.1} for two. */
+/** Serves a page from another site. Browsers treat {@code localhost} and {@code 127.0.0.1} as different sites. */
 record ForeignPage(HttpServer server) implements AutoCloseable {
 
     static ForeignPage start(String content) throws IOException {

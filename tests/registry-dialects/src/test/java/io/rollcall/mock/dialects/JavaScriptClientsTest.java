@@ -13,7 +13,7 @@ import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The clients that applications in JavaScript use. */
+/** Tests the registry clients that JavaScript applications use. */
 class JavaScriptClientsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -26,11 +26,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** nacos-client 1.4, the last one that registers over HTTP. */
+/** Tests nacos-client 1.4, the last version that registers over HTTP. */
 class NacosClientTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** What a test registers for others to find has no heartbeats. */
+    /** The TTL is long because instances that the test registers directly send no heartbeats. */
     private final MockRegistry registry =
             MockRegistry.builder().ttl(Duration.ofHours(1)).token("s3cret").start();
 
@@ -93,7 +93,7 @@ class NacosClientTest {
 
         client.registerInstance("orders", orders());
         registry.faults().on(Operation.HEARTBEAT).loseLease().once();
-        // Heartbeats describe the instance, so Nacos lists it again by itself.
+        // A Nacos heartbeat contains the whole instance, so the next heartbeat restores the registration.
         await().atMost(PATIENCE)
                 .until(() ->
                         registry.requests(RequestPattern.heartbeat("orders")).size() >= 2);

@@ -27,11 +27,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Netflix' eureka-client registers, renews, discovers, changes its status and leaves. */
+/** Checks that Netflix's eureka-client registers, renews, discovers, changes its status and deregisters. */
 class NetflixEurekaClientTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** What a test registers for others to find has no heartbeats. */
+    /** The TTL is long because instances that the test registers directly send no heartbeats. */
     private final MockRegistry registry =
             MockRegistry.builder().ttl(Duration.ofHours(1)).start();
 
@@ -53,7 +53,7 @@ class NetflixEurekaClientTest {
             assertThat(instance.port()).isEqualTo(8080);
             assertThat(instance.metadata()).containsEntry("version", "1.4.0").containsEntry("zone", "eu-1a");
 
-            // What was registered through this registry's own API is there for Eureka's client.
+            // The Eureka client sees instances that were registered through the registry's native API.
             await().atMost(PATIENCE)
                     .until(() ->
                             !client.getInstancesByVipAddress("users", false).isEmpty());
@@ -61,7 +61,7 @@ class NetflixEurekaClientTest {
             assertThat(users.getHostName()).isEqualTo("10.0.0.7");
             assertThat(users.getPort()).isEqualTo(9000);
             assertThat(users.getMetadata()).isEqualTo(Map.of("version", "2.0.0"));
-            // It finds itself through a delta, as it has described itself.
+            // The client receives its own instance in a delta, with the values that it registered.
             await().atMost(PATIENCE).until(() -> client.getApplication("ORDERS") != null);
             InstanceInfo itself = client.getApplication("ORDERS").getInstances().get(0);
             assertThat(itself.getInstanceId()).isEqualTo("localhost:orders:8080");
@@ -86,7 +86,7 @@ class NetflixEurekaClientTest {
         assertThat(registry.requests(RequestPattern.deregister("orders"))).hasSize(1);
     }
 
-    /** Consul's clients register without a check, which means without an end. Eureka's counts seconds in an int. */
+    /** A Consul registration without a check never expires, but the Eureka client stores lease seconds in an int. */
     @Test
     void discoversInstanceWithoutLeaseExpiry() throws Exception {
         HttpRequest request = HttpRequest.newBuilder(registry.uri().resolve("/v1/agent/service/register"))
@@ -120,7 +120,7 @@ class NetflixEurekaClientTest {
         }
     }
 
-    /** The client has it for servers and tools; on the wire it asks for JSON. */
+    /** The client requests JSON, but it includes an XML codec that servers and tools use. */
     @Test
     void acceptsXmlFromClient() throws Exception {
         InstanceInfo orders = InstanceInfo.Builder.newBuilder()

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 
-/** The page in a real browser, over a real registry. Each test opens it once and never reloads. */
+/** Tests the web UI in a real browser against a real registry. Each test opens the page once and never reloads. */
 class PageBrowserTest {
     private static final Duration SHORT_TTL = Duration.ofSeconds(3);
 
@@ -56,7 +56,7 @@ class PageBrowserTest {
         registry.close();
     }
 
-    /** Returns the status of the response to a request that is not the page's. */
+    /** Sends a request to the registry directly, bypassing the browser, and returns the status. */
     private int send(String method, String path, String json) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(registry.uri().resolve(path))
                 .header("Content-Type", "application/json")

@@ -7,9 +7,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
-/**
- * The least that an application of Spring Boot is, with a web server at any free port. Its service is {@code orders}.
- */
+/** A minimal Spring Boot application named {@code orders}, with a web server on a free port. */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 class SpringApp {
@@ -26,7 +24,7 @@ class SpringApp {
         return new SpringApplicationBuilder(SpringApp.class).run(arguments);
     }
 
-    /** The port that its web server has. */
+    /** Returns the port of the application's web server. */
     static int port(ConfigurableApplicationContext app) {
         return app.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
     }

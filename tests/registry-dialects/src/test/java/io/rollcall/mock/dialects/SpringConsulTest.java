@@ -16,11 +16,11 @@ import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** An application with Spring Cloud Consul, as its users have it. */
+/** Tests a typical Spring Cloud Consul application. */
 class SpringConsulTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** What a test registers for others to find has no heartbeats. */
+    /** The TTL is long because instances that the test registers directly send no heartbeats. */
     private final MockRegistry registry =
             MockRegistry.builder().ttl(Duration.ofHours(1)).token("s3cret").start();
 
@@ -41,7 +41,7 @@ class SpringConsulTest {
                 "spring.cloud.consul.discovery.heartbeat.enabled=true",
                 "spring.cloud.consul.discovery.metadata.version=1.4.0",
                 "eureka.client.enabled=false")) {
-            // Its check is critical until it is renewed for the first time.
+            // The instance's check is critical until the first heartbeat.
             awaitStatus(RegisteredStatus.UP);
             RegisteredInstance registered = registry.instances("orders").get(0);
             assertThat(registered.metadata()).containsEntry("version", "1.4.0");

@@ -16,11 +16,11 @@ import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** An application with Spring Cloud Netflix, as its users have it. */
+/** Tests a typical Spring Cloud Netflix application. */
 class SpringEurekaTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** What a test registers for others to find has no heartbeats. */
+    /** The TTL is long because instances that the test registers directly send no heartbeats. */
     private final MockRegistry registry =
             MockRegistry.builder().ttl(Duration.ofHours(1)).token("s3cret").start();
 
@@ -35,7 +35,7 @@ class SpringEurekaTest {
         registry.register(RegistrationRequest.of("users", "127.0.0.1", 9000).build());
         try (ConfigurableApplicationContext app = SpringApp.start(
                 "eureka.client.service-url.defaultZone=http://any:s3cret@127.0.0.1:" + registry.port() + "/eureka/",
-                // Spring's own transport: Netflix' is here only for the test beside this one.
+                // Use Spring's transport. Netflix's transport is on the class path only for another test.
                 "eureka.client.jersey.enabled=false",
                 "eureka.instance.hostname=localhost",
                 "eureka.instance.metadata-map.version=1.4.0",

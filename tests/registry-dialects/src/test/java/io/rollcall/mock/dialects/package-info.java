@@ -1,4 +1,4 @@
-/** The clients that people use, against the registry in this process. */
+/** Tests of third-party registry clients against the in-process registry. */
 @NullMarked
 package io.rollcall.mock.dialects;
 

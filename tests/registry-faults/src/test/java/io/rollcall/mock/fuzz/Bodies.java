@@ -4,9 +4,9 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
-/** A body's text as bytes, in encodings that may be wrong. */
+/** Encodes a request body as bytes, sometimes incorrectly. */
 final class Bodies {
-    /** Overlong forms, halves of surrogate pairs, beyond Unicode, cut off, alone. */
+    /** Invalid UTF-8: overlong forms, lone surrogates, values beyond Unicode, truncated sequences and stray bytes. */
     private static final String[] NO_UTF8 = {
         "c0af",
         "e080af",

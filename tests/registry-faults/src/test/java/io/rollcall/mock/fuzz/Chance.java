@@ -3,7 +3,7 @@ package io.rollcall.mock.fuzz;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Choices that a seed determines. For one thread. */
+/** Makes random choices that are determined by a seed. Not thread-safe. */
 final class Chance {
     private final SplittableRandom random;
 
@@ -11,17 +11,17 @@ final class Chance {
         this.random = new SplittableRandom(seed);
     }
 
-    /** True once in so many times. */
+    /** Returns true with a probability of 1 in {@code times}. */
     boolean oneIn(int times) {
         return random.nextInt(times) == 0;
     }
 
-    /** A number from 0 to below the bound. */
+    /** Returns a number from 0 (inclusive) to {@code bound} (exclusive). */
     int below(int bound) {
         return random.nextInt(bound);
     }
 
-    /** A number from 0 to below the bound, small ones far more often than large ones. */
+    /** Returns a number from 0 (inclusive) to {@code bound} (exclusive), with a strong bias toward small numbers. */
     int skewed(int bound) {
         double share = random.nextDouble();
         return (int) (bound * share * share * share * share);
@@ -36,14 +36,14 @@ final class Chance {
         return options.get(random.nextInt(options.size()));
     }
 
-    /** Any bytes. */
+    /** Returns up to {@code maximum} random bytes. */
     byte[] bytes(int maximum) {
         byte[] bytes = new byte[random.nextInt(maximum + 1)];
         random.nextBytes(bytes);
         return bytes;
     }
 
-    /** Printable ASCII. */
+    /** Returns a random string of printable ASCII characters. */
     String printable(int maximum) {
         StringBuilder text = new StringBuilder();
         for (int length = random.nextInt(maximum + 1); length > 0; length--) {
@@ -52,7 +52,7 @@ final class Chance {
         return text.toString();
     }
 
-    /** Characters of one byte each, also control characters. */
+    /** Returns a random string of Latin-1 characters, including control characters. */
     String latin(int maximum) {
         StringBuilder text = new StringBuilder();
         for (int length = random.nextInt(maximum + 1); length > 0; length--) {

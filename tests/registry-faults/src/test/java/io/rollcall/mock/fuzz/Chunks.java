@@ -1,6 +1,6 @@
 package io.rollcall.mock.fuzz;
 
-/** A body in chunks, legal or broken. */
+/** Generates valid and malformed chunked bodies. */
 final class Chunks {
     private Chunks() {}
 

@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is sent on one connection, and how it ends: one hostile request, with good ones before and after it or not, as a
- * whole or in pieces. Immutable.
+ * The data that a client sends on one connection, and how the client ends the connection. The data is one malicious
+ * request, optionally surrounded by valid requests, and may be sent in pieces. Immutable.
  */
 final class Conversation {
     private static final int SHOWN = 1_500;
@@ -33,13 +33,13 @@ final class Conversation {
 
     /** What the client does when it has sent everything. */
     enum End {
-        /** It ends its direction, so that everything has to be answered and the connection closed. */
+        /** Closes the output, so the registry must respond to all requests and close the connection. */
         HALF_CLOSE,
-        /** It waits for the answer to the hostile request, or the end of the connection. */
+        /** Waits until the registry responds to the malicious request or closes the connection. */
         WAIT,
-        /** It resets the connection without reading. */
+        /** Resets the connection without reading. */
         RESET,
-        /** It closes the connection without reading. */
+        /** Closes the connection without reading. */
         CLOSE
     }
 
@@ -69,7 +69,7 @@ final class Conversation {
         int longest = chance.oneIn(4) ? chance.of(1, 7, 100, 5_000) : all.length;
         int at = 0;
         while (at < all.length) {
-            // The first few pieces are short; a long rest comes at once.
+            // The first pieces are short. All remaining bytes are sent as one piece.
             int length = pieces.size() > 50 ? all.length - at : Math.min(all.length - at, 1 + chance.below(longest));
             pieces.add(new Output().add(all, at, length).bytes());
             at += length;
@@ -77,20 +77,20 @@ final class Conversation {
         return pieces;
     }
 
-    /** Whether the client reads what comes. */
+    /** Returns whether the client reads the responses. */
     boolean expectsAnswer() {
         return end == End.HALF_CLOSE || end == End.WAIT;
     }
 
     /**
-     * How it went.
+     * The result of a conversation.
      *
-     * @param statuses of all responses
-     * @param fault what the registry did wrong, if anything
+     * @param statuses the status codes of all responses
+     * @param fault what the registry did wrong, or null
      */
     record Outcome(List<Integer> statuses, @Nullable String fault) {}
 
-    /** Has the conversation with a registry. */
+    /** Runs the conversation against the registry at {@code port}. */
     Outcome with(int port, Duration deadline, ScheduledExecutorService watchdog) {
         List<Integer> statuses = new ArrayList<>();
         AtomicBoolean late = new AtomicBoolean();
@@ -115,7 +115,7 @@ final class Conversation {
     }
 
     private static @Nullable String faultOf(IOException e) {
-        // The registry may close a connection whenever a request is broken; if more is sent, that is a reset.
+        // The registry may close the connection after a malformed request. Further writes then cause a reset.
         boolean reset = e instanceof SocketException && !(e instanceof java.net.ConnectException);
         return reset ? null : e.toString();
     }
@@ -149,7 +149,7 @@ final class Conversation {
         }
     }
 
-    /** False if the registry has closed the connection meanwhile. */
+    /** Sends all pieces. Returns false if the registry has closed the connection. */
     private boolean send(Socket socket) throws IOException {
         OutputStream out = socket.getOutputStream();
         try {
@@ -171,11 +171,11 @@ final class Conversation {
         try {
             socket.close();
         } catch (IOException e) {
-            // It is closed, whatever went wrong.
+            // The socket is closed despite the exception.
         }
     }
 
-    /** What is sent, shortened. */
+    /** Returns an abbreviated form of the data to send. */
     @Override
     public String toString() {
         Output all = new Output();

@@ -13,7 +13,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Many conversations, some at the same time. What is sent depends on the seed only. */
+/** Runs many conversations, some concurrently. The data sent depends only on the seed. */
 final class FuzzRun implements AutoCloseable {
     private static final int CLIENTS = 32;
     private static final Duration DEADLINE = Duration.ofSeconds(30);
@@ -26,12 +26,12 @@ final class FuzzRun implements AutoCloseable {
     private int unanswered;
     private long slowestMillis;
 
-    /** The seed of one conversation of a run. */
+    /** Returns the seed for one conversation of a run. */
     static long seedOf(long seed, int number) {
         return seed * 1_000_003 + number;
     }
 
-    /** Has the conversations of these numbers, while the honest client is served. */
+    /** Runs the given range of conversations while a well-behaved client keeps calling the registry. */
     void converse(int port, long seed, int from, int to, HonestClient honest) throws Exception {
         AtomicBoolean done = new AtomicBoolean();
         Future<?> served = clients.submit(() -> {
@@ -83,12 +83,12 @@ final class FuzzRun implements AutoCloseable {
         unanswered += expected && received.isEmpty() ? 1 : 0;
     }
 
-    /** What the registry did wrong. */
+    /** Returns the registry's faults that the run has found. */
     List<String> faults() {
         return List.copyOf(faults);
     }
 
-    /** Responses by status, and how many connections the registry closed without any. */
+    /** Returns the response counts by status, and the number of connections closed without a response. */
     @Override
     public synchronized String toString() {
         return "responses by status " + statuses + ", closed without any " + unanswered + ", the slowest took "

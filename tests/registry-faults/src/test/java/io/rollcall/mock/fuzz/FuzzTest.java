@@ -13,18 +13,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Hostile requests on raw sockets: none is answered with a 5xx that says the registry failed, none hangs, nothing leaks
- * or is logged, and an honest client is served during all of it.
+ * Sends malicious requests on raw sockets. Checks that no request hangs or causes an internal server error, and that
+ * nothing leaks or is logged. A well-behaved client must be served throughout.
  *
- * <p>{@code -Drollcall.fuzz.seed=N} sends others (default: 1), {@code -Drollcall.fuzz.requests=N} another number of
- * them, and {@code -Drollcall.fuzz.only=N} only the one that a failure names.
+ * <p>{@code -Drollcall.fuzz.seed=N} sets the seed (default: 1). {@code -Drollcall.fuzz.requests=N} sets the number of
+ * requests. {@code -Drollcall.fuzz.only=N} replays only the request that a failure names.
  */
 @Isolated("counts threads")
 class FuzzTest {
     private static final long SEED = Long.getLong("rollcall.fuzz.seed", 1);
     private static final int ONLY = Integer.getInteger("rollcall.fuzz.only", -1);
     private static final int ROUND = 2_500;
-    /** Classes are loaded, and threads started. */
+    /** The warm-up loads classes and starts threads. */
     private static final int WARM_UP = 200;
 
     private static final Duration SETTLED = Duration.ofSeconds(60);
@@ -55,7 +55,7 @@ class FuzzTest {
         }
     }
 
-    /** One registry and some of the conversations, and then nothing is left of them. */
+    /** Runs a range of conversations against a new registry, then checks that they left nothing behind. */
     private static void round(FuzzRun run, boolean isTight, int from, int to) throws Exception {
         try (MockRegistry registry = (isTight ? tight() : wide()).start();
                 Noise noise = Noise.listen()) {
@@ -88,7 +88,7 @@ class FuzzTest {
         return MockRegistry.builder().requestTimeout(Duration.ofMillis(200)).ttl(Duration.ofHours(1));
     }
 
-    /** With bounds that are reached. */
+    /** Returns a builder with limits low enough for the run to reach. */
     private static MockRegistryBuilder tight() {
         return SmallMemory.of(wide().maxInstances(8).maxSubscribers(1), 50_000, 100_000);
     }

@@ -2,7 +2,7 @@ package io.rollcall.mock.fuzz;
 
 import java.util.List;
 
-/** Parts of a request's head, which break some rule. */
+/** Generates malformed request lines and headers. */
 final class Heads {
     private Heads() {}
 
@@ -53,7 +53,7 @@ final class Heads {
         return chance.of("\n", "\r", "\r\r\n", "\n\r", " \r\n", "\u0000\r\n", "\u0085", "");
     }
 
-    /** Hosts, none, one or more. */
+    /** Returns zero or more {@code Host} headers. */
     static List<String> hosts(Chance chance) {
         String host = chance.of(
                 "",
@@ -94,7 +94,7 @@ final class Heads {
         };
     }
 
-    /** What says how long the body is, wrongly or twice. */
+    /** Returns wrong or duplicate headers for the body length. */
     static List<String> framing(Chance chance, int length) {
         String right = "Content-Length: " + length;
         String wrong = "Content-Length: " + contentLength(chance, length);
@@ -159,7 +159,7 @@ final class Heads {
                 length + ";");
     }
 
-    /** Any further header lines. */
+    /** Returns additional random header lines. */
     static List<String> extra(Chance chance) {
         return switch (chance.below(16)) {
             case 0 -> List.of("X-Folded: a", " b", "\tc");

@@ -8,7 +8,7 @@ import java.io.UncheckedIOException;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** A client that keeps to the contract, and wants nothing but to be served. Its service is its own. */
+/** A well-behaved client that the registry must keep serving. No other client uses its service name. */
 final class HonestClient {
     private static final String SERVICE = "honest";
     private static final String ID = "honest-1";
@@ -30,7 +30,7 @@ final class HonestClient {
 
     void renew() {
         int status = heartbeat();
-        // A busy machine may stand still for longer than the body of a request may take here.
+        // A busy machine may stall for longer than this registry's timeout for request bodies.
         for (int late = 1; status == 408 && late < MAX_LATE; late++) {
             status = heartbeat();
         }
@@ -53,9 +53,9 @@ final class HonestClient {
     }
 
     /**
-     * Whether the JDK's client has lost the response: on a busy machine it may take it for data on an idle connection,
-     * which it then closes itself (JDK-8338569, JDK-8357639). It repeats a GET of its own accord, but no PUT. A
-     * connection that the registry closes fails in other words.
+     * Returns whether the JDK's client lost the response. On a busy machine, that client may mistake a response for
+     * data on an idle connection and close the connection (JDK-8338569, JDK-8357639). The client retries a GET, but not
+     * a PUT. If the registry closes a connection, the error message is different.
      */
     private static boolean isOfTheClient(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
@@ -69,7 +69,7 @@ final class HonestClient {
                 .contains("\"instanceId\":\"" + ID + "\"", "\"version\":\"1.10\"", "\"status\":\"UP\"");
     }
 
-    /** Whatever was registered, every list can be read. */
+    /** Asserts that every instance list is readable, regardless of what was registered. */
     void readsEveryList() {
         assertThat(api.get("/services").status()).isEqualTo(200);
         registry.services()

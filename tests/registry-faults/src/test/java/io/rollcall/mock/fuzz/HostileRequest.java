@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One request with some parts that break a rule. Immutable. */
+/** A request with some malformed parts. Immutable. */
 final class HostileRequest {
     private final byte[] bytes;
 

@@ -3,7 +3,7 @@ package io.rollcall.mock.fuzz;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Bodies: JSON of registrations and heartbeats, legal and not. */
+/** Generates valid and invalid JSON bodies for registrations and heartbeats. */
 final class JsonTexts {
     private JsonTexts() {}
 
@@ -54,7 +54,7 @@ final class JsonTexts {
         return "{" + String.join(",", entries) + "}";
     }
 
-    /** A value that a field of the contract could have. */
+    /** Returns a plausible value for a field of the registry API. */
     private static String likely(Chance chance) {
         return chance.of(
                 "\"UP\"", "\"DOWN\"", "1", "true", "false", "\"1.10\"", "1.10", "0", "\"100\"", "null", "\"\"");

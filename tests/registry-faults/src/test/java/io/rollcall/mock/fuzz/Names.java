@@ -1,6 +1,6 @@
 package io.rollcall.mock.fuzz;
 
-/** Names of services and instances, legal and not; never those of an honest client. */
+/** Generates valid and invalid service and instance names. Never uses the names of {@code HonestClient}. */
 final class Names {
     private static final int SERVICES = 4;
     private static final int INSTANCES = 6;

@@ -5,11 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Requests of Eureka's, Consul's and Nacos' clients, legal and not. None of them waits for a change. */
+/** Generates valid and invalid Eureka, Consul and Nacos requests. None of the requests is a long poll. */
 final class OtherProtocols {
     private OtherProtocols() {}
 
-    /** A request whose head is still to be written. */
+    /** A request before its request line and headers are serialized. */
     record Request(String method, String target, String type, String body) {}
 
     static Request any(Chance chance) {

@@ -3,7 +3,7 @@ package io.rollcall.mock.fuzz;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** Bytes that are put together; texts as one byte for each character where that is possible, otherwise as UTF-8. */
+/** Builds a byte array. Strings are encoded with one byte per character if possible, and otherwise as UTF-8. */
 final class Output {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a process may leak.
+ * Counts the resources that a process could leak.
  *
- * @param descriptors open files and sockets; 0 where the system does not say
- * @param threads their names, without those of the JDK's HTTP client and of Awaitility, which come and go
+ * @param descriptors the number of open files and sockets, or 0 if the system does not report it
+ * @param threads the thread names, excluding the short-lived threads of the JDK's HTTP client and of Awaitility
  */
 record ProcessCounts(long descriptors, List<String> threads) {
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");

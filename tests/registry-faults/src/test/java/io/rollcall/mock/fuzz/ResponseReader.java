@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads responses one after the other, and is strict: what is no response is a fault of the registry. */
+/** Reads consecutive HTTP responses strictly. Any data that is not a valid response is a fault of the registry. */
 final class ResponseReader {
     private static final Pattern STATUS = Pattern.compile("HTTP/[01]\\.[019] ([1-5][0-9][0-9]) [ -~]*");
     private static final Pattern HEADER = Pattern.compile("([!#$%&'*+.^_`|~0-9A-Za-z-]+): ?([\\t -~\\x80-\\xff]*)");
@@ -22,7 +22,7 @@ final class ResponseReader {
     private final BufferedInputStream in;
     private final boolean mayBeHead;
 
-    /** @param mayBeHead whether a request could be one whose response has no body although it says how long it is */
+    /** @param mayBeHead whether a request may be a HEAD request, whose response has a length but no body */
     ResponseReader(InputStream in, boolean mayBeHead) {
         this.in = new BufferedInputStream(in, 1 << 14);
         this.mayBeHead = mayBeHead;
@@ -43,7 +43,7 @@ final class ResponseReader {
         }
     }
 
-    /** What came is no HTTP. */
+    /** Thrown if the received data is not HTTP. */
     static final class NoResponseException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -53,10 +53,10 @@ final class ResponseReader {
     }
 
     /**
-     * The next response; null at the end of the connection.
+     * Returns the next response, or null at the end of the connection.
      *
-     * @throws NoResponseException if it is no response
-     * @throws EOFException if it is cut off
+     * @throws NoResponseException if the data is not an HTTP response
+     * @throws EOFException if the response is truncated
      */
     @Nullable
     Response next() throws IOException {

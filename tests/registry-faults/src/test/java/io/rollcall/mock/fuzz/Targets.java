@@ -3,11 +3,11 @@ package io.rollcall.mock.fuzz;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 
-/** The second word of a request: a path and a query. */
+/** Generates request targets, which consist of a path and a query. */
 final class Targets {
     private Targets() {}
 
-    /** A path that there is, with names that may be strange, properly encoded. */
+    /** Returns a correctly encoded path of an existing endpoint, possibly with unusual names. */
     static String known(Chance chance) {
         String service = encoded(Names.service(chance));
         return switch (chance.below(12)) {
@@ -25,7 +25,7 @@ final class Targets {
         };
     }
 
-    /** A path that is broken in some way. */
+    /** Returns a malformed path. */
     static String strange(Chance chance) {
         String known = known(chance);
         return switch (chance.below(18)) {

@@ -6,10 +6,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which responses are legal. A request, however hostile, is the client's fault (4xx) or is done. Two statuses of 5xx
- * are legal where they name the bound that is reached, since then the request was a good one: 503 for the number of
- * event streams, and 507 for instances. 429 is the same for memory that is short for a while. Everything else of 5xx
- * says that the registry failed, but 501, which says what another registry's protocol leaves out.
+ * Decides which responses are acceptable. Even a malicious request must either succeed or get a 4xx status.
+ *
+ * <p>A valid request that reaches a limit may get 503 (event streams), 507 (instances) or 429 (temporary lack of
+ * memory), if the response names the limit. Status 501 marks an unsupported part of another registry's protocol. Any
+ * other 5xx status means that the registry failed.
  */
 final class Verdict {
     private static final Set<Integer> LEGAL =
@@ -26,9 +27,9 @@ final class Verdict {
     private Verdict() {}
 
     /**
-     * What is wrong with a response; null if nothing is.
+     * Returns what is wrong with a response, or null if the response is acceptable.
      *
-     * @param mayBeHead whether a request could be one whose response has no body
+     * @param mayBeHead whether a request may be a HEAD request, whose response has no body
      */
     static @Nullable String on(Response response, boolean mayBeHead) {
         String answer = response.status() + " "

@@ -1,4 +1,4 @@
-/** Hostile requests, generated from a seed, on real sockets. */
+/** Fuzz tests that generate malicious requests from a seed and send them on real sockets. */
 @NullMarked
 package io.rollcall.mock.fuzz;
 

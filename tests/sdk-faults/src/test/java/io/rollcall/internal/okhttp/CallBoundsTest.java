@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Bounds that callers set to a call by OkHttp's own means hold once, over all its attempts. */
+/** Checks that timeouts and cancellation through OkHttp's API apply to the whole call, across all attempts. */
 class CallBoundsTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final Duration BOUND = Duration.ofSeconds(1);
@@ -200,7 +200,7 @@ class CallBoundsTest {
     }
 
     @Test
-    @EnabledOnOs(OS.LINUX) // which ignores connections that nobody will accept soon
+    @EnabledOnOs(OS.LINUX) // Linux ignores connection attempts if the backlog is full.
     @DisplayName("F54 a caller that is interrupted while it connects gets an IOException, and remains interrupted")
     void interruptWhileConnectingThrowsIoException() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
@@ -279,7 +279,7 @@ class CallBoundsTest {
         }
     }
 
-    /** The first half of a response. */
+    /** Sends the first half of a response, then hangs. */
     private void begin(HttpExchange exchange) throws IOException {
         exchange.sendResponseHeaders(200, 2);
         exchange.getResponseBody().write('1');

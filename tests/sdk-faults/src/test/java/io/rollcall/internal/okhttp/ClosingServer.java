@@ -18,10 +18,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ServerSocketFactory;
 
 /**
- * An HTTP/1.1 server that keeps connections until it is told to close them: at the end of each response, or when
- * {@link #closeIdle()} is called. It answers 200 and its port.
+ * An HTTP/1.1 server that closes connections either after each response or when {@link #closeIdle()} is called. It
+ * responds with status 200 and its port.
  *
- * <p><b>Concurrency.</b> Each connection has a thread of its own.
+ * <p><b>Concurrency.</b> Each connection has its own thread.
  */
 final class ClosingServer implements AutoCloseable {
     private final ServerSocket server;
@@ -48,7 +48,7 @@ final class ClosingServer implements AutoCloseable {
         return new ClosingServer(ServerSocketFactory.getDefault(), false, true, "");
     }
 
-    /** The same over TLS. */
+    /** Serves TLS and closes each connection after its first response. */
     public static ClosingServer afterEachResponse(Certificate certificate) throws IOException {
         return new ClosingServer(certificate.context().getServerSocketFactory(), true, true, "");
     }
@@ -58,12 +58,12 @@ final class ClosingServer implements AutoCloseable {
         return new ClosingServer(ServerSocketFactory.getDefault(), false, false, "");
     }
 
-    /** The same over TLS. */
+    /** Serves TLS and closes connections on {@link #closeIdle()}. */
     public static ClosingServer onDemand(Certificate certificate) throws IOException {
         return new ClosingServer(certificate.context().getServerSocketFactory(), true, false, "");
     }
 
-    /** Sends 408 to each connection before it closes it after its first response, as HAProxy does to idle ones. */
+    /** Sends a 408 after the first response and then closes the connection, as HAProxy does with idle connections. */
     public static ClosingServer with408() throws IOException {
         return new ClosingServer(
                 ServerSocketFactory.getDefault(),
@@ -72,7 +72,7 @@ final class ClosingServer implements AutoCloseable {
                 "HTTP/1.1 408 Request Timeout\r\nContent-Length: 0\r\nConnection: close\r\n\r\n");
     }
 
-    /** How it registers. */
+    /** Returns a builder for an instance with this server's address. */
     public ServiceInstance.Builder instance(String service) {
         return ServiceInstance.named(service)
                 .host(server.getInetAddress().getHostAddress())
@@ -80,22 +80,22 @@ final class ClosingServer implements AutoCloseable {
                 .secure(secure);
     }
 
-    /** Method and path of each request so far, such as {@code GET /}. */
+    /** Returns the method and path of each request so far, such as {@code GET /}. */
     public List<String> requests() {
         return List.copyOf(requests);
     }
 
-    /** How many connections were made. */
+    /** Returns the number of accepted connections. */
     public int connections() {
         return connections.get();
     }
 
-    /** How many of them it has closed. */
+    /** Returns the number of closed connections. */
     public int closed() {
         return closed.get();
     }
 
-    /** Answers the next {@code requests} only when all of them are there. */
+    /** Delays the responses to the next {@code requests} requests until all those requests have arrived. */
     public void gather(int requests) {
         crowd = new CountDownLatch(requests);
     }
@@ -116,7 +116,7 @@ final class ClosingServer implements AutoCloseable {
                 start(() -> serve(socket));
             }
         } catch (IOException e) {
-            // Closed: the test is over.
+            // The server socket was closed because the test is over.
         }
     }
 
@@ -148,7 +148,7 @@ final class ClosingServer implements AutoCloseable {
         }
     }
 
-    /** The headers, and the body that they announce. */
+    /** Skips the request headers and the body. */
     private static void skip(BufferedReader in) throws IOException {
         long length = 0;
         for (String line = in.readLine(); line != null && !line.isEmpty(); line = in.readLine()) {

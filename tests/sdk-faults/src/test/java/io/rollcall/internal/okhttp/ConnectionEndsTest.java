@@ -28,8 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * How often a server reads a request whose connection ends, and what its caller gets: each protocol, with each way to
- * end, each kind of request and each client.
+ * Checks how often a server reads a request whose connection closes, and what the caller receives. Covers every
+ * combination of protocol, way of closing, kind of request and client.
  */
 class ConnectionEndsTest {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -44,7 +44,7 @@ class ConnectionEndsTest {
 
         final Protocol protocol;
         final boolean secure;
-        /** With a silent connection. A retry over TLS makes a new one meanwhile. */
+        /** The timeout on an unresponsive connection. A retry over TLS must open a new connection within this time. */
         final Duration patience;
 
         Wire(Protocol protocol, boolean secure) {
@@ -69,9 +69,9 @@ class ConnectionEndsTest {
         JDK
     }
 
-    /** @param after how long the connection has been closed when the request is sent */
+    /** @param after the time between closing the connection and sending the request */
     record Cell(Wire wire, End end, Duration after, Sent sent, Client client) {
-        /** The connection's end is known, or can be, before the request's first byte is written. */
+        /** Returns whether the client can detect the closed connection before it writes the request's first byte. */
         boolean hasEnded() {
             return end == End.CLOSED || end == End.ANNOUNCED;
         }
@@ -132,7 +132,7 @@ class ConnectionEndsTest {
                         patient.toBuilder().attemptTimeout(cell.wire().patience).build());
             }
 
-            // A GET before may have been read by both: a reset can overtake the response to it.
+            // Both servers may have read the preceding GET, because a reset can overtake its response.
             int before = first.read() + second.read();
 
             String result = send(client, cell.client(), cell.sent());
@@ -153,18 +153,18 @@ class ConnectionEndsTest {
         } else if (cell.end() == End.REQUEST_TIMEOUT) {
             assertThat(result + ", read " + read).isEqualTo("408, read 1");
         } else if (refused && cell.client() == Client.JDK && result.equals("200")) {
-            assertThat(read).isOne(); // javaHttpClient() records a small body of unknown length, and can replay it.
+            assertThat(read).isOne(); // javaHttpClient() can replay a small body of unknown length.
         } else {
             assertThat(read).isEqualTo(cell.end() == End.RESET_AFTER_READING ? 1 : 0);
-            // A body that cannot be sent again may meet the closed connection before the refusal is read.
+            // A body that cannot be replayed may hit the closed connection before the client reads the rejection.
             String uncertain = "may have been processed";
             assertThat(result).containsAnyOf(uncertain, refused ? "REFUSED_STREAM" : uncertain);
         }
     }
 
     private static EndingServer server(Cell cell, End end) throws IOException {
-        // An instance's first connection over TLS is made before it is known to speak HTTP/1.1, and takes no second
-        // POST: the next connection is looked at.
+        // The first TLS connection to an instance is opened before Rollcall knows that the instance speaks HTTP/1.1.
+        // That connection is not reused for a second POST, so the test uses the next connection.
         return EndingServer.start(
                 cell.wire().isHttp2(),
                 cell.wire().secure ? certificate : null,
@@ -182,7 +182,7 @@ class ConnectionEndsTest {
                 .build();
     }
 
-    /** The response's status, or the exception. */
+    /** Returns the response status or the exception, as a string. */
     private static String send(OkHttpClient client, Client through, Sent sent) throws InterruptedException {
         try {
             return Integer.toString(through == Client.OWN ? own(client, sent) : jdk(client, sent));

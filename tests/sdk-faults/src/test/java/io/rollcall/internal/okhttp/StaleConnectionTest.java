@@ -29,16 +29,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Idle connections that the server closed: they fail no call, and are no attempts. */
+/** Checks that idle connections that the server has closed neither fail a call nor count as attempts. */
 class StaleConnectionTest {
     private static final Duration SOON = Duration.ofSeconds(60);
-    /** Time passes for the client, if only a little. */
+    /** A short pause, so that the client sees time advance. */
     private static final Duration PAUSE = Duration.ofNanos(50_000);
 
     private static final int CALLS = 6;
 
     private final VirtualScheduler time = new VirtualScheduler();
-    /** There is no second attempt: the budget grants none. */
+    /** The retry budget is zero, so there is no second attempt. */
     private final TestedService users = TestedService.on(
             CallRuntime.virtual(time),
             policy -> policy.retry(retry -> retry.budget(0).minPerSecond(0)));
@@ -284,7 +284,7 @@ class StaleConnectionTest {
         }
     }
 
-    /** Does not say that it can be written once. */
+    /** A one-shot body that does not declare itself as one-shot. */
     private static final class SaysNothing extends RequestBody {
         private boolean written;
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 
-/** Rollcall's beans look for Actuator's, whose configurations have other names with Boot 3. */
+/** Rollcall's beans depend on Actuator's beans, whose configuration classes have different names in Spring Boot 3. */
 @SpringBootTest(
         webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
         properties = {"spring.application.name=order-service", "rollcall.registration.health-indicators=diskSpace"})

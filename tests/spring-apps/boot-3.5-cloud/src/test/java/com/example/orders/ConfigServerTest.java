@@ -21,7 +21,7 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** With Boot 3, too, an application finds its config server in the registry. */
+/** Checks that a Spring Boot 3 application finds its config server in the registry. */
 class ConfigServerTest {
     private final MockRegistry registry = MockRegistry.start();
     private HttpServer server;

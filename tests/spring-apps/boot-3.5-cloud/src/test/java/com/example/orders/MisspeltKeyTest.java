@@ -9,7 +9,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** With Boot 3, too, an application that cannot start says why. */
+/** Checks that a Spring Boot 3 application reports why it cannot start. */
 @ExtendWith(OutputCaptureExtension.class)
 class MisspeltKeyTest {
     @Test

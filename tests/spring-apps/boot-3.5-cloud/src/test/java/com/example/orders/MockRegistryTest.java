@@ -11,7 +11,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.web.client.RestClient;
 
-/** The registry for tests beside the starter for Boot 3. */
+/** Tests the mock registry with the Spring Boot 3 starter. */
 @SpringBootTest("spring.application.name=order-service")
 @AutoConfigureMockRegistry
 class MockRegistryTest {

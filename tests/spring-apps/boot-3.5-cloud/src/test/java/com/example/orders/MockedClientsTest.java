@@ -19,7 +19,7 @@ import org.springframework.test.context.bean.override.mockito.MockitoBean;
 import org.springframework.test.web.client.MockRestServiceServer;
 import org.springframework.web.client.RestClient;
 
-/** Boot 3's ways to test an application without the services that it calls, and without a registry. */
+/** Checks Spring Boot 3's support for testing an application without its downstream services or a registry. */
 class MockedClientsTest {
     static class Client {
         private final RestClient http;
@@ -45,7 +45,7 @@ class MockedClientsTest {
             properties = {
                 "spring.application.name=order-service",
                 "rollcall.registry=http://127.0.0.1:9",
-                "spring.cloud.gateway.server.webmvc.enabled=false" // whose RestClient would get a server, too
+                "spring.cloud.gateway.server.webmvc.enabled=false" // Its RestClient would be mocked too.
             })
     @EnableAutoConfiguration
     @AutoConfigureMockRestServiceServer
@@ -61,7 +61,7 @@ class MockedClientsTest {
             classes = Client.class,
             properties = {
                 "spring.application.name=order-service",
-                "rollcall.instance.port=8080", // otherwise nothing would register
+                "rollcall.instance.port=8080", // Required for registration.
                 "spring.cloud.gateway.server.webmvc.enabled=false"
             })
     @EnableAutoConfiguration

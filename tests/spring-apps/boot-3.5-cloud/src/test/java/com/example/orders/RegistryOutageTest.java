@@ -18,7 +18,7 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
 
-/** With Boot 3, too, an application outlives its registry, and calls services over any HTTP library. */
+/** Checks that a Spring Boot 3 application survives a registry outage and calls services with any HTTP library. */
 @SpringBootTest(
         webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
         properties = {

@@ -62,7 +62,7 @@ class RollcallEndpointTest {
         registry.close();
     }
 
-    /** For a test that needs the application as it was, or does not leave it so. */
+    /** Restarts the application, for tests that need its initial state or that change its state. */
     private static void restart() {
         stop();
         start();
@@ -118,7 +118,7 @@ class RollcallEndpointTest {
     void showsTheLastErrorAndNoSecretWhileTheRegistryIsDown() throws IOException {
         app.getBean(Rollcall.class).service("another-service");
         registry.stop();
-        // Sent at once, where a heartbeat may be 10 s away.
+        // An update is sent immediately, whereas the next heartbeat may take 10 s.
         app.getBean(RollcallRegistration.class).current().orElseThrow().update(own -> own.metadata("rack", "r7"));
         await().atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
@@ -144,7 +144,7 @@ class RollcallEndpointTest {
 
     @Test
     void returns404ForUnknownServiceWithoutWatchingIt() throws IOException {
-        restart(); // Other tests follow a service.
+        restart(); // Other tests watch a service.
 
         assertThat(status("/actuator/rollcall/explain/wrong-name")).isEqualTo(404);
         assertThat(status("/actuator/rollcall/explain/a%20b")).isEqualTo(404);
@@ -185,7 +185,7 @@ class RollcallEndpointTest {
     }
 
     private static void user(String id, String version) {
-        int port = id.charAt(id.length() - 1); // Callers count an address once.
+        int port = id.charAt(id.length() - 1); // Callers merge instances that have the same address.
         registry.register(RegistrationRequest.of("user-service", "127.0.0.1", port)
                 .id(id)
                 .metadata("version", version)

@@ -21,15 +21,15 @@ import org.springframework.context.ConfigurableApplicationContext;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
-/** An application with Spring Cloud whose registry is out of reach: it can still serve. */
+/** Checks that a Spring Cloud application keeps serving while its registry is unreachable. */
 class RegistryOutageTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 
-    /** The first response of an application loads many classes. */
+    /** The timeout is long because an application loads many classes for its first response. */
     private final OkHttpClient http =
             new OkHttpClient.Builder().readTimeout(Duration.ofMinutes(2)).build();
 
-    /** Spring Cloud's indicators ask for the services, or probe the registry. */
+    /** Spring Cloud's health indicators either list the services or probe the registry. */
     @ParameterizedTest
     @CsvSource({"SERVLET, true", "REACTIVE, false"})
     void keepsHealthStatusDuringOutage(WebApplicationType type, boolean asksForServices) throws IOException {
@@ -42,7 +42,7 @@ class RegistryOutageTest {
                     .containsKeys("/rollcall", "/discoveryComposite/discoveryClient", "/reactiveDiscoveryClients");
 
             registry.stop();
-            // Sent at once, where a heartbeat may be 10 s away.
+            // An update is sent immediately, whereas the next heartbeat may take 10 s.
             app.getBean(RollcallRegistration.class).current().orElseThrow().update(own -> own.metadata("rack", "r7"));
             await().atMost(SOON)
                     .until(() -> !json(app, "/actuator/info")

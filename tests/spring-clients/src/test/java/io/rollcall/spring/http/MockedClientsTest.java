@@ -20,11 +20,11 @@ import org.springframework.test.web.client.MockRestServiceServer;
 import org.springframework.web.reactive.function.client.ClientResponse;
 import reactor.core.publisher.Mono;
 
-/** Boot's ways to test an application without the services that it calls. */
+/** Checks Spring Boot's support for testing an application without its downstream services. */
 class MockedClientsTest {
     private static final String NO_REGISTRY = "rollcall.registry=http://127.0.0.1:9";
 
-    /** The whole application, whose registry is out of reach. */
+    /** Starts the whole application with an unreachable registry. */
     @Nested
     @SpringBootTest(
             classes = UsersApplication.class,

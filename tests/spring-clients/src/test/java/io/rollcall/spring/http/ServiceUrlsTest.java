@@ -28,14 +28,16 @@ import org.springframework.web.service.annotation.HttpExchange;
 import org.springframework.web.service.registry.HttpServiceGroup.ClientType;
 import org.springframework.web.service.registry.ImportHttpServices;
 
-/** {@code lb://user-service} wherever a URL can stand, without Spring Cloud LoadBalancer. */
+/** Tests {@code lb://user-service} in every place that accepts a URL, without Spring Cloud LoadBalancer. */
 class ServiceUrlsTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 
     private final MockRegistry registry = Fleet.registry();
     private final Fleet users = Fleet.start(registry, "user-service", "1.0.0");
 
-    /** The second one with Spring Cloud's Commons, as its config client brings them. */
+    /**
+     * Hides a package. Hiding only the load balancer leaves Spring Cloud Commons, as with Spring Cloud's config client.
+     */
     private ApplicationContextRunner without(String classes) {
         return new ApplicationContextRunner()
                 .withClassLoader(new FilteredClassLoader(classes))
@@ -102,7 +104,7 @@ class ServiceUrlsTest {
                 .run(context -> assertThat(context.getBean(Users.class).find()).isEqualTo("u-1"));
     }
 
-    /** An outside host is called as it would be without Rollcall, and waits for no registry. */
+    /** A call to an external host is not balanced and does not wait for the registry. */
     @ParameterizedTest
     @ValueSource(strings = {"org.springframework.cloud", "org.springframework.cloud.loadbalancer"})
     void supportsServiceUrlsAlongsideExternalUrls(String missing) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
 
-/** Containers that do not do what their specification says: no real one does so on command. */
+/** Simulates servlet containers that violate the specification, because a real container cannot be made to do so. */
 class RequestEndTest implements TimeSource {
     private Duration now = Duration.ZERO;
     private final RequestsInFlightFilter filter = new RequestsInFlightFilter(this);

@@ -1,2 +1,2 @@
-/** The report of the load. */
+/** Tests of load reporting. */
 package io.rollcall.spring.load;

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("process") // it measures for seconds, at the end of the build
+@Tag("process") // Takes seconds, so it runs at the end of the build.
 class BalancedCallsTest {
 
     @Test

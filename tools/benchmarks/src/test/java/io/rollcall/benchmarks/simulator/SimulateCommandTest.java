@@ -20,7 +20,7 @@ import picocli.CommandLine;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-@Tag("process") // it simulates for seconds, at the end of the build
+@Tag("process") // Takes seconds, so it runs at the end of the build.
 class SimulateCommandTest {
 
     @Test
@@ -106,7 +106,7 @@ class SimulateCommandTest {
                 .execute();
     }
 
-    /** A scenario that measures {@code value}, of which 1 is allowed. */
+    /** Returns a scenario that reports {@code value} and allows at most 1. */
     private static Scenario measuring(double value) {
         return new Scenario(
                 "T1",

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Whether a broken promise is noticed. */
+/** Checks that the soak test detects violated guarantees. */
 class SoakCallerTest {
     private static final ServiceInstance REMOVED = ServiceInstance.named("user-service")
             .id("u-1")
@@ -34,7 +34,7 @@ class SoakCallerTest {
     private final SoakCaller caller = new SoakCaller(
             "caller", false, registry.uri(), 1, fleet, Strategies.leastRequest(), violations, new SoakCounts(), time);
 
-    /** Otherwise the first look-up may take longer than it waits, on a busy machine. */
+    /** Waits for the first lookup, which may time out on a busy machine. */
     @BeforeEach
     void awaitKnown() {
         await().atMost(Duration.ofSeconds(60))
@@ -87,7 +87,7 @@ class SoakCallerTest {
         await().atMost(Duration.ofSeconds(60))
                 .until(() -> caller.sees("user-service").size() == 1);
 
-        // As if the event of its return had not come yet.
+        // Simulate that the event for the instance's return has not arrived yet.
         caller.onServiceChanged(change(List.of(REMOVED), List.of()));
         time.pass(Duration.ofSeconds(5));
         caller.onCallAttempt(attempt(Duration.ZERO));

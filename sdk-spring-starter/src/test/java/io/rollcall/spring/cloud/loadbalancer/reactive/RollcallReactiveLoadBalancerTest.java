@@ -196,7 +196,7 @@ class RollcallReactiveLoadBalancerTest {
                     await().atMost(SOON).until(() -> attempts.size() == 1 && inFlight(context, "full") == 1);
                     call.dispose();
 
-                    // Another thread may just be ending the first attempt, or beginning the wait.
+                    // Another thread may still be completing the first attempt or starting the backoff.
                     await().atMost(SOON).until(() -> inFlight(context, "full") == 0);
                 });
         full.close();
@@ -236,14 +236,14 @@ class RollcallReactiveLoadBalancerTest {
         slow.add("1.0.0", exchange -> awaitEnd());
         slow.add("1.0.0");
         app.run(context -> {
-            get(context, "user-service"); // So that the client is warm.
+            get(context, "user-service"); // Warms up the client.
             context.getBean(Rollcall.class)
                     .service("slow")
                     .setPolicy(ServicePolicy.builder()
                             .strategy("round-robin")
                             .attemptTimeout(Duration.ofSeconds(2))
                             .build());
-            for (int call = 0; call < 2; call++) { // A busy machine may answer one too late as well.
+            for (int call = 0; call < 2; call++) { // On a busy machine, the fast instance may time out too.
                 await().atMost(SOON).ignoreExceptions().until(() -> "u-2".equals(get(context, "slow")));
             }
         });
@@ -366,7 +366,7 @@ class RollcallReactiveLoadBalancerTest {
         }
     }
 
-    /** A body that can be subscribed to once. */
+    /** Returns a body that allows only one subscription. */
     private static BodyInserter<?, ClientHttpRequest> once(String... parts) {
         AtomicBoolean subscribed = new AtomicBoolean();
         Flux<DataBuffer> body = Flux.fromArray(parts)

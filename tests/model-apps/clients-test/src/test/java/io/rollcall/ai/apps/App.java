@@ -22,7 +22,7 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
 /**
- * An application in this process, whose class path is that of its pom, and whose clients are those of docs/integrations/ai-models.md.
+ * An in-process application that uses the class path of its pom and the clients from docs/integrations/ai-models.md.
  */
 final class App implements Closeable {
     private static final Path PAGE = Path.of("../../..", "docs/integrations/ai-models.md");
@@ -35,12 +35,12 @@ final class App implements Closeable {
     private final Object clients;
 
     /**
-     * Compiles and starts it.
+     * Compiles and starts the application.
      *
-     * @param pom the folder of its pom
-     * @param source its class {@code Clients}
-     * @param url the servers
-     * @param folder for its classes
+     * @param pom the folder that contains the application's pom
+     * @param source the source of the class {@code Clients}
+     * @param url the URL that lists the servers
+     * @param folder the output folder for compiled classes
      */
     App(String pom, String source, String url, Path folder) throws Exception {
         String classPath = Files.readString(Path.of("..", pom, "target", "class-path"));
@@ -56,7 +56,7 @@ final class App implements Closeable {
                 .newInstance(url);
     }
 
-    /** With the page's examples in their places. */
+    /** Inserts the page's examples into the source and compiles the result. */
     private static void compile(String source, String classPath, Path folder) throws IOException {
         String[] code = {source};
         EXAMPLE.matcher(Files.readString(PAGE)).results().forEach(example -> {
@@ -85,7 +85,7 @@ final class App implements Closeable {
         }
     }
 
-    /** Asks a question and returns the answer, by the name of the client. */
+    /** Returns, for each client name, a function that sends a prompt and returns the response. */
     @SuppressWarnings("unchecked")
     Map<String, UnaryOperator<String>> clients() {
         return ((Supplier<Map<String, UnaryOperator<String>>>) clients).get();

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The examples of docs/integrations/ai-models.md start in either order of dependencies, and reach a server that has a place. */
+/**
+ * Checks that the examples of docs/integrations/ai-models.md start with either dependency order and reach a server that
+ * has capacity.
+ */
 class ModelAppsTest {
     @TempDir
     private Path folder;
@@ -44,7 +47,7 @@ class ModelAppsTest {
         try (App app = new App(pom, source, servers.registry(), folder)) {
             assertThat(app.clients()).hasSize(clients);
             app.clients().forEach((name, ai) -> assertAll(name, () -> conversationStaysUntilItsServerFails(ai)));
-            // Afterwards, since servers may be ejected then.
+            // Run these checks last, because they may eject servers.
             app.clients().forEach((name, ai) -> assertAll(name, () -> failsOnce(name, ai)));
         }
     }

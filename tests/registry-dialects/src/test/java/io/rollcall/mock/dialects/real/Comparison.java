@@ -17,24 +17,30 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Sends the same requests to a real server and to its dialect, and compares what each responds and keeps. */
+/**
+ * Sends the same requests to a real server and to Rollcall's emulation of it, and compares responses and stored
+ * entries.
+ */
 abstract class Comparison {
     static final JsonMapper JSON = new JsonMapper();
 
     private static final Path PAGE = Path.of("../..", "docs/reference/dialects.md");
 
-    /** The requests of each case, by what is special about it. */
+    /** Returns the requests of each test case, keyed by the case's description. */
     abstract Map<String, List<Message>> cases();
 
     abstract Server real();
 
-    /** What the server keeps, as far as clients use it, in a fixed order. */
+    /** Returns the server's entries in a fixed order, limited to the fields that clients use. */
     abstract Map<String, JsonNode> entries(Server server);
 
     /** Removes all entries. */
     abstract void clear(Server server);
 
-    /** The differences that stay: expressions for cases, each with what docs/reference/dialects.md says. */
+    /**
+     * Returns the intended differences. Each key is a pattern for case names, and each value is text from
+     * docs/reference/dialects.md.
+     */
     abstract Map<String, String> intended();
 
     @Test
@@ -64,14 +70,14 @@ abstract class Comparison {
         assertThat(differences).isEmpty();
     }
 
-    /** The fields of {@code object} that are compared, in this order. */
+    /** Returns a copy of {@code object} with only the given fields, in that order. */
     static ObjectNode part(JsonNode object, String... fields) {
         ObjectNode part = JSON.createObjectNode();
         List.of(fields).forEach(field -> part.set(field, object.path(field)));
         return part;
     }
 
-    /** Adds metadata, which each server lists in another order. */
+    /** Adds metadata sorted by key, because each server uses a different order. */
     static void addSorted(ObjectNode part, JsonNode metadata) {
         metadata.properties().stream()
                 .sorted(Map.Entry.comparingByKey())

@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 class ConsulComparisonTest extends Comparison {
-    /** As Spring Cloud Consul sends it, and a little more. */
+    /** The registration that Spring Cloud Consul sends, with a few extra fields. */
     private static final String REGISTRATION = """
             {"ID": "orders-1", "Name": "orders", "Tags": ["blue"], "Address": "10.0.0.1", "Port": 8080,
              "Meta": {"version": "1.4.0"}, "EnableTagOverride": false, "Weights": {"Passing": 10, "Warning": 1},
@@ -30,7 +30,7 @@ class ConsulComparisonTest extends Comparison {
 
     @AfterAll
     static void close() {
-        if (agent != null) { // It is not installed.
+        if (agent != null) { // Null if Consul is not installed.
             agent.close();
         }
     }
@@ -47,7 +47,7 @@ class ConsulComparisonTest extends Comparison {
         Variants.of(registration)
                 .forEach((name, json) ->
                         cases.put(name, List.of(new Message("PUT", "/v1/agent/service/register", json.toString()))));
-        cases.remove("/Check TTL is a number"); // It is over in nanoseconds.
+        cases.remove("/Check TTL is a number"); // Such a TTL expires within nanoseconds.
 
         Message registers = new Message("PUT", "/v1/agent/service/register", registration.toString());
         ObjectNode renamed = registration.deepCopy().put("Name", "users");

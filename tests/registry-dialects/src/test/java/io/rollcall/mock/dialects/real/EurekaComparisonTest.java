@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 class EurekaComparisonTest extends Comparison {
-    /** As Netflix' client sends it. */
+    /** The registration that Netflix's client sends. */
     private static final String REGISTRATION = """
             {"instanceId": "orders-1", "hostName": "10.0.0.1", "app": "ORDERS", "ipAddr": "10.0.0.1", "status": "UP",
              "overriddenStatus": "UNKNOWN", "port": {"$": 8080, "@enabled": "true"},
@@ -37,7 +37,7 @@ class EurekaComparisonTest extends Comparison {
 
     @AfterAll
     static void close() {
-        if (server != null) { // It is not installed.
+        if (server != null) { // Null if Eureka is not installed.
             server.close();
         }
     }
@@ -52,9 +52,9 @@ class EurekaComparisonTest extends Comparison {
         Map<String, List<Message>> cases = new LinkedHashMap<>();
         ObjectNode registration = (ObjectNode) JSON.readTree(REGISTRATION);
         Variants.of(registration).forEach((name, json) -> cases.put(name, List.of(registers(json))));
-        cases.remove("instanceId is empty"); // Eureka keeps such an entry, which no path can name.
-        cases.keySet().removeIf(name -> name.endsWith(" is a list")); // It reads on behind the bracket, by accident.
-        cases.remove("leaseInfo is a text"); // The same.
+        cases.remove("instanceId is empty"); // Eureka stores the entry, but no path can address it.
+        cases.keySet().removeIf(name -> name.endsWith(" is a list")); // Eureka parses past the bracket by accident.
+        cases.remove("leaseInfo is a text"); // Eureka also parses this by accident.
 
         Message registers = registers(registration);
         for (Message next : List.of(

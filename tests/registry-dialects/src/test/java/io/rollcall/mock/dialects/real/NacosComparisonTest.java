@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Tag;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Nacos lists a change some time after it has responded, so each request costs a wait. */
+/** Nacos lists a change only some time after responding, so the test waits after each request. */
 @Tag("slow")
 class NacosComparisonTest extends Comparison {
     private static final Duration LISTED = Duration.ofMillis(700);
     private static final String INSTANCE = "/nacos/v1/ns/instance";
-    /** As Nacos' own client 1.x sends it, as fields of a form. */
+    /** The form fields that the Nacos 1.x client sends. */
     private static final String REGISTRATION = """
             {"serviceName": "DEFAULT_GROUP@@orders", "groupName": "DEFAULT_GROUP", "clusterName": "DEFAULT",
              "namespaceId": "public", "ip": "10.0.0.1", "port": 8080, "weight": 2.5, "enabled": true, "healthy": true,
@@ -38,7 +38,7 @@ class NacosComparisonTest extends Comparison {
 
     @AfterAll
     static void close() {
-        if (server != null) { // It is not installed.
+        if (server != null) { // Null if Nacos is not installed.
             server.close();
         }
     }
@@ -57,11 +57,11 @@ class NacosComparisonTest extends Comparison {
                 .forEach((name, fields) -> cases.put(name, List.of(new Message("POST", INSTANCE + query(fields)))));
         cases.keySet()
                 .removeIf(name ->
-                        name.startsWith("ephemeral is")); // Refused beside ephemeral instances that have just left.
+                        name.startsWith("ephemeral is")); // Nacos rejects these after ephemeral instances.
         ObjectNode other = registration.deepCopy().put("clusterName", "EAST");
         cases.put("in two clusters", List.of(registers, new Message("POST", INSTANCE + query(other))));
         cases.put("leaves", List.of(registers, new Message("DELETE", INSTANCE + query(registration))));
-        // An edit outlives the instance at its address.
+        // Use another address, because Nacos keeps an edit after the instance at that address is removed.
         ObjectNode edited = registration.deepCopy().put("ip", "10.0.0.2");
         cases.put(
                 "is edited",

@@ -14,9 +14,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A server that is asked over HTTP.
+ * An HTTP client for one server.
  *
- * @param root the address of its API
+ * @param root the base URL of the server's API
  */
 record Server(URI root) {
     private static final HttpClient HTTP =
@@ -26,7 +26,7 @@ record Server(URI root) {
     /**
      * A request.
      *
-     * @param body empty for none
+     * @param body the request body, or an empty string
      */
     record Message(String method, String path, String body) {
         Message(String method, String path) {
@@ -34,12 +34,12 @@ record Server(URI root) {
         }
     }
 
-    /** {@code text} as a segment of a path. */
+    /** Encodes {@code text} as a path segment. */
     static String segment(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    /** The status of the response. */
+    /** Sends the request and returns the response status. */
     int send(Message message) {
         return respond(message).statusCode();
     }

@@ -7,7 +7,7 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Copies of a JSON object in which one field differs, in each way in which clients get fields wrong. */
+/** Generates copies of a JSON object, each with one field changed in a way that clients get wrong. */
 final class Variants {
     private static final int LONG = 600;
 
@@ -18,7 +18,7 @@ final class Variants {
         this.original = original;
     }
 
-    /** By a text that says what differs. */
+    /** Returns the variants, keyed by a description of the change. */
     static Map<String, ObjectNode> of(ObjectNode original) {
         Variants variants = new Variants(original);
         variants.all.put("as it is", original);

@@ -1,4 +1,4 @@
-/** The dialects beside the real servers: generated requests get the same responses, and leave the same entries. */
+/** Checks that each emulated registry API gives the same responses and stores the same entries as the real server. */
 @NullMarked
 package io.rollcall.mock.dialects.real;
 

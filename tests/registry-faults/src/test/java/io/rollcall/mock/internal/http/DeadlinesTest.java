@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients that are slow, on purpose or not, and those that come at the same time. */
+/** Tests the registry's timeouts and connection limits with slow and concurrent clients. */
 class DeadlinesTest {
     private static final String HEAD = "POST /services/register HTTP/1.1\r\nHost: localhost\r\n"
             + "Content-Type: application/json\r\nContent-Length: 100\r\n";
@@ -27,7 +27,7 @@ class DeadlinesTest {
     private static final String LIST =
             "GET /services/large/instances HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
 
-    /** What a steady reader takes, however busy this machine is. */
+    /** The read rate of a steady reader, independent of this machine's load. */
     private static final int BYTES_PER_MILLISECOND = 3_000;
 
     private final List<RawConnection> opened = new ArrayList<>();
@@ -221,7 +221,7 @@ class DeadlinesTest {
         return connection;
     }
 
-    /** Sends the text again and again, for some seconds at most. */
+    /** Sends the string repeatedly until the registry closes the connection. */
     private static boolean closedWhileSending(RawConnection connection, String text) {
         await().pollInterval(Duration.ofMillis(50))
                 .atMost(Duration.ofSeconds(60))

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What fills a heap of 64 MB several times over, sent to a registry in a process of its own. */
+/** Sends enough data to fill a 64 MB heap several times to a registry in a separate process. */
 @Timeout(240)
 class MemoryTest {
     private static final String PORT = "port ";
@@ -159,14 +159,14 @@ class MemoryTest {
                                 : "POST /services/register HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
                                         + "Content-Length: 65536\r\n\r\n{");
             } catch (IOException closedForAnother) {
-                // What the registry is to do.
+                // The registry is expected to close connections.
             }
         }
 
         assertStillServes();
     }
 
-    /** It answers, is not in trouble, and ends when it is told to. */
+    /** Asserts that the registry responds, is healthy, and exits on request. */
     private void assertStillServes() throws Exception {
         assertThat(registry.isAlive()).as("it printed %s", registry.lines()).isTrue();
         assertThat(get("/readyz").statusCode()).isEqualTo(200);

@@ -4,7 +4,7 @@ import io.rollcall.mock.MockRegistry;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
-/** A registry in a process of its own, which prints its port. */
+/** Runs a registry in a separate process and prints its port. */
 final class RegistryProcess {
     private RegistryProcess() {}
 

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A subscriber that does not read costs nothing but its connection, for a while. */
+/** Checks that a subscriber that does not read only occupies its connection, and only for a limited time. */
 class SlowSubscriberTest {
     private static final int LARGE = 2_000;
     private static final String WITH_A_BODY =
@@ -81,7 +81,7 @@ class SlowSubscriberTest {
     void releasesSlotIfConnectionClosesBeforeStreamStarts() {
         try (MockRegistry narrow =
                 MockRegistry.builder().maxConnectionsPerAddress(1).start()) {
-            // Each closes the one before it, since that one waits for its body.
+            // Each new connection evicts the previous connection, which is still waiting for its request body.
             IntStream.range(0, 6_000).parallel().forEach(i -> {
                 try (Socket socket = new Socket("127.0.0.1", narrow.port())) {
                     socket.getOutputStream().write(WITH_A_BODY.getBytes(StandardCharsets.US_ASCII));
@@ -130,7 +130,7 @@ class SlowSubscriberTest {
         return socket;
     }
 
-    /** Reads until the text has come, and says how many events came. */
+    /** Reads until {@code text} arrives, and returns the number of events received. */
     private static long readUntil(Socket socket, String text) throws IOException {
         InputStream in = socket.getInputStream();
         byte[] buffer = new byte[1 << 16];

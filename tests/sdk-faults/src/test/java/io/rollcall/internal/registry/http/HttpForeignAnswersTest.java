@@ -3,7 +3,7 @@ package io.rollcall.internal.registry.http;
 import io.rollcall.registry.test.ForeignResponsesContract;
 import java.net.URI;
 
-/** Another server than the registry at its address. */
+/** Tests what happens if a different server responds at the registry's address. */
 class HttpForeignAnswersTest extends ForeignResponsesContract {
     @Override
     protected URI uri(String authority) {

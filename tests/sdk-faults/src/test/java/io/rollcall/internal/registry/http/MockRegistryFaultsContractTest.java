@@ -8,7 +8,7 @@ import io.rollcall.testing.process.RegistryServer;
 import java.net.URI;
 import java.time.Duration;
 
-/** The faults of all registries in Rollcall's own protocol. */
+/** Runs the common registry fault tests against Rollcall's own protocol. */
 class MockRegistryFaultsContractTest extends RegistryFaultsContract {
 
     @Override

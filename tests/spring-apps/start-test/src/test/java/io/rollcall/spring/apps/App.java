@@ -13,9 +13,9 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 
-/** A running application, as the one property {@code rollcall.registry} configures it. */
+/** A running application that is configured only by {@code rollcall.registry}. */
 abstract class App implements AutoCloseable {
-    /** A start or an end takes some seconds; more on a machine that is busy with others. */
+    /** Startup and shutdown take seconds, and longer on a busy machine. */
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();
@@ -30,13 +30,13 @@ abstract class App implements AutoCloseable {
 
     abstract boolean isRunning();
 
-    /** What it printed. */
+    /** Returns the lines that the application has printed. */
     abstract List<String> lines();
 
-    /** Asks it to end, and does not wait. */
+    /** Requests a shutdown without waiting. */
     abstract void terminate();
 
-    /** Ends it. */
+    /** Stops the application. */
     @Override
     public abstract void close();
 

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An application as its users run it: its jar, in a process. */
+/** Runs an application's jar in a separate process, as users do. */
 final class AppProcess extends App {
     private final ChildProcess process;
 
@@ -26,7 +26,7 @@ final class AppProcess extends App {
         return startWithout(module, service, registry, all);
     }
 
-    /** Starts it without a setting of Rollcall, but for those in {@code options}. */
+    /** Starts the application with no Rollcall settings except those in {@code options}. */
     static AppProcess startWithout(String module, String service, MockRegistry registry, List<String> options) {
         return new AppProcess(
                 registry,

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The applications are those of docs/integrations/spring.md, and have the versions of docs/reference/versioning.md. */
+/** Checks that the applications match docs/integrations/spring.md and the versions in docs/reference/versioning.md. */
 class DocumentedAppsTest {
     private static final Path APPS = Path.of("..");
     private static final Path DOCS = Path.of("../../..", "docs");
@@ -41,7 +41,7 @@ class DocumentedAppsTest {
         assertThat(row("Spring Cloud")).contains(versionsOf("spring-cloud-dependencies"));
     }
 
-    /** The code block of the page that contains {@code what}. */
+    /** Returns the page's code block that contains {@code what}. */
     private static String block(String language, String what) throws IOException {
         return Pattern.compile("(?ms)^```" + language + "\n(.*?)^```")
                 .matcher(Files.readString(DOCS.resolve("integrations/spring.md")))

@@ -16,18 +16,18 @@ import java.util.logging.LogManager;
 import java.util.stream.Stream;
 
 /**
- * An application of boot-4.1-estate, which has the clients of all registries. All run in this JVM, with class path and
- * log of their own: the first start takes as long as that of a process, any other a tenth.
+ * Runs boot-4.1-estate, an application that has the clients of all registries. All instances run in this JVM, with a
+ * separate class path and log. The first start takes as long as starting a process, and later starts take 10% of that.
  */
 final class EstateApp extends App {
     private static final Path LOG = Path.of("target", "estate.log");
     private static final ClassLoader CLASSES = classes();
     private static final AtomicInteger STARTED = new AtomicInteger();
 
-    /** The name of the thread that starts it, with which its lines in the log begin. */
+    /** The name of the startup thread, which prefixes this application's log lines. */
     private final String name;
 
-    /** Its context, once it has started. */
+    /** Completes with the application context after startup. */
     private final CompletableFuture<AutoCloseable> context = new CompletableFuture<>();
 
     private EstateApp(MockRegistry registry, String service) {
@@ -36,8 +36,8 @@ final class EstateApp extends App {
     }
 
     /**
-     * Starts it as {@code service}, on a free port. Of {@code options} with the same key, {@code --key=value}, the last
-     * counts.
+     * Starts the application as {@code service} on a free port. If several {@code --key=value} options have the same
+     * key, the last option wins.
      */
     static EstateApp start(String service, MockRegistry registry, String... options) {
         Map<String, String> all = new LinkedHashMap<>();
@@ -54,12 +54,12 @@ final class EstateApp extends App {
     }
 
     private static ClassLoader classes() {
-        LogManager.getLogManager().reset(); // Tomcat's, which would print.
-        System.setProperty("org.springframework.boot.logging.LoggingSystem", "none"); // It would end with one of them.
+        LogManager.getLogManager().reset(); // Silences Tomcat's logging.
+        System.setProperty("org.springframework.boot.logging.LoggingSystem", "none"); // One app's exit would stop it.
         System.setProperty("logback.configurationFile", "src/test/resources/estate-logback.xml");
         try {
             Files.deleteIfExists(LOG);
-            URL jar = AppProcess.jar("boot-4.1-estate").toUri().toURL(); // Its manifest has the class path.
+            URL jar = AppProcess.jar("boot-4.1-estate").toUri().toURL(); // The manifest lists the class path.
             return new URLClassLoader(new URL[] {jar}, ClassLoader.getPlatformClassLoader());
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Applications with neighbours: the clients of other registries, and a config server. */
+/** Tests applications that also use the client of another registry, or a config server. */
 @Execution(ExecutionMode.CONCURRENT)
 class EstateTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -38,10 +38,10 @@ class EstateTest {
             try (App app = EstateApp.start(
                     "configured",
                     registry,
-                    "--spring.cloud.config.enabled=true", // off by default in a jar with the server
+                    "--spring.cloud.config.enabled=true", // disabled by default if the jar has the server
                     "--spring.config.import=configserver:",
                     "--spring.cloud.config.discovery.enabled=true",
-                    "--spring.cloud.config.fail-fast=true", // otherwise a failure does not say why
+                    "--spring.cloud.config.fail-fast=true", // reports the cause of a failure
                     "--spring.cloud.config.discovery.service-id=config-server",
                     "--management.endpoint.env.show-values=always",
                     "--management.endpoints.web.exposure.include=env")) {
@@ -52,7 +52,7 @@ class EstateTest {
         }
     }
 
-    /** Admin finds it with the registry's own client, as before the application moved. */
+    /** Spring Boot Admin finds the application with the old registry's client, as it did before the migration. */
     @ParameterizedTest
     @CsvSource({"eureka, MOVED", "consul, moved"})
     void springBootAdminShowsItsHealth(String starter, String name) throws Exception {
@@ -75,7 +75,10 @@ class EstateTest {
         }
     }
 
-    /** For a process: the threads of its client are those of all applications in a JVM, and end with any of them. */
+    /**
+     * Returns options for running Admin as a separate process. In one JVM, its client shares threads with all
+     * applications, and those threads stop when any application stops.
+     */
     private static String[] admin(Neighbour old) {
         List<String> options = new ArrayList<>(old.options(true));
         options.add("--spring.main.sources=de.codecentric.boot.admin.server.config.AdminServerMarkerConfiguration");
@@ -84,7 +87,7 @@ class EstateTest {
         return options.stream().map(option -> option.replaceFirst("--", "-D")).toArray(String[]::new);
     }
 
-    /** While a fleet moves, an application has two registries, and needs neither to serve. */
+    /** During a migration, an application uses two registries and must survive an outage of either. */
     @Tag("slow")
     @Test
     void anOutageOfEitherRegistryLosesNoCall() throws Exception {
@@ -114,7 +117,7 @@ class EstateTest {
         }
     }
 
-    /** Both register in the same registry, or only Rollcall does. */
+    /** Either both clients register in the same registry, or only Rollcall registers. */
     @ParameterizedTest(name = "F79 beside the client of {0}, which registers: {1}")
     @CsvSource({
         "eureka, true, 2",
@@ -144,7 +147,7 @@ class EstateTest {
         }
     }
 
-    /** A server takes half a minute to start. It keeps one instance at an address. */
+    /** A Nacos server takes 30 seconds to start. Nacos keeps only one instance per address. */
     @Tag("slow")
     @ParameterizedTest(name = "which registers: {0}")
     @ValueSource(booleans = {true, false})

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The steps of docs/guides/changing-registries.md with the real servers, while every application calls the others all the time. */
+/** Runs the steps of docs/guides/changing-registries.md with real servers, while all applications call each other. */
 @Tag("slow")
 class EurekaToConsulTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -79,7 +79,7 @@ class EurekaToConsulTest {
         assertThat(failures).as("of %d calls", calls.get()).isEmpty();
     }
 
-    /** One after the other, as a platform does: the new one is up before the old one ends. */
+    /** Performs a rolling deployment: each new instance is up before the old instance stops. */
     private void deployAll(Supplier<RollcallBuilder> configured) {
         for (int i = 0; i < SIZE; i++) {
             Application next = new Application(configured.get());
@@ -93,14 +93,14 @@ class EurekaToConsulTest {
         await().atMost(PATIENCE).until(() -> calls.get() > before + more);
     }
 
-    /** It serves orders, and calls its likes fifty times a second. */
+    /** An instance of the orders service that calls its own service 50 times per second. */
     private final class Application implements AutoCloseable {
         private final HttpInstance server = HttpInstance.start("orders", "o-" + started.incrementAndGet());
         private final ScheduledExecutorService caller = Executors.newSingleThreadScheduledExecutor();
         private final Rollcall rollcall;
 
         Application(RollcallBuilder configured) {
-            // Longer than Eureka's callers need to hear of it.
+            // The drain delay is longer than Eureka's callers need to see the change.
             rollcall = configured.drainDelay(Duration.ofSeconds(3)).build();
             rollcall.register(server.instance().build()).awaitUp(PATIENCE);
             rollcall.service("orders").awaitInstances(1, PATIENCE);
@@ -123,7 +123,7 @@ class EurekaToConsulTest {
             return rollcall.service("orders").instances().size();
         }
 
-        /** It serves and calls until it has left. */
+        /** Keeps serving and calling until the instance has deregistered. */
         @Override
         public void close() {
             rollcall.registrations().forEach(Registration::close);

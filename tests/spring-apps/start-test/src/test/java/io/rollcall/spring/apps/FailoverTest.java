@@ -95,7 +95,7 @@ class FailoverTest {
         });
     }
 
-    /** Fails unless each call gets status 200. */
+    /** Makes a call with each client, and fails unless every call gets status 200. */
     private void callWithEachClient(App app) throws Exception {
         List<Callable<String>> calls = CLIENTS.stream()
                 .<Callable<String>>map(client -> () -> app.get(client))

@@ -15,12 +15,12 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The states of docs/guides/migrating.md, each as an instance of one service, which calls that service. */
+/** Runs each migration stage of docs/guides/migrating.md as an instance of one service that calls itself. */
 class LeavingEurekaTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private static final String SERVICE = "user-service";
-    /** So many that each of three instances answers some. */
+    /** Enough calls to reach each of three instances. */
     private static final int CALLS = 20;
 
     private final MockRegistry eureka = MockRegistry.start();
@@ -43,13 +43,13 @@ class LeavingEurekaTest {
 
             before.terminate();
 
-            // A failed call ends the test.
+            // Any failed call fails the test.
             await().atMost(PATIENCE).until(() -> !answers(calls, "calls").contains("before"));
             await().atMost(PATIENCE).until(() -> !answers(moved, "moved").contains("before"));
         }
     }
 
-    /** With Spring Boot 4.2, whose Eureka client searches the context for a builder of its own. */
+    /** Uses Spring Boot 4.2, where the Eureka client looks up a builder in the application context. */
     @Test
     void needsNoRollcallSettingsWithBothDependencies() throws Exception {
         try (eureka;
@@ -72,7 +72,7 @@ class LeavingEurekaTest {
         }
     }
 
-    /** An instance that answers each call with {@code state}, its id. */
+    /** Starts an instance that responds to each call with {@code state}, which is also its id. */
     private App start(String state, String option) throws IOException {
         Path folder = files.resolve(state);
         Files.writeString(Files.createDirectories(folder.resolve("users")).resolve("7"), state);
@@ -90,7 +90,7 @@ class LeavingEurekaTest {
                 "--spring.web.resources.static-locations=" + folder.toUri());
     }
 
-    /** Who answers when {@code app} calls its service. */
+    /** Returns the ids of the instances that respond when {@code app} calls its own service. */
     private Set<String> answers(App app, String id) throws IOException, InterruptedException {
         RegisteredInstance own = eureka.instances(SERVICE).stream()
                 .filter(instance -> instance.id().equals(id))

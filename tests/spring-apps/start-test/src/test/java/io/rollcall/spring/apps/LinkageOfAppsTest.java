@@ -16,9 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Whether Rollcall finds in an application's jars all that it may use, where a test of the application does not get.
- */
+/** Checks that an application's jars contain everything that Rollcall references, even in code that no test runs. */
 class LinkageOfAppsTest {
 
     @ParameterizedTest(name = "{0}")
@@ -50,7 +48,7 @@ class LinkageOfAppsTest {
                     .hasSizeGreaterThan(3)
                     .allSatisfy(jar -> assertThat(linkage.missingIn(jar))
                             .as(jar.getFileName().toString())
-                            // New in resilience4j 2.3. MonotonicClock does without it.
+                            // This method was added in Resilience4j 2.3. MonotonicClock also works without it.
                             .allMatch(missing -> missing.contains("CircuitBreakerConfig$Builder.clock")));
         }
     }

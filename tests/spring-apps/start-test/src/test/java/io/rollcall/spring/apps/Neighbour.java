@@ -7,19 +7,19 @@ import org.apache.curator.test.TestingServer;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 
-/** A registry from which applications move to Rollcall, for the Spring starter of its own client. */
+/** A registry that applications migrate away from, for use with that registry's Spring starter. */
 interface Neighbour extends AutoCloseable {
 
-    /** What switches the starter on. */
+    /** Returns the options that enable the registry's starter. */
     List<String> options(boolean registers);
 
-    /** Its URL for Rollcall. */
+    /** Returns the URL with which Rollcall connects to the registry. */
     String url();
 
-    /** How many instances of {@code service} it lists. */
+    /** Returns the number of registered instances of {@code service}. */
     int instances(String service) throws Exception;
 
-    /** Starts it. */
+    /** Starts the registry for the given starter. */
     static Neighbour start(String starter) throws Exception {
         return switch (starter) {
             case "eureka" -> new Eureka(MockRegistry.start());
@@ -80,7 +80,7 @@ interface Neighbour extends AutoCloseable {
         }
     }
 
-    /** ZooKeeper's own server. */
+    /** A real ZooKeeper server. */
     record Zookeeper(TestingServer server, ZooKeeper client) implements Neighbour {
         static Zookeeper start() throws Exception {
             TestingServer server = new TestingServer();
@@ -115,7 +115,7 @@ interface Neighbour extends AutoCloseable {
         }
     }
 
-    /** Nacos' own server. */
+    /** A real Nacos server. */
     record Nacos(NacosProcess server) implements Neighbour {
         @Override
         public List<String> options(boolean registers) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** The applications' poms, as text. */
+/** Reads the applications' poms as strings. */
 final class Poms {
     private static final Pattern DEPENDENCY = Pattern.compile("(?s)<dependency>.*?</dependency>");
 
@@ -17,7 +17,7 @@ final class Poms {
         return Files.readString(Path.of("..", module, "pom.xml"));
     }
 
-    /** The elements {@code <dependency>} in {@code text}, without blanks between their elements. */
+    /** Returns the {@code <dependency>} elements in {@code text}, without whitespace between tags. */
     static List<String> dependencies(String text) {
         return DEPENDENCY
                 .matcher(text)

@@ -33,11 +33,11 @@ import org.openrewrite.maven.MavenExecutionContextView;
 import org.openrewrite.maven.MavenParser;
 import org.openrewrite.maven.tree.MavenRepository;
 
-/** The starters' recipes of docs/guides/migrating.md, run by OpenRewrite on two applications with a common parent. */
+/** Runs the OpenRewrite recipes of docs/guides/migrating.md on two applications with a common parent pom. */
 class RecipesTest {
     private static final String CLOUD = "org.springframework.cloud";
     private static final String VERSION = "0.1.0-SNAPSHOT";
-    /** Versions in the parent itself, or from a BOM. */
+    /** The parent pom manages versions either directly or through a BOM. */
     private static final String MANAGED =
             managed(Stream.of("config", "loadbalancer", "netflix-eureka-client", "consul-discovery")
                     .map(starter -> dependency(CLOUD, "spring-cloud-starter-" + starter, "5.1.0"))
@@ -83,7 +83,7 @@ class RecipesTest {
                 .activateRecipes("io.rollcall." + name);
     }
 
-    /** What the recipe changes in these poms, each with an application's class beside it. */
+    /** Runs the recipe on these poms, each with an application class, and returns the changes. */
     private static List<Result> changes(Recipe recipe, Stream<String> poms) {
         ExecutionContext context = context();
         List<SourceFile> sources = MavenParser.builder()
@@ -112,7 +112,7 @@ class RecipesTest {
                 parsed.getMarkers().add(new JavaSourceSet(Tree.randomId(), "main", List.of(), Map.of())));
     }
 
-    /** With a repository that has a pom for whatever is asked, so that the test needs no network. */
+    /** Returns a context whose fake Maven repository serves any pom, so the test needs no network. */
     private static ExecutionContext context() {
         ExecutionContext context = new InMemoryExecutionContext(failure -> {
             throw new AssertionError(failure);

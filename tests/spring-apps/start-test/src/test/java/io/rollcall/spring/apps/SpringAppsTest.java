@@ -12,12 +12,15 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Applications that follow docs/integrations/spring.md, packaged by their own poms, each a process beside the same registry. */
+/**
+ * Tests applications that follow docs/integrations/spring.md. Each is packaged by its own pom and runs as a process.
+ * All share one registry.
+ */
 @Execution(ExecutionMode.CONCURRENT)
 class SpringAppsTest {
     private static final int TERMINATED = 128 + 15;
 
-    /** With leases that do not expire meanwhile: what is gone was deregistered. */
+    /** Leases do not expire during the test, so a missing instance must have deregistered. */
     private static final MockRegistry REGISTRY =
             MockRegistry.builder().ttl(Duration.ofHours(1)).start();
 
@@ -59,7 +62,7 @@ class SpringAppsTest {
         }
     }
 
-    /** No name of a service is known at build time: a client says {@code http://user-service} when it calls. */
+    /** Service names are unknown at build time, because a client passes {@code http://user-service} with each call. */
     @ParameterizedTest(name = "Rollcall does not balance: {0}")
     @ValueSource(strings = {"", "user-service"})
     void startsFromAotGeneratedCode(String excluded) throws Exception {
@@ -80,7 +83,7 @@ class SpringAppsTest {
         }
     }
 
-    /** The JVM writes an archive of its classes when it ends, which is before the application serves. */
+    /** The JVM writes a class archive when it exits, which happens before the application serves requests. */
     @Test
     void jvmTrainingRunMakesNoCalls() {
         try (MockRegistry registry = MockRegistry.start();

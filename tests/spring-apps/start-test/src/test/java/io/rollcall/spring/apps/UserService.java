@@ -9,7 +9,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 
-/** The one instance of the service that the applications call. */
+/** The only instance of the service that the applications call. */
 final class UserService implements AutoCloseable {
     private final HttpServer server;
 
@@ -29,7 +29,7 @@ final class UserService implements AutoCloseable {
             });
             server.start();
             UserService users = new UserService(server);
-            registry.add("user-service", users.uri().toString()); // A lease could expire while an application starts.
+            registry.add("user-service", users.uri().toString()); // A lease could expire during startup.
             return users;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

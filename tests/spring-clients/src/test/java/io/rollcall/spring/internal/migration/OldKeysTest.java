@@ -71,7 +71,7 @@ class OldKeysTest {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 boolean isOwn = file.toString().contains(client.scheme());
                 for (JsonNode property : new ObjectMapper().readTree(file).path("properties")) {
-                    // Those of Actuator's endpoints and of Spring Cloud Commons are not the client's.
+                    // The properties of Actuator endpoints and of Spring Cloud Commons do not belong to the client.
                     boolean isShared = name(property).matches("(management|spring\\.cloud\\.service-registry)\\..*");
                     if (isOwn ? !isShared : name(property).startsWith(InetUtilsSettings.PREFIX)) {
                         properties.add(property);

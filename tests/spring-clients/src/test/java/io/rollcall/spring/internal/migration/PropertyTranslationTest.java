@@ -69,7 +69,7 @@ class PropertyTranslationTest {
                         Map.entry("rollcall.instance.metadata[zone]", "eu-1a"));
     }
 
-    /** Kubernetes names the services of a namespace in variables, such as one called eureka. */
+    /** Kubernetes sets environment variables for each service in a namespace, including a service named eureka. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             EUREKA_CLIENT_SERVICEURL_DEFAULTZONE | http://shop:a$1:%40%25b@e:8761/eureka/ | eureka://shop:a$1:%40%25b@e:8761/eureka/

@@ -6,7 +6,7 @@ import io.rollcall.benchmarks.simulator.matrix.FaultMatrix;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("process") // It simulates for seconds.
+@Tag("process") // The simulation takes seconds.
 class FaultMatrixTest {
 
     @Test

@@ -10,15 +10,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Calibrates the simulator. 500 servers with exponential service times of one second at load 0.9, and one dispatcher
- * that sees all queues: the model whose mean time Mitzenmacher (1996) and Vvedenskaya, Dobrushin and Karpelevich (1996)
- * solved. If the simulator does not match the closed form, none of its figures is valid.
+ * Calibrates the simulator against the supermarket model: 500 servers at load 0.9, exponential service times with a
+ * mean of one second, and one dispatcher that sees all queues. Mitzenmacher (1996) and Vvedenskaya, Dobrushin and
+ * Karpelevich (1996) derived the mean time in closed form. If the simulator does not match the closed form, none of its
+ * results is valid.
  */
-@Tag("process") // it simulates for seconds, at the end of the build
+@Tag("process") // Takes seconds, so it runs at the end of the build.
 class SupermarketTest {
     private static final int SERVERS = 500;
     private static final double LOAD = 0.9;
-    /** Exponential, a second on average. */
+    /** Exponentially distributed, with a mean of one second. */
     private static final ServiceTime TIME = random -> (long) (-Math.log(1 - random.nextDouble()) * 1e9);
 
     @Test
@@ -31,7 +32,7 @@ class SupermarketTest {
         assertThat(meanSeconds("least-request", LOAD, 200, 2_000)).isCloseTo(twoChoices(), within(0.02 * twoChoices()));
     }
 
-    /** At a lower load: unbalanced queues take longer to settle, and their mean converges as slowly. */
+    /** Uses a lower load, because unbalanced queues take longer to settle and their mean converges slowly. */
     @Test
     void randomChoiceMatchesSingleQueuesWithinFourPercent() {
         assertThat(meanSeconds("random", 0.8, 500, 3_000)).isCloseTo(5, within(0.04 * 5));

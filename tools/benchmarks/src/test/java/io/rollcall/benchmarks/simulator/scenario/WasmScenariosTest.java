@@ -10,14 +10,17 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Two choices in WebAssembly fare as they do in Java. */
+/** Checks that power of two choices gives the same results in WebAssembly as in Java. */
 class WasmScenariosTest {
     private static final String WASM = "wasm:../../loadbalancer/wasm/samples/p2c.wasm";
-    /** In the last two an instance is new, and earns its weight. */
+    /** Scenarios with unequal weights. In K11 and T12, the weight of a new instance increases gradually. */
     private static final Set<String> WEIGHTED = Set.of("S7", "Q13", "K11", "T12");
-    /** They simulate minutes of many calls, and add nothing here. */
+    /** These scenarios simulate many calls for minutes and add no coverage here. */
     private static final Set<String> LONG = Set.of("J15", "B16");
-    /** In these, least-request also uses the health scores for slowness and for 404, which modules do not get. */
+    /**
+     * In these scenarios, least-request also uses health scores for slowness and for 404s. Modules do not get those
+     * scores.
+     */
     private static final Set<String> SLOW_INSTANCES = Set.of("L1", "H2", "O3", "P14", "M18");
 
     static Stream<Scenario> scenarios() {
@@ -26,7 +29,7 @@ class WasmScenariosTest {
                 .filter(scenario -> !SLOW_INSTANCES.contains(scenario.name()));
     }
 
-    /** Both draw the same instances while all weights are equal. They draw by weight in different ways. */
+    /** Both strategies sample the same instances if all weights are equal. Their weighted sampling differs. */
     @ParameterizedTest
     @MethodSource("scenarios")
     void resultsMatchLeastRequest(Scenario scenario) {

@@ -37,7 +37,7 @@ import org.springframework.web.socket.config.annotation.WebSocketConfigurer;
 import org.springframework.web.socket.config.annotation.WebSocketHandlerRegistry;
 import org.springframework.web.socket.handler.TextWebSocketHandler;
 
-/** Routes of properties; what holds for both gateways is in {@code BalancedClientsTest}. */
+/** Tests routes defined in properties. {@code BalancedClientsTest} covers the behavior that both gateways share. */
 class RollcallGatewayMvcTest {
     private static final MockRegistry REGISTRY = Fleet.registry();
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -96,7 +96,7 @@ class RollcallGatewayMvcTest {
         }
     }
 
-    /** This gateway's client buffers, so it has read the body before it connects. */
+    /** This gateway's client buffers the request, so it consumes the body before it connects. */
     @Test
     void doesNotRetryWithoutConsumedBody() throws Exception {
         users.add("1.0.0");
@@ -130,7 +130,7 @@ class RollcallGatewayMvcTest {
         assertThat(gateway.getBean(ProxyExchange.class)).isInstanceOf(RollcallProxyExchange.class);
     }
 
-    /** One instance is gone, which no socket may notice. */
+    /** One instance is dead, which must not affect any WebSocket. */
     @Test
     void webSocketsAreInFlightUntilTheyAreClosed() throws Exception {
         users.add("1.0.0");

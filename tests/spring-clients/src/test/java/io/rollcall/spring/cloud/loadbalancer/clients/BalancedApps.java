@@ -38,15 +38,15 @@ import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
 
 /**
- * An application with all clients, and both gateways, each started once for all tests, when one needs it, with one
- * registry.
+ * Provides an application with all clients and the two gateways, which share one registry. Each application starts on
+ * first use and is shared by all tests.
  */
 final class BalancedApps implements AutoCloseable {
     private final MockRegistry registry = Fleet.registry();
     private final ConfigurableApplicationContext clients = ClientsApplication.start(registry.uri(), Recording.class);
     private final Map<ClientKind, ConfigurableApplicationContext> gateways = new ConcurrentHashMap<>();
 
-    /** For the parameter of a test's constructor. */
+    /** Resolves the {@code BalancedApps} parameter of a test's constructor. */
     static final class Started implements ParameterResolver {
         @Override
         public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
@@ -74,7 +74,7 @@ final class BalancedApps implements AutoCloseable {
         return app(gateway).getEnvironment().getRequiredProperty("local.server.port");
     }
 
-    /** Builds balanced clients. */
+    /** Returns the load-balanced RestClient builder. */
     RestClient.Builder restClient() {
         return clients.getBean(RestClient.Builder.class);
     }
@@ -87,22 +87,25 @@ final class BalancedApps implements AutoCloseable {
         return template;
     }
 
-    /** Builds balanced clients that do not block. */
+    /** Returns the load-balanced WebClient builder. */
     WebClient.Builder webClient() {
         return clients.getBean(WebClient.Builder.class);
     }
 
-    /** Builds clients over Rollcall's own. */
+    /** Returns a RestClient builder that uses Rollcall's built-in HTTP client. */
     RestClient.Builder ownRestClient() {
         return clients.getBean("rollcallRestClientBuilder", RestClient.Builder.class);
     }
 
-    /** The same, without blocking, over the library that Boot chooses. */
+    /** Returns Rollcall's WebClient builder, which uses the HTTP library that Spring Boot selects. */
     WebClient.Builder ownWebClient() {
         return clients.getBean("rollcallWebClientBuilder", WebClient.Builder.class);
     }
 
-    /** Rollcall's own clients, and those of {@code @RollcallBalanced} builders: over the own ones, and over others. */
+    /**
+     * Returns Rollcall's built-in clients, and clients from {@code @RollcallBalanced} builders with default and custom
+     * HTTP libraries.
+     */
     Map<String, TestedClient> ofRollcall() {
         Rollcall rollcall = clients.getBean(Rollcall.class);
         RestClient.Builder rest = ownRestClient();
@@ -121,7 +124,7 @@ final class BalancedApps implements AutoCloseable {
                 ClientsApplication.client(ownWebClient().build()));
     }
 
-    /** What balances the calls of a client of this kind. */
+    /** Returns the Rollcall that balances calls for this kind of client. */
     Rollcall rollcall(ClientKind kind) {
         return app(kind).getBean(Rollcall.class);
     }
@@ -136,19 +139,19 @@ final class BalancedApps implements AutoCloseable {
         };
     }
 
-    /** What the life cycle bean was called with, for calls of this kind to {@code service}. */
+    /** Returns the lifecycle callbacks for calls from this kind of client to {@code service}. */
     List<String> lifecycle(ClientKind kind, String service) {
         return app(kind).getBean(RecordedLifecycle.class).calls(service);
     }
 
-    /** The observations of calls of this kind to {@code service}. */
+    /** Returns the observations of calls from this kind of client to {@code service}. */
     List<Observation.Context> observations(ClientKind kind, String service) {
         return app(kind).getBean(Observations.class).stopped.stream()
                 .filter(context -> service.equals(value(context, "service")))
                 .toList();
     }
 
-    /** The value of this key, or null. */
+    /** Returns the observation's value for this key, or null. */
     static @Nullable String value(Observation.Context context, String key) {
         return context.getAllKeyValues().stream()
                 .filter(value -> value.getKey().equals(key))
@@ -157,14 +160,14 @@ final class BalancedApps implements AutoCloseable {
                 .orElse(null);
     }
 
-    /** The attempts of calls of this kind to {@code service}. */
+    /** Returns the attempts of calls from this kind of client to {@code service}. */
     List<CallAttemptEvent> attempts(ClientKind kind, String service) {
         return app(kind).getBean(Attempts.class).events.stream()
                 .filter(attempt -> attempt.instance().service().equals(service))
                 .toList();
     }
 
-    /** The bytes that calls of this kind have sent to {@code service} and received from it. */
+    /** Returns the bytes that this kind of client has sent to {@code service} and received from it. */
     long transferred(ClientKind kind, String service) {
         LongAdder known = app(kind).getBean(Attempts.class).bytes.get(service);
         return known == null ? 0 : known.sum();
@@ -195,13 +198,13 @@ final class BalancedApps implements AutoCloseable {
         }
     }
 
-    /** Whether the observation has not ended whose header {@code request} carries, as a tracer's would. */
+    /** Returns whether the observation named in the trace header of {@code request} is still open. */
     boolean isTraceOpen(ClientKind kind, HttpExchange request) {
         String span = request.getRequestHeaders().getFirst(Observations.HEADER);
         return span != null && app(kind).getBean(Observations.class).open.contains(span);
     }
 
-    /** Records the observations of calls, and marks requests as tracers do. */
+    /** Records the observations of calls, and adds a header to each request as a tracer would. */
     private static final class Observations implements ObservationHandler<Observation.Context> {
         private static final String HEADER = "x-span";
 

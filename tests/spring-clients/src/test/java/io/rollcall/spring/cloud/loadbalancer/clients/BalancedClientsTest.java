@@ -42,12 +42,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 
-/** What holds for the calls of each kind of Spring's clients. */
+/** Tests the behavior that all kinds of Spring clients share. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ExtendWith(BalancedApps.Started.class)
 class BalancedClientsTest {
     private static final Duration SOON = Duration.ofSeconds(60);
-    /** For how long a reported load counts. */
+    /** How long a load report stays valid. */
     private static final Duration VALID = Duration.ofSeconds(1);
 
     private static final AtomicInteger SERVICES = new AtomicInteger();
@@ -205,7 +205,7 @@ class BalancedClientsTest {
     @ParameterizedTest
     @EnumSource(
             mode = Mode.EXCLUDE,
-            names = {"GATEWAY", "GATEWAY_MVC"}) // They pass bodies on as they come.
+            names = {"GATEWAY", "GATEWAY_MVC"}) // Gateways stream request bodies.
     void retriesRejectedPostOnAnotherInstance(ClientKind kind) throws Exception {
         Fleet users = fullAndIdle(kind);
 
@@ -234,7 +234,7 @@ class BalancedClientsTest {
             assertThat(client(kind).get(users.service(), "X-Tenant", "1")).isEqualTo(new Reply(200, "u-2"));
         }
 
-        assertThat(refused).hasValueBetween(60, 100); // Not 120.
+        assertThat(refused).hasValueBetween(60, 100); // Fewer than 120.
     }
 
     @ParameterizedTest
@@ -324,7 +324,7 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource
-    @Order(1) // Observations name the first 200 services, and all tests together call more.
+    @Order(1) // Runs first, because only the first 200 services are named in observations, and the tests call more.
     void recordsOneObservationForAllAttempts(ClientKind kind) throws Exception {
         Fleet users = fleet(kind, "1.0.0", "1.0.0");
         users.kill(1);
@@ -400,7 +400,7 @@ class BalancedClientsTest {
         assertThat(counts.get("u-2")).isEqualTo(expected(kind, users, 100)).isBetween(2, 25);
     }
 
-    /** The same choice made directly: a sticky split is the same for equal keys. */
+    /** Returns the expected number of canary calls. A sticky split always selects the same side for the same key. */
     private int expected(ClientKind kind, Fleet users, int calls) {
         int canaries = 0;
         for (int i = 0; i < calls; i++) {
@@ -484,7 +484,7 @@ class BalancedClientsTest {
         });
     }
 
-    /** The outcomes of the attempts on one instance. */
+    /** Returns the outcomes of the attempts on one instance. */
     private List<Outcome> attempts(ClientKind kind, Fleet users, String id) {
         return apps.attempts(kind, users.service()).stream()
                 .filter(attempt -> attempt.instance().id().equals(id))
@@ -492,7 +492,7 @@ class BalancedClientsTest {
                 .toList();
     }
 
-    /** It throws, or it is a gateway and responds with the failure. */
+    /** Asserts that the call throws or, for a gateway, responds with a 5xx status. */
     private static void assertFails(Callable<Reply> call) {
         try {
             assertThat(call.call().status()).isGreaterThanOrEqualTo(500);
@@ -517,7 +517,7 @@ class BalancedClientsTest {
                 .containsExactly("request u-1", "FAILED u-1", "request u-2", "SUCCESS u-2 200 OK");
     }
 
-    /** Its filter calls them, around all attempts. */
+    /** The gateway's filter calls the lifecycle beans once for all attempts. */
     @Test
     void notifiesLifecycleBeansOfEachMvcGatewayRequest() throws Exception {
         Fleet users = fleet(ClientKind.GATEWAY_MVC, "1.0.0");
@@ -526,7 +526,7 @@ class BalancedClientsTest {
 
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(lifecycle(ClientKind.GATEWAY_MVC, users))
-                        .extracting(call -> call.replaceAll(" .*", "")) // Gateway hides the instance's id.
+                        .extracting(call -> call.replaceAll(" .*", "")) // The gateway hides the instance id.
                         .containsExactly("request", "SUCCESS"));
     }
 
@@ -588,7 +588,7 @@ class BalancedClientsTest {
         return fleet;
     }
 
-    /** Waits until the application knows the instances. */
+    /** Waits until the application has discovered the instances. */
     private void follow(ClientKind kind, Fleet fleet, int instances) {
         if (instances > 0) {
             apps.rollcall(kind).service(fleet.service()).awaitInstances(instances, SOON);

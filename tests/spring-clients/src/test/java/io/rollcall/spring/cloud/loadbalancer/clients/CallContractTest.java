@@ -118,7 +118,7 @@ class CallContractTest {
         TestedClient caller = client.client().apply(apps);
 
         if (isYes(client.documented("timeouts", "The body may pause longer"))) {
-            // On a busy machine, the headers of a call may be late.
+            // On a busy machine, the response headers may arrive too late.
             await().atMost(SOON)
                     .pollDelay(Duration.ZERO)
                     .ignoreExceptions()
@@ -250,7 +250,7 @@ class CallContractTest {
         ServiceCallException call = ServiceCallException.find(thrown).orElseThrow(() -> new AssertionError(thrown));
         assertThat(call.service()).isEqualTo(service);
         if (reason == Reason.TIMEOUT && users.requests() == 0) {
-            return; // A busy machine did not even send the request in time.
+            return; // On a busy machine, the call timed out before it was sent.
         }
         assertThat(call.reason()).isEqualTo(reason);
         assertThat(call.mayHaveBeenProcessed()).isEqualTo(processed);

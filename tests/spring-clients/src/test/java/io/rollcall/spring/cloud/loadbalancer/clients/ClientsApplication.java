@@ -55,7 +55,7 @@ import org.springframework.web.service.registry.HttpServiceGroup;
 import org.springframework.web.service.registry.ImportHttpServices;
 import reactor.core.publisher.Mono;
 
-/** An application with every kind of client that Spring balances, as a user writes it. */
+/** A typical application with every kind of client that Spring balances. */
 @SpringBootConfiguration
 @EnableAutoConfiguration
 @EnableFeignClients(clients = ClientsApplication.FeignUsers.class)
@@ -68,7 +68,7 @@ class ClientsApplication {
     private static final java.net.http.HttpClient ANY = java.net.http.HttpClient.newHttpClient();
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String RETRY_AFTER = HttpHeaders.RETRY_AFTER;
-    /** By itself, it sends requests again after 503. */
+    /** By default, Apache HttpClient retries after a 503. */
     private static final HttpClient APACHE =
             HttpClients.custom().disableAutomaticRetries().build();
 
@@ -81,7 +81,7 @@ class ClientsApplication {
                         "rollcall.registry=" + registry,
                         "rollcall.lanes.header=x-lane",
                         "spring.http.clients.imperative.factory=jdk",
-                        "spring.http.client.factory=jdk", // as Boot 3.5 names it
+                        "spring.http.client.factory=jdk", // the name in Spring Boot 3.5
                         "spring.http.serviceclient.blocking.base-url=lb://user-service",
                         "spring.http.serviceclient.reactive.base-url=lb://user-service")
                 .run();
@@ -107,7 +107,10 @@ class ClientsApplication {
         return WebClient.builder();
     }
 
-    /** What a user declares to call a service. The URI stands in for that of the group, so that a test chooses it. */
+    /**
+     * An HTTP interface for calling a service. The URI parameter overrides the group's URL, so a test can choose the
+     * service.
+     */
     interface BlockingUsers {
         @HttpExchange
         ResponseEntity<String> send(
@@ -117,7 +120,7 @@ class ClientsApplication {
                 @RequestBody(required = false) @Nullable String body);
     }
 
-    /** The same, without blocking. */
+    /** The reactive version of the HTTP interface. */
     interface ReactiveUsers {
         @HttpExchange
         Mono<ResponseEntity<String>> send(
@@ -127,7 +130,7 @@ class ClientsApplication {
                 @RequestBody(required = false) @Nullable String body);
     }
 
-    /** The same for Feign, which has no parameter for the method. */
+    /** The Feign version of the HTTP interface. Feign cannot take the HTTP method as a parameter. */
     @FeignClient("user-service")
     interface FeignUsers {
         @GetMapping
@@ -140,7 +143,7 @@ class ClientsApplication {
         Response put(URI uri, @RequestHeader Map<String, String> headers, @RequestBody String body);
     }
 
-    /** The client of this kind in {@code app}. */
+    /** Returns the client of this kind from {@code app}. */
     static TestedClient client(ClientKind kind, ConfigurableApplicationContext app) {
         return switch (kind) {
             case REST_CLIENT_OVER_JDK -> restClient(app, new JdkClientHttpRequestFactory());
@@ -257,12 +260,12 @@ class ClientsApplication {
         };
     }
 
-    /** Any HTTP client, which knows nothing of services. */
+    /** Returns a plain HTTP client that sends its requests to the gateway. */
     private static TestedClient gateway(ConfigurableApplicationContext app) {
         return client(ANY, "http://127.0.0.1:" + app.getEnvironment().getRequiredProperty("local.server.port") + "/");
     }
 
-    /** One that knows the services. */
+    /** Wraps a JDK client that resolves service names. */
     static TestedClient client(java.net.http.HttpClient client) {
         return client(client, "http://");
     }

@@ -39,7 +39,7 @@ import org.springframework.http.client.reactive.ReactorClientHttpConnector;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * A client of {@link CallContractTest}, and its row in the table of each page. All libraries follow redirects.
+ * A client of {@link CallContractTest}, with its row in each page's table. All HTTP libraries follow redirects.
  *
  * @param app the kind of client whose application makes the calls
  */

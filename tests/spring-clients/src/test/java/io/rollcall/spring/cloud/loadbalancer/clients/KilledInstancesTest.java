@@ -21,23 +21,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.util.ClassUtils;
 
-/** All of Spring's clients call four processes all the time, of which one is killed, one stopped and one drained. */
+/** All Spring clients constantly call four processes. One process is killed, one is stopped and one is drained. */
 @ExtendWith(BalancedApps.Started.class)
 class KilledInstancesTest {
     static final String SERVICE = "users-in-processes";
 
     private static final Duration SOON = Duration.ofMinutes(3);
     private static final int INSTANCES = 4;
-    /** What is between two events at least: time, and calls of each client. */
+    /** The minimum time and the minimum number of calls per client between two events. */
     private static final Duration LONG_ENOUGH = Duration.ofSeconds(2);
 
     private static final int CALLS = 50;
-    /** Between two calls of a client, which would otherwise take all of the processors' time. */
+    /** The pause between two calls, which keeps a client from using all CPU time. */
     private static final Duration PAUSE = Duration.ofMillis(10);
 
     /**
-     * Boot 3.5, which runs this test too, has no groups of interfaces. Tomcat serves its WebFlux here, and lets nobody
-     * read a request again, so a gateway cannot send it again.
+     * Spring Boot 3.5, which also runs this test, has no HTTP interface groups. With that version, Tomcat serves
+     * WebFlux here. Tomcat cannot read a request twice, so a gateway cannot retry.
      */
     private static final Set<ClientKind> KINDS =
             ClassUtils.isPresent("org.springframework.web.service.registry.HttpServiceGroup", null)
@@ -103,7 +103,7 @@ class KilledInstancesTest {
                         callers.stream().allMatch(caller -> caller.calls() >= before.getOrDefault(caller, 0) + CALLS));
     }
 
-    /** Calls one after the other on a thread of its own. */
+    /** Makes consecutive calls on its own thread. */
     private static final class Caller {
         private final Thread thread = new Thread(this::run);
         private final String name;
@@ -148,7 +148,7 @@ class KilledInstancesTest {
             }
         }
 
-        @SuppressWarnings("NonAtomicVolatileUpdate") // by its thread only
+        @SuppressWarnings("NonAtomicVolatileUpdate") // Only the caller's thread writes.
         private void run() {
             try {
                 while (!stopped.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {

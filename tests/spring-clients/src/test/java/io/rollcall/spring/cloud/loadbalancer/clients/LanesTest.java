@@ -23,7 +23,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Requests in lanes through all of Spring's clients, while lanes come and go. */
+/** Sends requests in lanes through all Spring clients while lanes are added and removed. */
 @ExtendWith(BalancedApps.Started.class)
 class LanesTest {
     private static final String SERVICE = "users-in-lanes";
@@ -31,7 +31,7 @@ class LanesTest {
     private static final String HEADER = "x-lane";
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final int LANES = 20;
-    /** For each client; {@code -Drollcall.lanes.calls=3000} makes more than 100,000 in all. */
+    /** Calls per client. {@code -Drollcall.lanes.calls=3000} makes more than 100,000 calls in total. */
     private static final int CALLS = Integer.getInteger("rollcall.lanes.calls", 200);
 
     private final BalancedApps apps;
@@ -65,7 +65,7 @@ class LanesTest {
         }
 
         for (int i = 0; i < CALLS; i++) {
-            int changing = LANES / 2 + 1 + i / 10 % (LANES / 2); // The first half of the lanes stays.
+            int changing = LANES / 2 + 1 + i / 10 % (LANES / 2); // The first half of the lanes never changes.
             if (i % 20 == 0) {
                 apps.registry().deregister(SERVICE, "pr-" + changing);
             } else if (i % 20 == 10) {
@@ -153,7 +153,10 @@ class LanesTest {
         apps.registry().register((name.equals(COMMON) ? request : request.metadata("lane", name)).build());
     }
 
-    /** Any service of the chain: says who it is, and what the next one says, which it calls by another client. */
+    /**
+     * A service in the call chain. Responds with its own identity and the response of the next service, which it calls
+     * with a different client.
+     */
     @RestController
     static class Chain {
         private static final String SERVICE = "users-in-chain-";

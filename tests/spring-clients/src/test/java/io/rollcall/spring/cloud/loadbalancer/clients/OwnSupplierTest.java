@@ -7,7 +7,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Calls to a service for which the application itself lists the instances. */
+/** Tests calls to a service whose instances come from a custom supplier. */
 @ExtendWith(BalancedApps.Started.class)
 class OwnSupplierTest {
     static final String SERVICE = "users-by-colour";

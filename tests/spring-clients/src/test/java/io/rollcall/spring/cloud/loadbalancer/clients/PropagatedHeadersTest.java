@@ -45,8 +45,8 @@ import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.publisher.Mono;
 
 /**
- * A canary's header on its way: a request to an application, which calls itself as a service, which calls
- * {@code user-service}, where a route sends it to version 2.
+ * Tests the propagation of a canary header across two hops. The application calls itself as a service and then calls
+ * {@code user-service}, where a route sends the request to version 2.
  */
 class PropagatedHeadersTest {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -140,8 +140,8 @@ class PropagatedHeadersTest {
     }
 
     /**
-     * With the header to the canary, which receives it too, and what is left of the deadline; and without it on the
-     * same threads to the others.
+     * Asserts that a request with the header reaches the canary, along with the header and the remaining deadline.
+     * Requests without the header must reach the other instances, even on the same threads.
      */
     private static void assertTravels(ConfigurableApplicationContext app, String path) throws Exception {
         for (int i = 0; i < 3; i++) {
@@ -165,7 +165,7 @@ class PropagatedHeadersTest {
         return ANY.send(request.build(), BodyHandlers.ofString()).body();
     }
 
-    /** Calls itself by its service's name the first time, and the users the second. */
+    /** Calls its own service on the first hop, and {@code user-service} on the second hop. */
     @RestController
     static class ServletRelay {
         private final ConfigurableApplicationContext app;
@@ -254,7 +254,7 @@ class PropagatedHeadersTest {
         }
     }
 
-    /** What an application declares to have its contexts propagated to {@code @Async} methods. */
+    /** The configuration that propagates contexts to {@code @Async} methods. */
     @Configuration(proxyBeanMethods = false)
     static class Propagating {
         @Bean
@@ -263,7 +263,7 @@ class PropagatedHeadersTest {
         }
     }
 
-    /** The same without blocking. */
+    /** The reactive version of {@code ServletRelay}. */
     @RestController
     static class ReactiveRelay {
         private final WebClient loadBalanced;

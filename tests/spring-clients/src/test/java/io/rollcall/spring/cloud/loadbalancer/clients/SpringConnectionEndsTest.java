@@ -36,15 +36,16 @@ import reactor.netty.http.Http2SslContextSpec;
 import reactor.netty.http.HttpProtocol;
 
 /**
- * A request whose connection ends. The connections of Spring's clients are not Rollcall's, so each client is compared
- * with itself: balanced, it sends no POST more often than without Rollcall, and fails no call that succeeds without it.
+ * Tests requests whose connection closes. Rollcall does not manage the connections of Spring's clients, so each client
+ * is compared with its unbalanced version. The balanced client must not send a POST more often, or fail a call that
+ * otherwise succeeds.
  */
 @ExtendWith(BalancedApps.Started.class)
 class SpringConnectionEndsTest {
     private static final Duration SOON = Duration.ofSeconds(60);
-    /** Of a request over a connection that is silent. */
+    /** The timeout of a request on an unresponsive connection. */
     private static final Duration BOUND = Duration.ofSeconds(1);
-    /** From the server's end of a connection until a client's own threads have noticed it. */
+    /** The time that a client's threads need to notice that the server has closed a connection. */
     private static final Duration NOTICED = Duration.ofMillis(100);
 
     private static final AtomicInteger SERVICES = new AtomicInteger();
@@ -70,7 +71,7 @@ class SpringConnectionEndsTest {
             return name().startsWith("HTTP_2");
         }
 
-        /** A new one, with connections of its own. */
+        /** Creates a client with its own connections. */
         Sender over(RestClient.Builder blocking, WebClient.Builder reactive, Duration bound) {
             return switch (this) {
                 case REST_CLIENT_OVER_JDK -> blocking(blocking, jdk(HttpClient.newHttpClient(), bound));
@@ -121,7 +122,7 @@ class SpringConnectionEndsTest {
         return factory;
     }
 
-    /** @param connections how many it has at most: with one, the second request waits for the first one's */
+    /** @param connections the pool size; with 1, the second request waits for the first request's connection */
     private static reactor.netty.http.client.HttpClient netty(Duration bound, int connections) {
         return reactor.netty.http.client.HttpClient.create(
                         reactor.netty.resources.ConnectionProvider.create("ends", connections))
@@ -160,10 +161,10 @@ class SpringConnectionEndsTest {
     }
 
     /**
-     * What became of a request.
+     * The result of a request.
      *
-     * @param status 0 if there was no response
-     * @param read how often the server has read it
+     * @param status the response status, or 0 if there was no response
+     * @param read how often the server read the request
      */
     private record Result(int status, int read) {}
 
@@ -177,11 +178,11 @@ class SpringConnectionEndsTest {
                 .flatMap(client -> Stream.of(End.values())
                         .flatMap(end -> Stream.of(HttpMethod.GET, HttpMethod.POST)
                                 .map(method -> new Cell(client, end, method))))
-                // Nothing is repeated after a timeout of theirs.
+                // Nothing is retried after a client's own timeout.
                 .filter(cell -> cell.end() != End.SILENT || cell.method() == HttpMethod.POST)
-                // On JDK 25 its client itself fails about every other of these requests.
+                // On JDK 25, the JDK's client itself fails about 50% of these requests.
                 .filter(cell -> cell.client() != Client.HTTP_2_REST_CLIENT_OVER_JDK || cell.end() != End.CLOSED_UNREAD)
-                // Before JDK 24 its client fails the request in progress at GOAWAY.
+                // Before JDK 24, the JDK's client fails the request in progress when it receives GOAWAY.
                 .filter(cell -> cell.client() != Client.HTTP_2_REST_CLIENT_OVER_JDK || cell.end() != End.ANNOUNCED);
     }
 
@@ -228,7 +229,9 @@ class SpringConnectionEndsTest {
         return EndingServer.start(http2, http2 ? certificate : null, cell.end(), 1);
     }
 
-    /** Of the second request over a connection: the first ends it. */
+    /**
+     * Returns the result of the second request on a connection. The first request makes the server end the connection.
+     */
     private static Result result(Cell cell, EndingServer server, Sender client, URI uri) throws Exception {
         assertThat(client.send(HttpMethod.GET, uri)).isEqualTo(200);
         if (cell.end() == End.CLOSED) {

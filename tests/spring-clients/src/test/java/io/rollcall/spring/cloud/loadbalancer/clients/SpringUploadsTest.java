@@ -46,7 +46,9 @@ import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** What Spring's clients upload arrives whole if the first instance is busy, or its answer is the caller's. */
+/**
+ * If the first instance is busy, an upload must either arrive intact at another instance or return the first response.
+ */
 @ExtendWith(BalancedApps.Started.class)
 class SpringUploadsTest {
     private static final String CONTENT = "0123456789".repeat(2_000);
@@ -102,7 +104,7 @@ class SpringUploadsTest {
         return Arguments.of(name, type, body);
     }
 
-    /** Spring buffers them. */
+    /** Spring buffers these bodies. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("bodies")
     void eachUploadOfARestClientArrives(String name, MediaType type, Supplier<Object> body) {

@@ -61,7 +61,7 @@ class WebFluxGateway {
                 .build();
     }
 
-    /** Routes have fixed services, but a test has many. */
+    /** Takes the service name from the path, because a route has a fixed service but the tests use many services. */
     @Bean
     GlobalFilter serviceOfThePath() {
         return new ServiceOfThePath();

@@ -29,7 +29,7 @@ class WebMvcGateway {
                         "test.gateway=webmvc",
                         "spring.application.name=gateway",
                         "spring.http.clients.imperative.factory=jdk",
-                        "spring.http.client.factory=jdk", // as Boot 3.5 names it
+                        "spring.http.client.factory=jdk", // the name in Spring Boot 3.5
                         "rollcall.registry=" + registry,
                         "rollcall.lanes.header=x-lane",
                         "rollcall.registration.enabled=false",
