@@ -97,7 +97,7 @@ class ClosingTest {
     }
 
     @Test
-    void cancelsCallsAfterTimeout() {
+    void closeCancelsCallsAfterTimeout() {
         Rollcall rollcall = connected(Duration.ZERO);
         CompletableFuture<String> served = supplyAsync(() -> Client.OWN.get(rollcall), OWN_THREAD);
         await().atMost(SOON).until(() -> slow.requests().size() == 1);

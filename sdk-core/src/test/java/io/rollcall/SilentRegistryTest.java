@@ -132,7 +132,7 @@ class SilentRegistryTest {
 
     @Test
     @DisplayName("a host that is not in DNS may be a service that only the registry knows")
-    void endsWaitWhileRegistryIsQueriedForNames() {
+    void callTimeoutEndsWaitForServiceNames() {
         OkHttpClient client = rollcall.httpClient()
                 .newBuilder()
                 .callTimeout(LIMIT)

@@ -60,7 +60,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule exportedPackagesKnowNoJson = noClasses()
             .that()
-            .resideOutsideOfPackages("..internal..", "io.rollcall.contract..", "io.rollcall.testing..") // on the classpath
+            .resideOutsideOfPackages("..internal..", "io.rollcall.contract..", "io.rollcall.testing..") // on the path
             .should()
             .dependOnClassesThat()
             .resideInAPackage("tools.jackson..");

@@ -31,7 +31,7 @@ class SourcesTest {
     static void compile() throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 "node",
-                "--liftoff-only", // The compiler is itself WebAssembly, and optimizing it would take longer than running it.
+                "--liftoff-only", // The compiler is WebAssembly, and optimizing it takes longer than running it.
                 MODULES_OF_TESTS.resolve("compile.mjs").toString(),
                 compiler().toString(),
                 folder.toString()));
