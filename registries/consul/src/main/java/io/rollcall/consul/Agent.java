@@ -60,8 +60,8 @@ final class Agent extends EndpointClient {
         this.token = new AclToken(context.credentials());
         this.queryLimit = new QueryLimit(url.toString(), watches.queries(), context.clock());
         int queries = watches.maxQueries();
-        // The pool is unbounded, because the dispatcher already limits the number of threads. A bounded pool could
-        // reject a call just before a thread becomes free.
+        // The thread pool has no maximum size, because OkHttp's dispatcher already limits the number of concurrent
+        // calls. A pool with a maximum size could reject a new call while the thread of a finished call is still busy.
         this.queryThreads =
                 new ThreadPoolExecutor(0, Integer.MAX_VALUE, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
                     Thread thread = new Thread(task, "rollcall-watch " + url);
@@ -135,7 +135,7 @@ final class Agent extends EndpointClient {
         try {
             queryThreads.execute(task);
         } catch (RejectedExecutionException | OutOfMemoryError e) {
-            task.run(); // The client is closed or the JVM is out of threads. The task reports the failure.
+            task.run(); // No query thread is available, because the client is closed or the JVM cannot create a thread. Run the task on this thread, so that the task can report the failure.
         }
     }
 

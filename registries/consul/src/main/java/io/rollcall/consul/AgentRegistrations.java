@@ -25,16 +25,16 @@ import org.slf4j.LoggerFactory;
  * process then overwrites or removes the newer registration. At its next renewal, the newer process notices that its
  * registration is gone and registers again.
  *
- * <p>Generations are compared only within one agent. If two generations of an instance are registered at different
- * agents, callers use the newer generation. The older process detects the conflict at its next call to {@link
- * #isListed}.
+ * <p>Before a write, this class checks only the registration at its own agent. If an old and a new process register the
+ * same instance at different agents, both registrations exist. Callers then use the registration of the new process.
+ * The old process detects the conflict at its next call to {@link #isListed}.
  *
  * <p>The agent forwards a change to the Consul servers before it responds, so a write is immediately readable. If the
  * servers have no leader, the agent responds after a few seconds and forwards the change later.
  *
- * <p>The agent stores the ACL token of each registration, and uses that token to send later changes to the servers.
- * Deregistration would fail once the stored token is deleted, so this class registers each instance again after a token
- * rotation.
+ * <p>The agent stores the ACL token of each registration, and uses that token to send later changes to the servers. If
+ * an operator deletes the old token after a rotation, the agent can no longer deregister the instance. This class
+ * therefore registers each instance again with the new token.
  *
  * <p>This class is thread-safe.
  */
@@ -57,8 +57,8 @@ final class AgentRegistrations {
     Lease register(ServiceInstance instance) {
         String operation = "registering " + named(instance);
         Optional<AgentService> before = existing(operation, instance);
-        // Consul keeps an expired registration for at least a minute. Any generation may replace an expired
-        // registration.
+        // Consul keeps an expired registration for at least a minute. Skip the generation check for an expired
+        // registration, so that it does not block this process.
         before.filter(registered -> !registered.checks().expired())
                 .ifPresent(registered -> requireNotNewer(operation, instance, registered));
         write(operation, instance, before);
@@ -158,8 +158,8 @@ final class AgentRegistrations {
     }
 
     /**
-     * Renews the lease by updating the TTL check. The update never changes the check's output, so the agent contacts
-     * the Consul servers only if the lease had expired.
+     * Renews the lease by updating the TTL check. The agent contacts the Consul servers only when the status or output
+     * of a check changes. This update sends no output, so a normal heartbeat puts no load on the servers.
      */
     private Lease renewLease(String operation, ServiceInstance instance, Optional<AgentService> before) {
         HttpUrl to = url.path("v1", "agent", "check", "update", ServiceDefinition.leaseCheck(id(instance)))
@@ -172,8 +172,8 @@ final class AgentRegistrations {
     }
 
     /**
-     * Returns whether the catalog lists the instance. If a temporary failure or ACL filtering leaves the answer
-     * unknown, returns true.
+     * Returns whether Consul's catalog contains the instance. Also returns true if the result is unknown, which happens
+     * after a temporary failure or when ACLs hide entries.
      *
      * @throws RegistryException of kind CONFLICT if a newer generation is listed
      */

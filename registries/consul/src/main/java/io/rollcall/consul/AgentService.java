@@ -39,8 +39,9 @@ record AgentService(long generation, String status, Checks checks, boolean hasSt
     }
 
     /**
-     * Returns DOWN if a Consul check fails, or DRAINING in maintenance mode. The result overrides the status that the
-     * instance reports. Returns null if there is no override, or for a third-party registration.
+     * Returns the status that Consul imposes on the instance, regardless of the status that the instance reports. The
+     * result is DOWN if a Consul check fails, and DRAINING in maintenance mode. The result is null in all other cases,
+     * and for instances that Rollcall did not register.
      */
     @Nullable
     InstanceStatus operatorStatus() {

@@ -41,12 +41,12 @@ final class Catalog {
     }
 
     /**
-     * A query for one service. The query also records what was known when it was sent, so that a decrease of Consul's
-     * index can be detected.
+     * A query for one service. Consul's index normally only increases. To detect a decrease, the query remembers the
+     * highest index that was known when the query was sent.
      *
      * @param index the last known index, or 0 to get an immediate response. With a positive value, the query blocks
      *     until the index changes
-     * @param before the highest index of the service when the query was created, and the incarnation of that index
+     * @param before the highest index of the service when the query was created
      */
     record Query(String service, long index, boolean consistent, Incarnations.HighestIndex before) {}
 
@@ -98,7 +98,8 @@ final class Catalog {
     }
 
     /**
-     * Returns the view in {@code response}, or empty if the caller must send a {@link #consistentQuery} first.
+     * Parses the instance list in {@code response}. Returns empty if Consul's index seems to have decreased. The caller
+     * must then confirm the decrease with a {@link #consistentQuery}.
      *
      * @throws RegistryException if the list is empty because the token lacks read permission
      */
@@ -124,12 +125,13 @@ final class Catalog {
                 Json.array(response.body()),
                 entry -> CatalogEntry.read(service, entry),
                 CatalogEntry::consulId);
-        // Consul's weights are used only if a third-party instance has a weight other than Consul's default of 1.
+        // Consul gives every instance a default weight of 1. Ignore Consul's weights unless at least one third-party
+        // instance has a different weight.
         boolean weighted = read.legal().stream().anyMatch(entry -> entry.isForeign() && entry.foreignWeight() != 1);
         Map<String, CatalogEntry> byId = new LinkedHashMap<>();
         read.legal().forEach(entry -> byId.merge(entry.instance().id(), entry, CatalogEntry.PREFERRED));
-        // Keep older entries that have the same address as a newer entry. The discovery layer decides whether such
-        // entries are replicas or duplicates.
+        // Two running replicas can have the same id and the same address. Keep the older entry as well, under a
+        // different id. The discovery layer later decides whether the older entry is a duplicate.
         List<CatalogEntry> replicas = read.legal().stream()
                 .filter(entry -> !entry.suspect()
                         && entry.mayBeReplicaOf(
@@ -155,7 +157,8 @@ final class Catalog {
      * @throws RegistryException if the list is empty because the token lacks read permission
      */
     List<String> names(String operation, AgentResponse response) throws UnreadableException {
-        // Check for the index header. Without this check, any JSON object would be accepted as a list of names.
+        // Verify that the response has Consul's index header. Without this check, a JSON object from any other server
+        // would be accepted as a list of service names.
         response.listIndex();
         List<String> names =
                 refusedEntries.legalNames(Json.object(response.body()).propertyNames());

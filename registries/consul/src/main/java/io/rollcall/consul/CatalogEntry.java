@@ -116,9 +116,10 @@ record CatalogEntry(ServiceInstance instance, int foreignWeight, boolean suspect
         builder.id(foreignId(registered.path("ID").stringValue(""), node)).status(checks.status(InstanceStatus.UP));
         Map<String, String> entries =
                 metadata(registered, key -> key.startsWith(MetaKey.OWN_PREFIX), UnaryOperator.identity());
-        // Read the secure flag before the metadata is truncated, because dropping the flag would disable TLS.
+        // Read the secure flag first. The next step may drop metadata entries that exceed the limits, and losing this
+        // flag would disable TLS.
         builder.secure("true".equals(entries.get("secure")));
-        // The truncated metadata has room for one more entry, because Consul's weight may be added later.
+        // This call leaves room for one more metadata entry. Consul's weight may be added to the metadata later.
         ForeignInstance.addMetadata(entries, builder);
         return builder;
     }
@@ -165,8 +166,8 @@ record CatalogEntry(ServiceInstance instance, int foreignWeight, boolean suspect
     }
 
     /**
-     * Returns the instance. If {@code weighted} is true, Consul's weight is applied to a third-party instance that has
-     * no weight in its metadata.
+     * Returns the instance. If {@code weighted} is true, a third-party instance gets the weight that Consul stores for
+     * it. A weight in the instance's metadata takes precedence.
      */
     ServiceInstance weighted(boolean weighted) {
         if (!weighted || !isForeign() || instance.metadata(Metadata.WEIGHT) != null) {
@@ -176,8 +177,8 @@ record CatalogEntry(ServiceInstance instance, int foreignWeight, boolean suspect
     }
 
     /**
-     * Returns whether this entry and {@code newer} may be separate replicas, although both have the same id. Replicas
-     * at different agents get the same default id if they register the same address.
+     * Returns whether this entry and {@code newer} may be two different processes, although both have the same id. Two
+     * processes get the same default id if they register the same address at different agents.
      */
     boolean mayBeReplicaOf(CatalogEntry newer) {
         return instance.generation() < newer.instance.generation()

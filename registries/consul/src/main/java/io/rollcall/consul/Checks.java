@@ -17,7 +17,8 @@ record Checks(boolean fails, boolean expired, boolean warns, boolean maintained)
     private static final String SERVICE_MAINTENANCE = "_service_maintenance:";
 
     /**
-     * Summarizes the checks. Rollcall's status check is ignored, because the status is also in the metadata.
+     * Summarizes the checks. Rollcall's own status check is ignored. That check only repeats the instance status, which
+     * Rollcall reads from the metadata.
      *
      * @param consulId the Consul service id of the instance
      */
@@ -41,7 +42,7 @@ record Checks(boolean fails, boolean expired, boolean warns, boolean maintained)
         return new Checks(fails, expired, warns, maintained);
     }
 
-    /** Returns the effective status of an instance that reports the status {@code own}. */
+    /** Combines the check results with {@code own}, the status that the instance itself reports. */
     InstanceStatus status(InstanceStatus own) {
         if (fails || expired) {
             return InstanceStatus.DOWN;
@@ -49,7 +50,10 @@ record Checks(boolean fails, boolean expired, boolean warns, boolean maintained)
         return maintained && own == InstanceStatus.UP ? InstanceStatus.DRAINING : own;
     }
 
-    /** Returns whether an instance that reports the status {@code own} is DOWN only because its lease has expired. */
+    /**
+     * Returns whether an expired lease is the only reason why the instance is DOWN. {@code own} is the status that the
+     * instance itself reports.
+     */
     boolean suspects(InstanceStatus own) {
         return expired && !fails && !maintained && own == InstanceStatus.UP;
     }

@@ -19,8 +19,8 @@ final class QueryLimit {
     private static final Logger LOG = LoggerFactory.getLogger(QueryLimit.class);
     private static final long INCREASE_NANOS = Duration.ofSeconds(30).toNanos();
     /**
-     * Several rejections within this period halve the query limit only once. The agent may need some time to notice
-     * that canceled queries have closed their connections.
+     * After the query limit has been halved, further rejected connections are ignored for this long. The agent may need
+     * some time to notice that the canceled queries have closed their connections.
      */
     private static final long BURST_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -44,8 +44,9 @@ final class QueryLimit {
     }
 
     /**
-     * Records the number of running blocking queries. After a rejection, the new limit is at most half this number.
-     * Halving only the old limit might free no connection.
+     * Records the number of running blocking queries. When the agent rejects a connection, the limit drops to at most
+     * half this number. The old limit may be far above the number of running queries, so halving that limit might not
+     * close any connection.
      */
     synchronized void running(int queries) {
         running = queries;

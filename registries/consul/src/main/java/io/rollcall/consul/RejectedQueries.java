@@ -5,9 +5,10 @@ import io.rollcall.registry.RegistryException.Kind;
 
 /**
  * Decides whether a rejected query affects one service or the whole agent. An agent rejects all queries if it has no
- * servers, is behind a broken proxy, or is not a Consul agent at all. If consecutive queries for two different services
- * are rejected, the whole agent is considered to have failed. A rejected token always affects all services. If the
- * agent has responded to other queries, an invalid query affects only its own service.
+ * servers, is behind a broken proxy, or is not a Consul agent at all. If the agent rejects queries for two different
+ * services consecutively, this class assumes that the whole agent has failed. A rejected token always affects all
+ * services. A query that is rejected as invalid affects only its own service, provided that an earlier query has
+ * succeeded.
  *
  * <p>This class is thread-safe. All state is guarded by this object's monitor.
  */
@@ -15,8 +16,8 @@ final class RejectedQueries {
     private boolean onlyService = true;
     private boolean answered;
     /**
-     * The service of the last rejected query. A successful response for another service resets this field to an empty
-     * string.
+     * The name of the service whose query was rejected last. This field is reset to an empty string when a query for
+     * another service succeeds.
      */
     private String last = "";
 

@@ -49,7 +49,10 @@ final class ServiceDefinition {
         return STATUS_CHECK + consulId;
     }
 
-    /** Returns whether the instance accepts traffic, in which case it needs no status check. */
+    /**
+     * Returns whether the instance accepts traffic. Only an instance that accepts no traffic gets the critical status
+     * check.
+     */
     static boolean acceptsTraffic(ServiceInstance instance) {
         return instance.status() == InstanceStatus.UP && instance.weight() != 0;
     }

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 final class ServiceQuery implements Callback {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceQuery.class);
     /**
-     * The maximum time that the agent takes to reject a connection. If a query fails after this time, the agent had
-     * accepted the connection.
+     * The maximum time that the agent needs to reject a connection. If a query fails later than this, the agent's
+     * connection limit was not the cause.
      */
     private static final Duration REJECTION_TIME = Duration.ofSeconds(2);
 
@@ -114,9 +114,9 @@ final class ServiceQuery implements Callback {
     }
 
     /**
-     * Decides whether a connection was closed because of the agent's connection limit, or because the agent is down.
-     * Consul 1.8 closes excess connections without a response, and a proxy also closes connections if the agent is
-     * down. If other queries still work after a delay, the cause was the connection limit.
+     * Finds out why a connection was closed without a response. Consul 1.8 closes connections that exceed its
+     * connection limit. However, a proxy closes connections in the same way when the agent is down. If other queries
+     * still work after a delay, the agent is up and the connection limit was the cause.
      */
     private void checkRejection(IOException e) {
         if (stopped) {
@@ -150,8 +150,8 @@ final class ServiceQuery implements Callback {
     }
 
     /**
-     * Retries the query later, after the agent has rejected the connection. Reporting a failure would make the SDK
-     * fetch the service, and the agent would reject that connection too.
+     * Schedules a retry after the agent has rejected the connection. This method does not report a failure to the SDK.
+     * The SDK would react by fetching the service, and the agent would reject that connection too.
      */
     private void rejected(Exception e) {
         LOG.debug("{} was rejected; retrying later", operation, e);
@@ -194,7 +194,7 @@ final class ServiceQuery implements Callback {
         return changed ? pace.afterChange(took) : pace.afterNoChange(took);
     }
 
-    /** Parses the response. Even if ACLs hide all instances, the response proves that the agent is up. */
+    /** Parses the response. If ACLs hide all instances, this method throws, but still records that the agent is up. */
     private Optional<ServiceView> view(Catalog.Query sent, AgentResponse response) throws UnreadableException {
         try {
             return watch.catalog.view(operation, sent, response);

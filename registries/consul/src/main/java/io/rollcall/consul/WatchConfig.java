@@ -15,12 +15,16 @@ import java.time.Duration;
 record WatchConfig(int queries, Duration longPoll, Duration pollPeriod) {
     private static final int AGENT_JITTER = 16;
     private static final int CONCURRENT_POLLS = 8;
-    /** Two watches overlap briefly when a new watch replaces an old watch. */
+    /**
+     * The number of watches that can run at the same time. When a new watch replaces an old watch, both run for a short
+     * time.
+     */
     private static final int WATCHES = 2;
 
     /**
-     * Returns the default settings with the given query limit and a polling interval of 5 seconds. The long poll is
-     * short enough to detect a dead connection within 30 seconds, even with the agent's jitter and the request timeout.
+     * Returns the default settings with the given query limit and a polling interval of 5 seconds. Each query blocks
+     * for at most 26 seconds. A dead connection is then detected within 30 seconds, including the agent's jitter and
+     * the request timeout.
      */
     static WatchConfig of(int queries) {
         return new WatchConfig(queries, Duration.ofSeconds(26), Duration.ofSeconds(5));

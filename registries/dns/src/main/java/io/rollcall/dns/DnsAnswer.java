@@ -21,8 +21,8 @@ import org.xbill.DNS.Section;
  *
  * @param records the records of the requested type, which may be empty
  * @param alias the CNAME target to query next if there are no records, or null
- * @param added the IPv4 addresses from the additional section, by host. IPv6 addresses in that section are ignored,
- *     because IPv4 is preferred and a DNS cache may have omitted the IPv4 address
+ * @param added the IPv4 addresses from the additional section, by host. IPv6 addresses in that section are ignored.
+ *     Rollcall prefers IPv4, and the host may have an IPv4 address that a DNS cache left out
  * @param ttl the time to live in seconds, which also applies to an empty result
  */
 record DnsAnswer(List<Record> records, @Nullable Name alias, Map<Name, List<InetAddress>> added, long ttl) {

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Looks up services concurrently and converts the results to views. If all records of a service disappear together, an
- * error in the DNS zone is more likely than a shutdown of the service. Rollcall treats such a loss like a registry
- * restart, so callers temporarily keep the last known instances. This class is thread-safe.
+ * error in the DNS zone is more likely than a shutdown of the service. In that case, callers temporarily keep the last
+ * known instances, as they do after a registry restart. This class is thread-safe.
  */
 final class Lookups {
     private final ServiceLookup lookup;

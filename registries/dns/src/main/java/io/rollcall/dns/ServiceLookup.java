@@ -66,8 +66,9 @@ final class ServiceLookup {
         }
         return result.handle((found, failure) -> {
                     if (failure != null) {
-                        // The service may exist under the name whose lookup failed. If no later name has an address,
-                        // report the failure instead of an empty result.
+                        // The lookup of this name failed, so try the remaining names of the search path. If none of
+                        // them has an address, report the failure. An empty result could be wrong, because the service
+                        // may exist under the failed name.
                         return first(queries, names)
                                 .thenCompose(later ->
                                         later.hasAddress() ? CompletableFuture.completedFuture(later) : result);

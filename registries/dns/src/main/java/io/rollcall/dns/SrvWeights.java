@@ -5,9 +5,9 @@ import java.util.List;
 
 /**
  * Converts the priorities and weights of SRV records (RFC 2782) to Rollcall weights. The records with the best priority
- * share the traffic in proportion to their weights. Their weights are scaled so that the highest is 10,000. Records
- * with a worse priority are backups and get weight 1. To send no traffic to backups until they are needed, use a route
- * with a fallback on the {@code priority} metadata.
+ * share the traffic in proportion to their weights. These weights are scaled so that the highest is 10,000. Records
+ * with a worse priority are backups and get weight 1. Backups therefore still receive a little traffic. To avoid that
+ * traffic, define a route that matches the {@code priority} metadata and uses the backups as its fallback.
  */
 final class SrvWeights {
     private static final int MAX_WEIGHT = 10_000;
@@ -31,8 +31,8 @@ final class SrvWeights {
     }
 
     /**
-     * Returns the Rollcall weight, which is at least 1. Weight 0 means a very small share in DNS, but no traffic in
-     * Rollcall.
+     * Returns the Rollcall weight, which is at least 1. In DNS, a record with weight 0 still gets a little traffic. In
+     * Rollcall, weight 0 would mean no traffic at all.
      */
     int weight(Endpoint endpoint) {
         if (equal) {

@@ -108,8 +108,8 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
     }
 
     /**
-     * Deletes the key of an instance that is no longer being renewed. Does nothing if the key now belongs to the lease
-     * of another process.
+     * Deletes the key of an instance that the SDK no longer renews. Does nothing if another process has since
+     * registered the same instance with its own lease.
      */
     @Override
     public boolean end(ServiceInstance abandoned) {

@@ -39,7 +39,8 @@ final class EtcdViews {
      */
     ServiceView view(String service, Collection<KeyValue> entries, long revision, @Nullable ServiceView before) {
         Incarnations.HighestIndex mark = incarnations.of(service, before);
-        // Reads are linearizable, so no second read is needed to confirm that the revision has decreased.
+        // A lower revision than before means that etcd has lost its data. etcd reads are linearizable (never stale), so
+        // no second read is needed to confirm the lower revision.
         String incarnation = Objects.requireNonNull(incarnations.incarnation(service, revision, mark, true));
         RefusedEntries.Entries<ServiceInstance> read = refusedEntries.read(
                 service, entries, entry -> entry.instance(service, keys), entry -> keys.idOf(entry.key()));
@@ -54,8 +55,8 @@ final class EtcdViews {
     }
 
     /**
-     * Returns a fingerprint that consists of the entry count and the highest revision. Every write raises the highest
-     * revision, and every deletion lowers the entry count.
+     * Returns a fingerprint that changes whenever the entries change. The fingerprint consists of the entry count and
+     * the highest revision. Every write raises the highest revision, and every deletion lowers the entry count.
      */
     static String validator(Collection<KeyValue> entries) {
         long newest = entries.stream().mapToLong(KeyValue::revision).max().orElse(0);

@@ -37,8 +37,9 @@ import tools.jackson.databind.JsonNode;
 final class EventStream extends HttpStream {
     private static final String OPERATION = "watching";
     /**
-     * The maximum number of key ranges per stream. Over HTTP/1.1, etcd stops reading watch requests once it has sent
-     * its first response. In tests, etcd read about 50 watch requests before it responded.
+     * The maximum number of key ranges per stream. Each key range needs its own watch request. Over HTTP/1.1, etcd
+     * ignores all watch requests that it has not read before it sends its first response. In tests, etcd read about 50
+     * watch requests in that time.
      */
     private static final int MAX_RANGES = 8;
 
@@ -46,13 +47,16 @@ final class EventStream extends HttpStream {
     private final Keys keys;
     private final Ranges ranges;
     private final List<WatchedEntries> services;
-    /** Whether etcd has denied this user the permission to watch all services with a single key range. */
+    /**
+     * Whether etcd has rejected a watch on one key range that spans all watched services. This happens if the user
+     * lacks permission for a part of that range.
+     */
     private boolean isSpanDenied;
     /** The views to publish as soon as etcd confirms the next stream, by service name. */
     private final Map<String, ServiceView> unpublished = new LinkedHashMap<>();
     /**
-     * Whether the services were listed just before the current stream was opened. If so, the token was valid at that
-     * time.
+     * Whether the instance lists were fetched just before the current stream was opened. A successful fetch proves that
+     * the token was valid at that time.
      */
     private boolean isAfterList;
 
@@ -103,7 +107,7 @@ final class EventStream extends HttpStream {
             }
         }
         if (listed.isEmpty() && !services.isEmpty()) {
-            listTogether(services.subList(0, 1)); // Throws the reason why no service could be listed.
+            listTogether(services.subList(0, 1)); // No service could be read. Repeat the request for the first service, so that its exception ends the watch.
         }
         return listed;
     }
@@ -123,16 +127,16 @@ final class EventStream extends HttpStream {
     }
 
     /**
-     * Returns whether a failure affects all services. An unreadable response is not such a failure, because the
-     * response may only have been too large.
+     * Returns whether a failure affects all services. An unreadable response does not count. The response may just have
+     * been too large, and reading the services one by one may then succeed.
      */
     private static boolean affectsAllServices(RegistryException e) {
         return e.kind().isTransient() && !(e.getCause() instanceof UnreadableException);
     }
 
     /**
-     * Reads the entries of one service, and returns whether the read succeeded. When etcd rejects a transaction for
-     * several services, it does not say which service was the cause.
+     * Reads the entries of one service, and returns whether the read succeeded. This method finds out which service
+     * caused a failed batch read, because etcd's error does not name the service.
      */
     private boolean isListed(WatchedEntries service) {
         try {
@@ -161,7 +165,7 @@ final class EventStream extends HttpStream {
         try (Response response = gateway.stream(OPERATION, "watch", requests.toByteArray(), this::opened)) {
             return read(ranges, response.body().source());
         } catch (InterruptedIOException e) {
-            return false; // The request timed out. The next list request shows whether etcd is reachable.
+            return false; // Opening the stream timed out. The caller fetches the instance lists again, which shows whether etcd is reachable.
         }
     }
 
@@ -187,13 +191,14 @@ final class EventStream extends HttpStream {
             throw gateway.unreadable(OPERATION, "the response has no header");
         }
         if (Ranges.number(result, "compact_revision") > 0) {
-            return false; // etcd has compacted the requested events.
+            return false; // etcd no longer has the events since the requested revision, because it has compacted its history.
         }
         if (result.path("canceled").booleanValue(false)) {
             if (!isAfterList) {
-                return false; // The token may have expired. Listing the services triggers a new login.
+                return false; // The token may have expired. The caller fetches the instance lists again, which logs in if necessary.
             }
-            // etcd has no leader, or the permission was revoked. A new watch starts by listing the services.
+            // The token was valid, so either etcd has no leader or the user lacks permission. If this watch ends, the
+            // next watch starts by fetching the instance lists.
             String reason = Untrusted.line(result.path("cancel_reason").asString(""));
             RegistryException canceled = gateway.canceled(OPERATION, reason);
             if (canceled.kind().isTransient() || ranges.get(0).services().size() == 1) {
@@ -212,8 +217,8 @@ final class EventStream extends HttpStream {
     private boolean receive(WatchedRange range, JsonNode result) {
         if (result.path("created").booleanValue(false)) {
             range.services().forEach(service -> events.confirmed(service.name()));
-            // A lower revision means that etcd has lost its data. The stream would then deliver no events until etcd
-            // reached the old revision again.
+            // If etcd's revision is lower than the cached revision, etcd has lost its data and the instance lists must
+            // be fetched again. The stream would deliver no events until etcd reached the cached revision.
             return Ranges.number(result.path("header"), "revision") >= range.revision();
         }
         range.apply(result.path("events")).forEach(events::changed);

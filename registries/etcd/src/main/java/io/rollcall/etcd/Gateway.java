@@ -33,8 +33,8 @@ final class Gateway extends EndpointClient {
     private static final String REQUIRE_LEADER = "Grpc-Metadata-hasleader";
 
     /**
-     * This TTL is long, so that tokens are not renewed in advance. etcd expires a token after a few idle minutes, and
-     * the client logs in again when the token is rejected.
+     * The lifetime that this client assumes for a token. The value is very long, so the client never renews a token in
+     * advance. Instead, the client logs in again when etcd rejects the token, for example after a few idle minutes.
      */
     private static final Duration TOKEN_TTL = Duration.ofDays(365);
 

@@ -32,8 +32,8 @@ record GatewayError(Kind kind, String reason) {
             return of(json.path("error").isObject() ? json.path("error") : json);
         } catch (UnreadableException e) {
             String text = Untrusted.line(new String(body, UTF_8));
-            // etcd sends only one error as plain text: with authentication enabled, it rejects client certificates that
-            // have a common name. Any other plain-text error comes from a proxy.
+            // The error is plain text, so it usually comes from a proxy. etcd itself sends only one plain-text error.
+            // That error occurs when authentication is enabled and the client certificate has a common name.
             Kind kind = text.startsWith("CommonName")
                     ? Kind.UNAUTHORIZED
                     : RegistryFailures.kindOf(response.code(), Kind.INVALID);
@@ -88,7 +88,7 @@ record GatewayError(Kind kind, String reason) {
 
     /**
      * Returns whether an invalid-argument error means that the client must log in. etcd sends this error if the token
-     * is missing, or if a user or role has changed since the JWT was issued.
+     * is missing. etcd also sends it if a user or role has changed since the JWT was issued.
      */
     private static boolean needsLogin(String message) {
         return message.contains("user name is empty") || message.contains("revision of auth store is old");

@@ -40,8 +40,8 @@ record Keys(String prefix) {
     }
 
     /**
-     * Returns the key range that starts at {@code start} and ends after the last key with the prefix {@code last}. The
-     * exclusive end of the range is {@code last} with its final byte incremented.
+     * Returns the key range from {@code start} up to and including all keys with the prefix {@code last}. etcd expects
+     * an exclusive end key, which this method computes by incrementing the final byte of {@code last}.
      */
     private static ObjectNode range(String start, String last) {
         byte[] end = last.getBytes(UTF_8);

@@ -69,8 +69,8 @@ record Ranges(Gateway gateway, Keys keys) {
     }
 
     /**
-     * Returns the revision in the response header. etcd omits empty fields, so the header is the only proof that the
-     * response came from etcd.
+     * Returns the revision in the response header, or throws if the revision is missing. etcd omits empty fields.
+     * Without this check, any JSON object from another server would look like an empty result.
      */
     private long revision(String operation, JsonNode response) {
         long revision = number(response.path("header"), "revision");

@@ -56,7 +56,7 @@ final class WatchedEntries {
     /**
      * Applies watch events.
      *
-     * @param now the revision that the watch has reached. No older event can follow
+     * @param now the revision of the newest event on the stream. All later events have a higher revision
      * @return the new view, or null if all events were already applied
      */
     @Nullable

@@ -17,7 +17,8 @@ import tools.jackson.databind.JsonNode;
 /**
  * Polls Eureka for a watch. Like Eureka's own client, this class fetches the full registry once and then fetches deltas
  * for all services together. If the hash of the local copy differs from the server's hash, the full registry is fetched
- * again. A full fetch is also needed if the last update is too old for a delta.
+ * again. The full registry is also fetched if the last update was so long ago that the server may have discarded some
+ * changes.
  *
  * <p>This class is not thread-safe, and is used only by the watch thread.
  */
@@ -74,8 +75,8 @@ final class DeltaPoll implements PollingWatch.Poll {
     /**
      * Updates the local copy, and returns the names that may have changed.
      *
-     * @param areKept whether the server still has all changes since the last update. Comparing hashes is not enough,
-     *     because the hash stays the same when one instance replaces another
+     * @param areKept whether the server still has all changes since the last update. Eureka's hash only counts the
+     *     instances per status, so the hash cannot reveal that one instance has replaced another
      */
     private Set<String> update(boolean areKept) {
         Applications before = known;

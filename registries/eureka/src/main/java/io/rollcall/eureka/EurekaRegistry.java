@@ -43,9 +43,9 @@ final class EurekaRegistry implements RegistryBackend {
     private final Views views;
     private final Polls watches;
     /**
-     * The instances to register a second time, at their next heartbeat. If Eureka fills its response cache during a
-     * registration, the instance may be missing from the cached list for three minutes. The second registration
-     * invalidates that cache.
+     * The instances to register a second time, at their next heartbeat. The second registration works around a race in
+     * Eureka. If Eureka fills its response cache during a registration, the instance may be missing from the cached
+     * list for three minutes. Registering again invalidates that cache.
      */
     private final Set<HttpUrl> unconfirmed = ConcurrentHashMap.newKeySet();
 
@@ -149,15 +149,15 @@ final class EurekaRegistry implements RegistryBackend {
     }
 
     /**
-     * Fetches the instances of a service. For an application without instances, Eureka returns an empty 404. Such a
-     * response does not prove that the server is a Eureka server.
+     * Fetches the instances of a service. If the application has no instances, Eureka returns a 404 without a body. Any
+     * other HTTP server could send the same response, so this method confirms a 404 with further requests.
      */
     private List<JsonNode> instances(String service) {
         String operation = "fetching " + service;
         Optional<JsonNode> application =
                 server.get(operation, url.path("apps", InstanceInfo.application(service)), "application");
         if (application.isEmpty()) {
-            // These requests also verify that the server is a Eureka server.
+            // Look up the service by its virtual address. These requests fail if the server is not a Eureka server.
             List<JsonNode> plain = instances(server.applications(operation, url.path("vips", service)));
             return plain.isEmpty() ? instances(server.applications(operation, url.path("svips", service))) : plain;
         }

@@ -39,9 +39,9 @@ final class InstanceInfo {
     private static final String GENERATION = "rollcall.generation";
     private static final String REGISTERED_AT = "rollcall.registered-at";
     /**
-     * The metadata key that marks a DOWN instance as draining. Rollcall does not use Eureka's OUT_OF_SERVICE, because
-     * that status must be set as an override. Eureka stores overrides by instance id only, so an override would also
-     * affect instances with the same id in other applications.
+     * The metadata key that marks a DOWN instance as draining. Rollcall does not use Eureka's OUT_OF_SERVICE status for
+     * draining, because that status can only be set as a status override. Eureka applies an override to every instance
+     * with the same id, even in other applications.
      */
     private static final String DRAINING = "rollcall.draining";
     /** The internal keys, which are not exposed as instance metadata. */

@@ -10,8 +10,9 @@ import java.util.Objects;
 import java.util.TreeSet;
 
 /**
- * The queue of updates that still have to be gossiped. Updates that have been sent least often go first. Among updates
- * with the same send count, the newest goes first. This class is not thread-safe.
+ * The queue of updates that still have to be gossiped. Each update is sent several times. The update with the fewest
+ * transmissions so far is sent first. If two updates have equally many transmissions, the newer update is sent first.
+ * This class is not thread-safe.
  */
 final class Broadcasts {
     /**
@@ -25,7 +26,7 @@ final class Broadcasts {
     private final Map<String, Update> bySubject = new HashMap<>();
     private long numbers;
 
-    @SuppressWarnings("ArrayRecordComponent") // The array is never compared.
+    @SuppressWarnings("ArrayRecordComponent") // Records compare arrays by identity, which is harmless here because the array is never compared.
     private record Update(String subject, byte[] message, int sent, long number) {}
 
     /** Queues {@code message}, replacing any queued update about {@code subject}. */

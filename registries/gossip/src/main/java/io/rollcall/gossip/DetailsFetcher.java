@@ -21,8 +21,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches a member's instances over TCP if they do not fit into the member's tags. A member announces a new revision
- * whenever its instances change. This class is not thread-safe.
+ * Fetches a member's instances over TCP if they do not fit into the member's tags. The tags then contain only a
+ * revision, which is a hash of the instances. When the revision changes, this class fetches the instances again. This
+ * class is not thread-safe.
  */
 final class DetailsFetcher {
     /** The maximum total size of the instances of one process, in bytes. */
@@ -97,16 +98,16 @@ final class DetailsFetcher {
     }
 
     /**
-     * Stops tracking a member. Call this method when the member has left, or when its instance fits into its tags
-     * again.
+     * Stops fetching the instances of a member. Call this method when the member has left, or when the member's tags
+     * contain its instance again.
      */
     void forget(Member member) {
         revisions.remove(member.name());
     }
 
     /**
-     * Runs {@code task} when all pending fetches have completed or failed, or after three seconds at the latest.
-     * Without the timeout, a member that is reachable by UDP but not by TCP would block this process.
+     * Runs {@code task} when all pending fetches have completed or failed, or after three seconds at the latest. The
+     * timeout is needed for members that are reachable by UDP but not by TCP. Fetches from such members never succeed.
      */
     void whenKnown(Runnable task) {
         waiting.add(task);

@@ -194,8 +194,8 @@ final class Gossip {
     void leave(Runnable done) {
         serf.announce(true);
         gossipRound();
-        // Wait until the leave intent has spread. A Serf agent that has not received the intent would mark this member
-        // as failed.
+        // Wait until other members have received Serf's leave announcement. A Serf agent that missed the announcement
+        // would show this member as failed instead of left.
         wire.schedule(timing.gossip(), () -> {
             members.leave();
             awaitLeaveBroadcast(MAX_LEAVE_ROUNDS, done);
@@ -220,8 +220,8 @@ final class Gossip {
     }
 
     /**
-     * Runs a parsing step and drops malformed input. A malformed message does not invalidate the rest of its packet,
-     * because the sender may only have forwarded that message.
+     * Runs a parsing step and drops malformed input. If one message is malformed, the other messages in the packet are
+     * still handled. The sender may only have forwarded the malformed message from another member.
      */
     private static void guarded(InetSocketAddress from, Runnable reading) {
         try {

@@ -38,8 +38,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class GossipRegistry implements RegistryBackend {
     /**
-     * The lease that is reported to the SDK, but never enforced. An instance never expires while its process is a
-     * member. Heartbeats only check whether a newer generation has replaced the instance.
+     * The lease that this backend reports to the SDK. The lease never expires, because an instance stays registered as
+     * long as its process is a cluster member. Heartbeats only check whether a newer process has registered the same
+     * instance.
      */
     private static final Lease LEASE = new Lease(Duration.ofSeconds(30), Duration.ofSeconds(10));
 

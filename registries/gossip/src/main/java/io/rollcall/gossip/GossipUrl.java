@@ -39,8 +39,8 @@ record GossipUrl(
         GossipTiming timing) {
     static final int PORT = 7946;
     /**
-     * The number of consecutive default ports. Processes on one host find each other on these ports without
-     * configuration.
+     * The number of consecutive default ports. Each process binds the first free default port and looks for members on
+     * the other default ports. Processes on one host therefore find each other without configuration.
      */
     static final int PORTS = 16;
 
@@ -107,8 +107,8 @@ record GossipUrl(
     }
 
     /**
-     * Returns the ports to try, in order. Port 0 (any port) is tried several times, because the system may pick a port
-     * that is free for TCP but not for UDP.
+     * Returns the ports to try, in order. The list contains port 0 (any free port) several times. The operating system
+     * may pick a port that is free for TCP but in use for UDP, and binding must then be retried.
      */
     List<Integer> ports() {
         return port != 0

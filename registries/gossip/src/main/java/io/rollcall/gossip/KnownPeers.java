@@ -43,8 +43,8 @@ record KnownPeers(List<InetSocketAddress> seeds, @Nullable Path file, Duration l
     }
 
     /**
-     * Resolves a host. IP literals are parsed without a timeout, so that a pause of the process during startup cannot
-     * make them fail.
+     * Resolves a host name with a timeout. An IP address is parsed directly, without a timeout. A timeout could expire
+     * just because the process pauses during startup.
      */
     private CompletableFuture<List<InetAddress>> lookUp(String host) {
         return host.matches("[0-9.]+|.*:.*")

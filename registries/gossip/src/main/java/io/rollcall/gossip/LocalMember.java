@@ -58,7 +58,7 @@ final class LocalMember {
     private LocalMember(GossipUrl url, BackendContext context) throws IOException {
         InetAddress address = address(url);
         InetAddress bound = NetworkInterface.getByInetAddress(address) == null
-                ? new InetSocketAddress(0).getAddress() // The advertised address is not local, as with NAT.
+                ? new InetSocketAddress(0).getAddress() // The advertised address belongs to no local interface, for example behind NAT. Bind all interfaces.
                 : address;
         KeyFile file = url.keys();
         Keyring keys = file == null ? new Keyring(List.of()) : file.keys();
@@ -123,8 +123,8 @@ final class LocalMember {
     }
 
     /**
-     * Returns the member name. The default name is unique per process, because a reused name is rejected for some time
-     * if its address has changed.
+     * Returns the member name. The default name has a random suffix, so that a restarted process gets a new name. If a
+     * known name appears with a different address, other members reject it for some time.
      */
     private static String name(GossipUrl url, InetSocketAddress self) {
         String given = url.name();
@@ -142,8 +142,9 @@ final class LocalMember {
     }
 
     /**
-     * Joins the cluster through the seeds. If this member knows no other member, it tries all seeds. Once it has
-     * joined, each call tries one seed outside the cluster, so that separately started clusters merge.
+     * Joins the cluster through the seeds. If this member knows no other member, it tries all seeds. After joining,
+     * this method keeps running periodically and contacts one seed that is not yet a member. Clusters that were started
+     * separately are merged this way.
      */
     private void join() {
         if (isAlone() && joined.isDone() && !joined.join()) {
@@ -162,8 +163,8 @@ final class LocalMember {
 
     private void join(List<InetSocketAddress> found) {
         seeds = found;
-        // A seed may be the first member of its cluster, so it can succeed without finding a peer. All other members
-        // must find at least one peer.
+        // If this member is itself a seed, it may be the first member of the cluster. Joining then succeeds even if no
+        // other member responds. A member that is not a seed must reach at least one other member.
         boolean isSeed = found.contains(gossip.members().self().address());
         List<InetSocketAddress> nonMembers = new ArrayList<>(found);
         gossip.members().all().stream()

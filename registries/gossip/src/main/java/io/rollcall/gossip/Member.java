@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An immutable snapshot of the state of a member.
  *
- * @param said the member's latest alive message, with the highest incarnation number seen for the member
+ * @param said the member's latest alive message. The message has the highest incarnation number (the version of the
+ *     member's state) seen so far
  * @param since the time of the last status change, in nanoseconds
  * @param suspicion the current suspicion, or null if the member is not suspected
  */

@@ -18,10 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The member list, maintained according to the SWIM protocol. Each member versions its state with an incarnation
- * number, which only that member increments. If two messages about a member conflict, the message with the higher
- * incarnation number applies. If the numbers are equal, the worse status applies. Every change is gossiped to other
- * members. This class is not thread-safe.
+ * The member list, maintained according to the SWIM protocol. Each member has a version number for its own state, which
+ * SWIM calls the incarnation number. Only the member itself increments this number. If two messages about a member
+ * conflict, the message with the higher number applies. If the numbers are equal, "dead" overrides "suspect", and
+ * "suspect" overrides "alive". Every change is gossiped to other members. This class is not thread-safe.
  */
 final class Membership {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
@@ -29,8 +29,8 @@ final class Membership {
     static final int MAX_MEMBERS = 20_000;
 
     /**
-     * The maximum amount by which one message may raise a member's 32-bit incarnation number. With one change per
-     * second, a member would need eight years for such an increase.
+     * The maximum amount by which one message may raise a member's incarnation number (the 32-bit version of its
+     * state). A member that changes once per second would need eight years for such an increase.
      */
     private static final long MAX_INCARNATION_JUMP = 1 << 28;
 
@@ -67,8 +67,8 @@ final class Membership {
     }
 
     /**
-     * Returns the number of live members, including this member. Members that died or left are not counted, because
-     * they cannot confirm a suspicion.
+     * Returns the number of live members, including this member. Members that died or left are not counted. The result
+     * determines how many members are expected to confirm a suspicion.
      */
     int size() {
         return all.size() - absent.size();
@@ -98,7 +98,8 @@ final class Membership {
     }
 
     /**
-     * Announces that this member is leaving. After this call, the member no longer refutes suspicions against itself.
+     * Announces that this member is leaving. If another member suspects this member after this call, this member no
+     * longer responds that it is alive.
      */
     void leave() {
         leaving = true;
@@ -174,8 +175,9 @@ final class Membership {
     }
 
     /**
-     * Returns whether the incarnation number in a message is implausibly high. Such a message is ignored, because a
-     * member can refute a message only with a higher number, and the range is limited.
+     * Returns whether the incarnation number (the version of a member's state) in a message is implausibly high. A
+     * member that is wrongly reported as dead must respond with a higher number. That would be impossible after a
+     * message with the maximum number, so such messages are ignored.
      */
     private static boolean skips(long incarnation, Member known) {
         return incarnation - known.incarnation() > MAX_INCARNATION_JUMP;
@@ -237,12 +239,13 @@ final class Membership {
     }
 
     /**
-     * Merges the member list of another member. If the sender reports a member as dead, that member is only suspected,
-     * because the sender itself may have been cut off from the network.
+     * Merges the member list of another member. If the received list reports a member as dead, this method only marks
+     * that member as suspected. The report may be wrong, because the sender itself may have been cut off from the
+     * network.
      */
     void merge(List<MemberState> others) {
-        // If this member knew no other member before, it does not gossip the merged list. The members in that list
-        // already know each other.
+        // A member that has just joined does not gossip the member list that it receives. The other members already
+        // know each other.
         isLearning = size() == 1;
         try {
             others.forEach(this::merge);
@@ -287,8 +290,8 @@ final class Membership {
     /** Returns up to {@code count} random members that match the predicate, excluding this member. */
     List<Member> others(int count, Predicate<Member> fitting) {
         List<Member> chosen = new ArrayList<>(count);
-        // Sample randomly, as memberlist does. Sampling is fast in a large cluster, but may miss a member in a small
-        // cluster.
+        // Pick members at random with a limited number of tries, as memberlist does. This is fast in a large cluster,
+        // but may miss a matching member in a small cluster.
         for (int tries = 3 * all.size(); tries > 0 && chosen.size() < count; tries--) {
             Member member = all.get(randomness.below(all.size()));
             if (!member.name().equals(name) && !chosen.contains(member) && fitting.test(member)) {
