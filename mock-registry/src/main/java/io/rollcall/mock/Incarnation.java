@@ -72,7 +72,8 @@ final class Incarnation {
                     }
                 });
         store.drains().restore(data.drained());
-        // Restored instances have not sent a heartbeat yet, so a relay must not register them upstream.
+        // Register the restored instances with the origin RELAY. These instances have not sent a heartbeat since the
+        // restart, so a relay must not register them in its upstream registry yet.
         data.instances().forEach(instance -> store.register(RegistrationRequest.again(instance), Origin.RELAY));
         this.standing = new StaticInstances(store, config.staticInstances);
         standing.register();
@@ -141,8 +142,8 @@ final class Incarnation {
     }
 
     /**
-     * Updates the clients in this JVM directly. If an injected fault could block a service's push events, that service
-     * is not updated.
+     * Passes the current instance lists directly to the Rollcall clients in this JVM. A service is skipped if an
+     * injected fault could block its push events.
      *
      * @param reset whether the clients also reset their call statistics
      */

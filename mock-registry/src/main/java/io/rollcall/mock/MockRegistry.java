@@ -76,8 +76,8 @@ public final class MockRegistry implements AutoCloseable {
     /** Reserves the port while the registry is stopped, so that no other process can bind it. */
     private @Nullable HeldPort port;
     /**
-     * The instances that were registered when the registry last stopped. Clients keep these instances in their caches
-     * until the registry reports their removal.
+     * The instances that were registered when the registry last stopped. Clients may still have these instances in
+     * their caches. {@link #reset()} therefore reports each of these instances to the clients as removed.
      */
     private RegistryData retained = RegistryData.of(List.of());
 
@@ -116,8 +116,8 @@ public final class MockRegistry implements AutoCloseable {
     }
 
     /**
-     * Do not save while the registry is stopped. Leases expire without heartbeats, and the expired instances would be
-     * lost from the file.
+     * Saves the registrations, but only while the registry is running. A stopped registry receives no heartbeats, so
+     * its leases expire. Saving at that point would remove the expired instances from the file.
      */
     private void saveWhileRunning() {
         if (running) {
@@ -265,9 +265,12 @@ public final class MockRegistry implements AutoCloseable {
     }
 
     /**
-     * Sets the instances of a service that need no heartbeats. The application that runs the registry manages these
-     * <em>held</em> instances, and each call replaces the previous set. If a client has registered the same ID, the
-     * client's registration wins unless the held instance has a higher generation.
+     * Sets the instances of a service that stay registered without heartbeats. These instances are called <em>held</em>
+     * instances, and are managed by the application that runs the registry. Each call replaces the previous held
+     * instances of the service.
+     *
+     * <p>A client may register an instance with the same ID as a held instance. The registry then lists the client's
+     * instance, unless the held instance has a higher generation.
      *
      * @param service the service name
      * @param instances the new held instances, or an empty collection to remove all held instances. Pass null to tell

@@ -17,9 +17,10 @@ import java.util.concurrent.atomic.LongAdder;
 /**
  * A stub HTTP server that registers as an instance and returns a configured response to every request.
  *
- * <p><b>Concurrency.</b> Stopping and renewing share one lock, so a stopped instance never renews its lease. Request
- * handlers must not take that lock, because {@code stop()} holds it while waiting for the handlers. The configured
- * response is an immutable value in a volatile field. The random generator has a separate lock.
+ * <p><b>Concurrency.</b> Stopping the server and renewing the lease both lock this object, so a stopped instance never
+ * renews its lease. Request handlers must not lock this object. {@code stop()} waits for the handlers while it holds
+ * the lock, so a handler that needed the lock would deadlock. The configured response is an immutable value in a
+ * volatile field. The random generator has a separate lock.
  */
 final class RunningInstance implements UpstreamInstance {
     private static final String HOST = "127.0.0.1";

@@ -7,11 +7,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Validates the host name or IP address of an instance, without resolving names.
+ * Validates the host name or IP address of an instance, without a DNS lookup.
  *
- * <p>Unspecified, link-local, multicast and broadcast addresses are rejected, even when embedded in an IPv6 address.
- * Such addresses could direct clients to internal services of their machine or cloud. Loopback addresses are allowed. A
- * host name must not end in a numeric label, because some URL parsers would read the name as an IPv4 address.
+ * <p>This class rejects unspecified, link-local, multicast and broadcast addresses, even if they are embedded in an
+ * IPv6 address. An attacker could register such an address to make clients call internal services of their machine or
+ * cloud. Loopback addresses are allowed. The last part of a host name must not be a number, because some URL parsers
+ * would read the name as an IPv4 address.
  */
 final class HostRule {
     private static final int MAX_LENGTH = 253;
@@ -40,7 +41,7 @@ final class HostRule {
 
     private static boolean isUsable(String text) {
         try {
-            return ADDRESS.matcher(text).matches() && isUsable(InetAddress.getByName(text)); // A literal needs no DNS.
+            return ADDRESS.matcher(text).matches() && isUsable(InetAddress.getByName(text)); // The string is an IP address, so no DNS lookup occurs.
         } catch (UnknownHostException noAddress) {
             return false;
         }

@@ -174,7 +174,10 @@ public final class InstanceValidator {
         return WEIGHT.matcher(value).matches() && Integer.parseInt(value) <= MAX_WEIGHT;
     }
 
-    /** An unpaired surrogate cannot be encoded as UTF-8, and would corrupt the instance list of the whole service. */
+    /**
+     * Returns whether the string contains a control character or an unpaired surrogate. An unpaired surrogate cannot be
+     * encoded as UTF-8. One such character would corrupt the JSON instance list of the whole service.
+     */
     private static boolean isNotText(String text) {
         return text.codePoints()
                 .anyMatch(c -> Character.isISOControl(c) || (c <= 0xFFFF && Character.isSurrogate((char) c)));

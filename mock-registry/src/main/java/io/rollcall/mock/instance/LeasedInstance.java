@@ -4,8 +4,8 @@ package io.rollcall.mock.instance;
  * A registered instance whose lease must be renewed by heartbeats.
  *
  * @param instance the instance
- * @param heardHere whether the instance contacted this registry directly within the last TTL, rather than only through
- *     another relay
+ * @param heardHere whether the instance itself has contacted this registry within the last TTL. Requests that a relay
+ *     sends on behalf of the instance do not count.
  * @param drained whether {@link io.rollcall.mock.MockRegistry#drain} overrides the status that the instance reports
  * @since 0.1
  */

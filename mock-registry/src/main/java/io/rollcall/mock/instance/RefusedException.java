@@ -42,7 +42,7 @@ public final class RefusedException extends RuntimeException {
      * The process that currently owns an instance ID.
      *
      * @param generation the generation of the process
-     * @param age how long the process has been registered, at least
+     * @param age a lower bound on how long the process has been registered
      * @param left the remaining time of the lease
      * @since 0.1
      */

@@ -311,7 +311,7 @@ public final class TcpProxy implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         listening = null;
-        serveReady(); // A closed channel releases its port only on the next select call.
+        serveReady(); // Run the selector once, because a closed channel releases its port only on the next select call.
     }
 
     private void holdPort() {

@@ -3,8 +3,9 @@ package io.rollcall.mock.upstream;
 import java.util.List;
 
 /**
- * A group of stub HTTP servers that are registered as instances of a service. The servers' leases are renewed without
- * HTTP requests, so injected registry faults do not affect the renewals. Implementations are thread-safe.
+ * A group of stub HTTP servers that are registered as instances of a service. The servers renew their leases by calling
+ * the registry directly, not over HTTP. Faults that you inject into the registry therefore do not affect these leases.
+ * Implementations are thread-safe.
  *
  * @since 0.1
  */

@@ -92,7 +92,10 @@ public final class RollcallEndpoint {
         }
     }
 
-    /** Returns whether the service exists. This check prevents a mistyped name from starting a watch. */
+    /**
+     * Returns whether the service exists. Without this check, a request with a mistyped name would make Rollcall start
+     * to watch a service that does not exist.
+     */
     private boolean isKnown(String service) {
         if (rollcall.followed().contains(service)) {
             return true;

@@ -106,8 +106,8 @@ public class PropertyRefreshListener implements ApplicationListener<EnvironmentC
     }
 
     /**
-     * Returns whether the change replaces an existing credential. A replaced credential needs no restart, because it is
-     * used in the next registry request.
+     * Returns whether the changed property is a credential that was already set at startup and now has a new value.
+     * Such a change needs no restart, because Rollcall reads the credential again for each registry request.
      */
     private boolean isRenewed(String name, RollcallProperties now) {
         return name.equals("rollcall.token")

@@ -8,8 +8,8 @@ import org.springframework.web.bind.annotation.ResponseStatus;
 
 /**
  * Thrown if a request to {@code /actuator/serviceregistry} contains an unknown status. The exception results in HTTP
- * 400. This class has {@code @ResponseStatus} and also implements {@code ErrorResponse}. Which of the two Spring uses
- * depends on the port that serves Actuator.
+ * 400. This class declares the HTTP status twice, through {@code @ResponseStatus} and through {@code ErrorResponse}.
+ * Spring reads only one of the two, depending on the port that serves Actuator.
  */
 @ResponseStatus(HttpStatus.BAD_REQUEST)
 final class IllegalStatusException extends IllegalArgumentException implements ErrorResponse {
@@ -18,8 +18,8 @@ final class IllegalStatusException extends IllegalArgumentException implements E
     }
 
     /**
-     * Creates the exception. The declared return type is the superclass, so that the calling class can be loaded
-     * without spring-web.
+     * Creates the exception. This class depends on spring-web, which may be missing. The method therefore declares the
+     * superclass as its return type, so that the JVM can load the calling class without loading this class.
      */
     static IllegalArgumentException of(String message, Throwable cause) {
         return new IllegalStatusException(message, cause);

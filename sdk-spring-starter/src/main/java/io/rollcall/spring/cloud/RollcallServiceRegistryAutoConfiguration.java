@@ -32,7 +32,7 @@ import org.springframework.context.annotation.Primary;
         after = {
             RollcallAutoConfiguration.class,
             RollcallRegistrationAutoConfiguration.class,
-            AutoServiceRegistrationAutoConfiguration.class // An undeclared dependency of the classes in afterName.
+            AutoServiceRegistrationAutoConfiguration.class // The classes in afterName need this class, but do not declare that dependency.
         },
         afterName = {
             "org.springframework.cloud.consul.serviceregistry.ConsulAutoServiceRegistrationAutoConfiguration",

@@ -6,8 +6,8 @@ import java.util.function.Supplier;
 import org.springframework.web.service.registry.HttpServiceGroup;
 
 /**
- * Finds the HTTP service groups that Rollcall balances. This is a top-level type to save startup time, because Spring
- * reads every type that is nested in a configuration class.
+ * Finds the HTTP service groups that Rollcall balances. This interface is not nested in its configuration class. Spring
+ * reads every type that is nested in a configuration class, which would slow down startup.
  */
 interface BalancedGroups {
     /** Returns the group, or an empty optional if the group's base URL does not refer to a service. */

@@ -20,8 +20,9 @@ import org.springframework.core.annotation.MergedAnnotations;
 class BalancedInjection {
 
     /**
-     * Exposes the current injection point as a prototype bean. Spring reveals an injection point only to a bean that is
-     * created for that injection.
+     * Returns the field or parameter that Spring is currently injecting. Spring passes an InjectionPoint only to the
+     * factory method of a bean that it creates for that injection. This prototype bean makes the InjectionPoint
+     * available to other code.
      */
     @Bean(autowireCandidate = false)
     @Scope(ConfigurableBeanFactory.SCOPE_PROTOTYPE)
@@ -37,8 +38,8 @@ class BalancedInjection {
     static void add(ConfigurableListableBeanFactory beans, Class<?> type, Supplier<Object> client) {
         beans.registerResolvableDependency(type, (ObjectFactory<Object>) () -> {
             InjectionPoint here = beans.getBean("rollcallInjectionPoint", InjectionPoint.class);
-            // If the annotation is missing, return an object of the wrong type. Spring ignores that object and looks
-            // for a regular bean.
+            // Without @RollcallBalanced, the injection point must not get Rollcall's client. Return an object of the
+            // wrong type, which makes Spring skip it and look for a regular bean.
             return isBalanced(here) ? client.get() : here;
         });
     }

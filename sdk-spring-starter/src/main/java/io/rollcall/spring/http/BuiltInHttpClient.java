@@ -21,8 +21,8 @@ final class BuiltInHttpClient {
 
     static HttpClient of(BalancedCalls calls) {
         OkHttpClient client = calls.rollcall().httpClient();
-        // Use Rollcall's OkHttp client unchanged if possible. Building a copy would initialize TLS, even for http://
-        // URLs.
+        // If there are no customizers, use Rollcall's OkHttp client directly. Building a modified copy would initialize
+        // TLS, even if the client only calls http:// URLs.
         return calls.hasCustomizers()
                 ? of(calls, client.newBuilder())
                 : BalancedHttpClient.over(client).blocking();

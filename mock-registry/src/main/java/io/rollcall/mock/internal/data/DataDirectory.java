@@ -56,7 +56,10 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** The operating system releases the file lock when the process exits or crashes. */
+    /**
+     * Tries to lock the file. A crash leaves no stale lock, because the operating system releases the lock when the
+     * process exits.
+     */
     private static boolean locked(FileChannel file) throws IOException {
         try {
             return file.tryLock() != null;
@@ -137,10 +140,12 @@ public final class DataDirectory implements AutoCloseable {
 
     private void write(RegistryData registrations) throws IOException {
         Path next = file.resolveSibling("registrations.json.next");
-        // Use a stream, because a FileChannel closes when its thread is interrupted during shutdown.
+        // Write with a stream instead of a FileChannel. This thread may be interrupted during shutdown, and an
+        // interrupt would close a FileChannel.
         try (FileOutputStream out = new FileOutputStream(next.toFile())) {
             out.write(JSON.writeValueAsBytes(registrations));
-            // Without the sync, the rename could reach the disk before the file content.
+            // Flush the content to disk before renaming the file. If the machine crashed without this flush, the
+            // renamed file could be incomplete.
             out.getFD().sync();
         }
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

@@ -64,10 +64,11 @@ public record DialectFields(String prefix) {
     }
 
     /**
-     * Sets the Rollcall weight, capped at 10,000. Clients of the emulated API do not see this weight in the metadata.
+     * Sets the Rollcall weight of an instance, up to a maximum of 10,000. Eureka, Consul and Nacos clients do not see
+     * the Rollcall weight in the instance's metadata.
      *
-     * @param other the {@code weight} metadata value to show to clients of the emulated API, or an empty string for
-     *     none
+     * @param other the value that those clients see for the metadata key {@code weight}, or an empty string to hide the
+     *     key
      */
     public void addWeight(RegistrationRequest.Builder builder, long weight, String other) {
         builder.metadata(WEIGHT, Long.toString(Math.min(InstanceValidator.MAX_WEIGHT, weight)));

@@ -7,8 +7,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the instances of each heartbeat group. After the first batched heartbeat, a client can then send only the
- * group's ID. When the cache is full, the least recently used groups are evicted.
+ * Caches the members of each heartbeat group. A heartbeat group is a set of instances whose leases a client renews with
+ * one request. The client lists the members in its first request, and sends only the group's ID in later requests. When
+ * the cache is full, the least recently used groups are evicted.
  *
  * <p><b>Concurrency.</b> All state is guarded by this object's monitor.
  */

@@ -63,7 +63,8 @@ public record JsonBody(ErrorHandler errors, ConnectionGate gate, Deadlines deadl
         Connectors.executeRootHandler(
                 ignored -> errors.run(exchange, () -> {
                     if (!Responder.canRespond(exchange)) {
-                        // A closing connection can still fire read events after its final response.
+                        // While a connection is closing, Undertow can still report readable data after the last
+                        // response. Stop reading in that case.
                         channel.suspendReads();
                     } else if (read(exchange, channel, body)) {
                         received(exchange, body, handler);

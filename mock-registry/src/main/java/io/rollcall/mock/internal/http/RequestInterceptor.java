@@ -112,8 +112,9 @@ public record RequestInterceptor(
     }
 
     /**
-     * Rollcall clients get status 202 or 424, because a 503 would make them fail over to another registry. Other
-     * clients get the conventional 503.
+     * Creates the error response for a service whose instances are not known yet. Rollcall clients get status 202 or
+     * 424, because status 503 would make them fail over to another registry. Eureka, Consul and Nacos clients get the
+     * usual status 503.
      */
     private static ProblemException notKnown(HttpServerExchange exchange, List<String> services, boolean isSilent) {
         boolean isDialect = !exchange.getRelativePath().startsWith("/services/");
@@ -157,8 +158,9 @@ public record RequestInterceptor(
     }
 
     /**
-     * Returns whether a fault could affect an instance in a batched heartbeat. The client must renew an affected
-     * instance with a separate request.
+     * Returns whether an injected fault could affect one instance of a batched heartbeat. Faults are not applied to
+     * batches. The batch therefore skips such an instance, and the client must send a separate heartbeat for that
+     * instance.
      */
     public boolean mayAffect(HttpServerExchange exchange, String service, String instance) {
         return !faults.isEmpty() && faults.mayAffect(request(exchange, List.of(service), List.of(instance)));
@@ -180,7 +182,8 @@ public record RequestInterceptor(
     public void ended(HttpServerExchange exchange) {
         Operation operation = exchange.getAttachment(OPERATION);
         if (operation != null) {
-            // Remove the journal entry from the exchange, because the connection keeps its last exchange in memory.
+            // Remove the journal entry from the exchange. An open connection keeps a reference to its last exchange,
+            // which would prevent garbage collection of the entry.
             RequestJournal.Entry entry = exchange.removeAttachment(ENTRY);
             (entry == null ? journal.received(request(exchange, List.of(), List.of())) : entry)
                     .ended(exchange.isResponseStarted() ? exchange.getStatusCode() : 0);

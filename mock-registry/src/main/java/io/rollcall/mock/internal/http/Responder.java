@@ -37,7 +37,10 @@ public record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent
         write(exchange, status, JSON, body);
     }
 
-    /** Serializes and sends a body that belongs to this response only. Memory is reserved before the buffer grows. */
+    /**
+     * Serializes and sends a body that no other response shares. Each time the buffer has to grow, this method first
+     * reserves the additional memory.
+     */
     public void write(HttpServerExchange exchange, int status, String type, Consumer<OutputStream> body) {
         BoundedOutput bytes = new BoundedOutput(size -> hold(exchange, exchange, size));
         body.accept(bytes);
@@ -71,8 +74,8 @@ public record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent
     }
 
     /**
-     * Sends an error response and closes the connection. Remaining input is read and discarded, because a connection
-     * reset could make the client lose the response.
+     * Sends an error response and closes the connection. The rest of the request is read and discarded first. Closing a
+     * socket with unread data would cause a TCP reset, and the client could then lose the response.
      */
     void problemAndClose(HttpServerExchange exchange, ProblemDetail problem) {
         if (!canRespond(exchange)) {
@@ -104,8 +107,8 @@ public record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent
     }
 
     /**
-     * Sends a response with a deadline. Most responses complete synchronously and need no timer, so the timer starts
-     * only when necessary.
+     * Sends a response and enforces the response timeout. Most responses are sent completely in one step. A timer is
+     * therefore started only if the request or the response is still incomplete.
      */
     private void awaited(HttpServerExchange exchange, Runnable send) {
         boolean isWholeRequest = exchange.isRequestComplete();
@@ -137,8 +140,8 @@ public record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent
     }
 
     /**
-     * Sends a large body in two parts, starting with a small copy of its first bytes. Undertow keeps the first buffer
-     * in memory until the next response, so that buffer must be small.
+     * Sends a large body in two parts. The first part is a small copy of the body's first bytes. Undertow keeps a
+     * reference to the first buffer until the next response, so a large first buffer would waste memory.
      */
     private static void sendLarge(HttpServerExchange exchange, ByteBuffer body) {
         exchange.setResponseContentLength(body.remaining());

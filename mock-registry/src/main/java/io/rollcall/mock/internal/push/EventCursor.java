@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  * Selects the next event for a subscriber. An event is either a full snapshot or an incremental change. Events have
  * increasing revisions, so a subscriber can resume from its last revision without missing changes.
  *
- * <p>The cursor works in passes over the subscribed services. Each pass first reads the registry's revision as a
- * watermark, and then reads the revision of each service. The pass then sends each changed service whose revision does
- * not exceed the watermark, in revision order. If a service changes again during the pass, the cursor skips that
- * service until the next pass. Between events, the cursor retains only revision numbers.
+ * <p>The cursor repeatedly scans the subscribed services. At the start of a scan, the cursor reads the registry's
+ * current revision, and then the revision of each service. The cursor returns the changed services in the order of
+ * their revisions. If a service changes after the scan has started, that service has to wait for the next scan. Between
+ * events, the cursor stores only revision numbers.
  *
  * <p>Not thread-safe.
  */
@@ -23,8 +23,8 @@ final class EventCursor {
     private final List<String> services;
     private final long[] sent;
     /**
-     * For each service, whether the next event may be incremental. This is true if the subscriber accepts incremental
-     * changes and already has a snapshot.
+     * For each service, whether the next event may contain only the changes instead of a full snapshot. An element is
+     * true if the subscriber accepts such events and has already received a snapshot of the service.
      */
     private final boolean[] mayFollow;
 

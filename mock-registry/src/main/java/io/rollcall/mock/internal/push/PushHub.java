@@ -57,10 +57,10 @@ public final class PushHub extends Waiters<Subscriber> {
     }
 
     /**
-     * Estimates the memory of a subscription conservatively. Index entries are counted for each subscription, even if
-     * several subscriptions share an entry.
+     * Returns a generous estimate of the memory that a subscription needs, in bytes. Subscriptions to the same service
+     * share an entry in the index of subscribers, but the estimate counts that entry for every subscription.
      *
-     * @param headBytes the size of the request headers, which the connection retains
+     * @param headBytes the size of the request headers, which stay in memory while the connection is open
      */
     public static long memory(List<String> services, long headBytes) {
         return SUBSCRIBER_BYTES

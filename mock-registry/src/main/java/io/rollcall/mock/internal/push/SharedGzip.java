@@ -10,8 +10,9 @@ import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 
 /**
- * A gzip stream (RFC 1952) made of independently compressed parts, which all subscribers can share. Each stream needs
- * only its own checksum. A separate compressor would need 256 KiB per stream. Not thread-safe.
+ * Builds a gzip stream (RFC 1952) from parts that are compressed independently. An event is therefore compressed only
+ * once, and all subscribers receive the same bytes. Each subscriber needs only its own checksum, whereas a compressor
+ * per subscriber would need 256 KiB. Not thread-safe.
  */
 final class SharedGzip {
     private static final byte[] HEAD = {0x1f, (byte) 0x8b, 8, 0, 0, 0, 0, 0, 0, (byte) 0xff};

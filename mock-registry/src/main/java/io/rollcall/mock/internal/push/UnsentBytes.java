@@ -12,10 +12,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the memory of responses and events that clients have not read yet. Memory is reserved before a body is
- * serialized. A body that several clients share is counted once. When the limit is reached, the slowest connections are
- * closed. A connection that started reading less than one second ago is exempt. While connections are still closing,
- * memory use may exceed the limit by 50%.
+ * Limits the memory of responses and events that clients have not read yet. Callers reserve memory before they
+ * serialize a body. A body that several clients share is counted once.
+ *
+ * <p>When the memory limit is reached, this class closes the connections that have been reading their data for the
+ * longest time. A connection is never closed during the first second of a response or event. Closing a connection takes
+ * time, so memory use may briefly exceed the limit by 50%.
  *
  * <p><b>Concurrency.</b> Thread-safe. This object's monitor guards all state, and is not held while connections are
  * closed.
@@ -32,7 +34,7 @@ public final class UnsentBytes {
 
     private final Set<Hold> holds = new LinkedHashSet<>();
     private long total;
-    /** The bytes that are reserved for connections that were evicted but have not closed yet. */
+    /** The bytes that are still reserved for slow connections that are being closed. */
     private long closing;
 
     public UnsentBytes(RegistryClock clock, long maximum) {
@@ -98,8 +100,8 @@ public final class UnsentBytes {
         if (!isShared) {
             readers.remove(hold.content);
         }
-        // Drop the reference to the body, so that it can be garbage collected. A connection keeps its last reservation
-        // in memory.
+        // Overwrite the reference to the body, so that the body can be garbage collected. The Hold object itself stays
+        // reachable from its connection.
         hold.content = hold;
         long freed = isShared ? 0 : hold.size;
         total -= freed;

@@ -56,7 +56,8 @@ record DialectRoutes(
         paths.forEach((path, router) -> {
             handler.add(path, router);
             if (path.indexOf('{') < 0 && !path.endsWith("*")) {
-                // Undertow accepts a trailing slash only for paths with parameters, so add this variant explicitly.
+                // Undertow ignores a trailing slash only in paths that have parameters. For other paths, register the
+                // form with a trailing slash as well.
                 handler.add(path + "/", router);
             }
         });

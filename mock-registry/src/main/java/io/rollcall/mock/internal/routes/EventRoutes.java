@@ -35,7 +35,10 @@ record EventRoutes(
         Duration stallTimeout,
         RequestInterceptor interceptor) {
     static final String PATH = "/services/events";
-    /** The header that identifies one run of the registry. Revisions from different runs are not comparable. */
+    /**
+     * The header that identifies one run of the registry, from start to stop. A client can compare two revision numbers
+     * only if both come from the same run.
+     */
     static final HttpString INCARNATION = new HttpString("X-Rollcall-Incarnation");
 
     private static final HttpString LAST_EVENT_ID = new HttpString("Last-Event-ID");
@@ -79,7 +82,7 @@ record EventRoutes(
             Compression.announce(exchange);
         }
         interceptor.responding(exchange);
-        // Dispatch the task, because Undertow still owns the exchange until this handler returns.
+        // Create the subscriber in a separate task. Undertow still controls the exchange until this handler returns.
         exchange.dispatch(
                 exchange.getIoThread(),
                 () -> hub.add(new Subscriber(
@@ -111,8 +114,9 @@ record EventRoutes(
     }
 
     /**
-     * Returns the revision to resume from, or -1 if the client's revision comes from another run of the registry. If
-     * the client does not identify the run, any revision up to the current revision is accepted.
+     * Returns the revision from which the event stream resumes. Returns -1 if the registry has restarted since the
+     * client received its last revision. A client may omit the header that identifies the registry's run. In that case,
+     * this method accepts any revision up to the current revision.
      */
     private long since(HttpServerExchange exchange) {
         Long last = lastEventId(exchange.getRequestHeaders().getFirst(LAST_EVENT_ID));

@@ -43,7 +43,10 @@ final class PageFeed implements EventCallback {
      * limit.
      */
     private static final int MAX_EVENT_BYTES = 2 * 1024 * 1024;
-    /** Each instance list is in memory three times: as a string, inside the event string, and as encoded bytes. */
+    /**
+     * The number of copies of each instance list in memory. A list exists as a JSON string, as part of the event
+     * string, and as encoded bytes.
+     */
     private static final int COPIES = 3;
 
     private static final int LEASE_BYTES = 128;
@@ -135,8 +138,8 @@ final class PageFeed implements EventCallback {
         Map<String, List<LeaseInfo>> leases = leases(names);
         long size = COPIES * changed.stream().mapToLong(Snapshot::size).sum()
                 + LEASE_BYTES * leases.values().stream().mapToLong(List::size).sum();
-        // Cap the memory reservation. Without the cap, a very large state could never be sent, even if all memory were
-        // free.
+        // Reserve at most half of the memory limit. A reservation above the limit would always fail, so a very large
+        // state would never be sent.
         sending = unsent.hold(this, Math.min(size, unsent.maximum() / 2), this::close);
         if (sending != null) {
             int instances = all.stream().mapToInt(RegisteredService::instances).sum();

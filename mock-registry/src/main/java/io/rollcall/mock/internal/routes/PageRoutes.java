@@ -180,7 +180,10 @@ final class PageRoutes {
             long delayMillis,
             int times,
             long seconds) {
-        /** Initialized on first use, because creating a mapper would slow down startup. */
+        /**
+         * This mapper is created only when the first form arrives, because creating a mapper would slow down the
+         * registry's startup.
+         */
         private static final JsonMapper JSON = new JsonMapper();
 
         private void order(FaultPlan faults) {

@@ -190,7 +190,10 @@ public final class RegistryHandler implements HttpHandler {
         });
     }
 
-    /** Frees the request data, because a connection retains its last exchange until the next request. */
+    /**
+     * Clears the query and headers of a completed request to free memory. An open connection keeps a reference to its
+     * last request until the next request arrives.
+     */
     private static void forget(HttpServerExchange done) {
         done.getQueryParameters().clear();
         done.setQueryString("");

@@ -52,7 +52,10 @@ record ServiceRoutes(LeaseConfig leaseConfig, JsonWriter writer, Responder respo
         });
     }
 
-    /** Leases have a separate endpoint so that heartbeats do not invalidate cached instance lists. */
+    /**
+     * Lists the leases of the requested services. Lease times change with every heartbeat. If they were part of the
+     * instance list, every heartbeat would invalidate the clients' cached lists.
+     */
     void leases(HttpServerExchange exchange) throws Exception {
         List<String> services = EventRoutes.services(exchange);
         interceptor.handle(exchange, services, "", store -> {

@@ -59,8 +59,8 @@ final class ChunkedBody extends AbstractStreamSourceConduit<StreamSourceConduit>
         if (count > 0 || !decoder.isDone()) {
             return count;
         }
-        // Terminate the request only after the whole body has been read, because Undertow then starts on the next
-        // request.
+        // Mark the request as complete only after the whole body has been read. As soon as the request is complete,
+        // Undertow starts to read the next request.
         Connectors.terminateRequest(exchange);
         return -1;
     }

@@ -39,18 +39,21 @@ import org.xnio.StreamConnection;
  */
 public final class ConnectionGate {
     /**
-     * The lower bound for the per-client and idle connection limits that are computed from the total limit. A lower
-     * limit would not protect any client.
+     * The smallest value for the per-client and idle connection limits when those limits are derived from the total
+     * connection limit.
      */
     private static final int MIN_SHARE = 64;
     /**
-     * When memory is short, only connections that buffer more request bytes than this value are closed. Closing a
-     * smaller connection would free too little memory.
+     * A size threshold in bytes. When incomplete requests use too much memory, the gate closes only connections that
+     * have buffered more than this size. Closing other connections would free too little memory.
      */
     private static final int SMALL = 4 * 1024;
 
     private static final int LARGE_HEAD = 8 * 1024;
-    /** The size limit for request headers plus the start of the body, which share a buffer. */
+    /**
+     * The size above which the headers of a request with a body count as large. The value allows for the start of the
+     * body, which is read into the same buffer as the headers.
+     */
     private static final int LARGE_HEAD_AND_BODY = 24 * 1024;
 
     /** The estimated memory of an idle connection, including its buffers, parser and last exchange. */
@@ -83,8 +86,8 @@ public final class ConnectionGate {
      * @param maxConnections the maximum total number of connections
      * @param maxPerClient the maximum number of connections per client, or 0 for 50% of the total
      * @param maxUnfinishedBytes the maximum total size of incomplete requests
-     * @param requestTimeout the timeout for the headers, and again for the body, so a whole request may take twice this
-     *     time
+     * @param requestTimeout the timeout for receiving the headers. The same timeout applies separately to the body, so
+     *     a whole request may take twice as long.
      */
     public ConnectionGate(int maxConnections, int maxPerClient, long maxUnfinishedBytes, Duration requestTimeout) {
         this.maxPerClient =

@@ -132,8 +132,9 @@ public final class HttpListener {
         HttpOpenListener http = new HttpOpenListener(
                 new DefaultByteBufferPool(false, RequestLimits.BUFFER, -1, THREAD_LOCAL_BUFFERS),
                 OptionMap.builder()
-                        // Disable Undertow's global body limit, because its chunk reader would log a stack trace. The
-                        // limit is set per request instead.
+                        // Disable Undertow's global limit on the body size. If a chunked body exceeded that limit,
+                        // Undertow would log a stack trace. The root handler below sets a limit on each request
+                        // instead.
                         .set(UndertowOptions.MAX_ENTITY_SIZE, -1L)
                         .set(UndertowOptions.MAX_HEADER_SIZE, RequestLimits.MAX_HEAD)
                         .set(UndertowOptions.MAX_PARAMETERS, 2 * RequestLimits.MAX_SERVICES)

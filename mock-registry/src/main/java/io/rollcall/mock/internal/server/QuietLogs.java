@@ -21,15 +21,15 @@ final class QuietLogs {
             Logger.getLogger("io.undertow"), Logger.getLogger("org.xnio"), Logger.getLogger("org.jboss.threads"));
 
     /**
-     * The loggers that report Undertow's read errors. Each logger needs its own filter because filters are not
-     * inherited.
+     * The loggers that report Undertow's read errors. Each logger needs its own log filter, because java.util.logging
+     * does not apply the filter of a parent logger.
      */
     private static final List<Logger> FAILURES =
             List.of(Logger.getLogger("io.undertow.request.io"), Logger.getLogger("org.xnio.listener"));
 
     /**
-     * The name of an Undertow class that throws on some malformed trailers. The class runs only for requests that
-     * Undertow has already rejected.
+     * The Undertow class that throws an exception on some malformed HTTP trailers. These exceptions are not logged,
+     * because the class runs only for requests that Undertow has already rejected.
      */
     private static final String TRAILER_READER = "io.undertow.conduits.ChunkReader";
 

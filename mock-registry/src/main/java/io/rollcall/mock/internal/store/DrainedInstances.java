@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
  * Tracks the instances that an operator is draining. These instances are listed as DRAINING regardless of the status
  * that they report.
  *
- * <p>Thread-safe. An instance is marked as drained before its status changes. The store checks this mark while it holds
- * the lock that guards the status. A concurrent heartbeat therefore cannot undo the draining.
+ * <p>Thread-safe. This class first adds an instance to the set of drained instances, and then changes the instance's
+ * status. Before a heartbeat changes a status, the store checks that set while holding the service's lock. A concurrent
+ * heartbeat therefore cannot set a drained instance back to UP.
  */
 public final class DrainedInstances {
     private static final int MAX_ORDERS = 1_000;

@@ -43,8 +43,8 @@ public abstract sealed class InstanceQueries permits InstanceStore {
     }
 
     /**
-     * Returns the changes to a service since a revision. Returns null if the revision is too old or more than 50% of
-     * the instances changed.
+     * Returns the changes to a service since a revision. Returns null if the caller needs a full snapshot instead. A
+     * snapshot is needed if the revision is too old, or if more than 50% of the instances have changed.
      */
     public @Nullable ServiceChanges changes(String service, long since) {
         ServiceEntry entry = entry(service);

@@ -68,8 +68,9 @@ public final class InstanceStore extends InstanceQueries {
     }
 
     /**
-     * Replaces the held instances of a service. A held instance has no lease and never expires. If a client has
-     * registered the same ID, the client's registration wins unless the held instance has a higher generation.
+     * Replaces the held instances of a service. A held instance has no lease and never expires. A client may register
+     * an instance with the same ID as a held instance. The store then keeps the client's instance, unless the held
+     * instance has a higher generation.
      *
      * @param instances the instances to hold, or null if they are not known yet
      * @throws RefusedException if the store is full, in which case some of the instances may have been added
@@ -213,8 +214,8 @@ public final class InstanceStore extends InstanceQueries {
     }
 
     /**
-     * Records a heartbeat that came directly from the instance. If the instance has just switched from another relay to
-     * this registry, the listener is notified.
+     * Records a heartbeat that came directly from the instance, not through a relay. If the instance had not contacted
+     * this registry directly within the last TTL, this method also notifies the listener.
      */
     private void heardHere(ServiceEntry entry, Lease lease) {
         boolean isChange = !lease.isHeardHere(time);
@@ -292,16 +293,16 @@ public final class InstanceStore extends InstanceQueries {
 
     /**
      * Removes expired leases, unless {@link Preservation} has suspended expiry. Call this method once per sweep
-     * interval. If a call is very late, the store assumes that the process was paused, and extends every lease to one
-     * TTL from now.
+     * interval. If this method is called much too late, the store assumes that the process was paused and has missed
+     * heartbeats. The store then extends every lease to one TTL from now.
      */
     public void sweep() {
         expiry.sweep(entries.values());
     }
 
     private <T> @Nullable T changeUnlessForgotten(ServiceEntry entry, Function<ServiceEntry, T> change) {
-        // A non-empty entry cannot be evicted here, because no other thread can empty the entry while this thread holds
-        // its lock.
+        // Only empty entries are evicted, so only an empty entry needs protection from eviction. This thread holds the
+        // entry's lock, so no other thread can empty the entry in the meantime.
         if (entry.isEmpty() && !revisions.revive(entry)) {
             return null;
         }
@@ -354,8 +355,8 @@ public final class InstanceStore extends InstanceQueries {
     }
 
     /**
-     * Changes the status of an instance. This method checks again under the lock whether the instance is drained,
-     * because an operator may have just started or stopped draining it.
+     * Changes the status of an instance. An operator may have started or stopped draining the instance since the caller
+     * checked. This method therefore repeats that check while holding the service's lock.
      */
     private UpdateResult changeStatus(
             String service, String id, @Nullable RegisteredStatus reported, long generation, Origin origin) {

@@ -52,7 +52,10 @@ final class Lease {
         this.deadline = now + terms.ttl();
     }
 
-    /** Returns whether the registry's own process manages the instance, which then never expires. */
+    /**
+     * Returns whether the instance was added by the process that runs the registry. Such an instance needs no
+     * heartbeats and never expires.
+     */
     boolean isHeld() {
         return held;
     }
@@ -113,7 +116,10 @@ final class Lease {
         return !time.isPaused(now) && now >= time.notBefore(deadline, terms);
     }
 
-    /** Describes this lease for a generation conflict error. */
+    /**
+     * Returns the generation, age and remaining time of this lease. The registry includes these values when it rejects
+     * an older generation of the instance.
+     */
     Holder holder(LeaseTime time) {
         long now = time.now();
         long left = Math.max(0, time.notBefore(deadline, terms) - now);

@@ -36,8 +36,9 @@ public record LeaseConfig(Duration ttl, Duration heartbeat, Duration sweep, Dura
     }
 
     /**
-     * Returns the longest normal gap between two scans for expired leases. A longer gap counts as a process pause. A
-     * shorter gap cannot make a healthy client lose its lease.
+     * Returns the longest normal time between two scans for expired leases. If more time passes between two scans, the
+     * registry assumes that its process was paused. A shorter pause is harmless, because it is too short to expire the
+     * lease of a healthy client.
      */
     Duration maxSweepGap() {
         return sweep.plus(ttl.minus(heartbeat).dividedBy(2));

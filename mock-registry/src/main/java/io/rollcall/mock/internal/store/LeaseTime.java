@@ -4,9 +4,9 @@ import io.rollcall.mock.clock.RegistryClock;
 import io.rollcall.mock.instance.RegisteredInstance;
 
 /**
- * The monotonic clock for leases, with detection of process pauses. A paused registry cannot receive heartbeats, so
- * leases must not expire because of a pause. After a pause, expiry is suspended until the next sweep, which extends
- * every lease to at least one TTL.
+ * The monotonic clock for leases. This clock also detects process pauses, such as a long garbage collection. A paused
+ * registry cannot receive heartbeats, so leases must not expire because of a pause. After a pause, no lease expires
+ * until the next scan for expired leases. That scan gives every lease at least one more TTL.
  *
  * <p><b>Concurrency.</b> The sweeper thread writes the two volatile timestamps, and any thread may read them.
  */
@@ -45,14 +45,15 @@ final class LeaseTime {
     }
 
     /**
-     * Returns whether the process must have been paused, because the next scan for expired leases is long overdue. Call
-     * this method before {@link #notBefore}, because a pause changes that method's result.
+     * Returns whether the process has just been paused. A pause is assumed if the next scan for expired leases is long
+     * overdue. Call this method before {@link #notBefore}, because the deadlines that it returns are extended after a
+     * pause.
      */
     boolean isPaused(long now) {
         return now - lastSweep > maxSweepGap;
     }
 
-    /** Returns the length of the period before expiry during which a lease counts as late. */
+    /** Returns how long before its expiry a lease starts to count as late, in nanoseconds. */
     long lateBefore(LeaseTerms terms) {
         return terms.ttl() == ttl ? lateBefore : (long) ((double) lateBefore / ttl * terms.ttl());
     }

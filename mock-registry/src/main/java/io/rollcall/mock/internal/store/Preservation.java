@@ -6,12 +6,13 @@ import java.util.Collection;
  * Implements self-preservation, as in Eureka. When many leases are about to expire together, the likely cause is a
  * network failure, so this class suspends expiry.
  *
- * <p>A lease counts as lost if it is late or has expired within the last TTL. Expiry is suspended for all services if
- * more than 15% of all leases are lost. At least two leases must be lost. Expiry is suspended for a single service if
- * more than 50% of that service's leases are lost. The service must have at least three instances.
+ * <p>A lease counts as lost if its heartbeat is late, or if the lease expired within the last TTL. Expiry is suspended
+ * for all services if more than 15% of all leases are lost. A single lost lease never suspends expiry. Expiry is
+ * suspended for one service if more than 50% of that service's leases are lost. The rule for one service applies only
+ * to services with at least three instances.
  *
- * <p>Expiry resumes when at most 15% of the leases, or only one lease, is still lost. Expiry also resumes after the
- * maximum duration of self-preservation. Deregistration is never suspended.
+ * <p>Expiry resumes when the lost leases drop to 15% of the leases or to a single lease. Expiry also resumes after the
+ * maximum duration of self-preservation. Instances can still deregister while expiry is suspended.
  *
  * <p><b>Concurrency.</b> Only the sweeper calls {@link #update}, and the result is volatile.
  */

@@ -9,8 +9,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bounded log that records the changed instances of one service, by revision. All services share one memory limit. If
- * the log does not reach back far enough, subscribers receive a full snapshot.
+ * Logs which instances of one service changed in each revision. The logs of all services share one memory limit, so old
+ * entries are dropped. If a subscriber needs a change that has been dropped, the subscriber receives a full snapshot
+ * instead.
  *
  * <p><b>Concurrency.</b> Callers hold the service entry's lock, but {@link #forget} is called without that lock. This
  * object's monitor therefore also guards the log. No other lock is acquired while the monitor is held.

@@ -7,16 +7,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.StampedLock;
 
 /**
- * Assigns revision numbers from one counter that all services share, and evicts empty services.
+ * Assigns revision numbers from one counter that all services share, and evicts services that have no instances.
  *
- * <p>An empty service keeps its entry so that its revision stays stable. If there are more than {@value #MAX_EMPTY}
- * empty services, the service that has been empty longest is evicted. For an unknown service, the registry reports the
- * highest revision of any evicted service. A service's revision therefore never decreases.
+ * <p>A service without instances stays in memory, so that its revision number is preserved. If there are more than
+ * {@value #MAX_EMPTY} empty services, the service that has been empty longest is evicted. When a client asks for an
+ * unknown service, the registry reports the highest revision that any evicted service had. The revision of a service
+ * therefore never decreases, even after an eviction.
  *
- * <p><b>Concurrency.</b> A writer holds {@code publishing} in shared mode while it assigns and publishes a revision.
- * {@link #published()} briefly takes that lock exclusively, which guarantees that every assigned revision is visible.
- * This object's monitor guards the list of empty entries. Always acquire an entry's lock before {@code publishing} or
- * this object's monitor.
+ * <p><b>Concurrency.</b> A writer holds the read lock of {@code publishing} while it assigns and publishes a revision.
+ * {@link #published()} briefly takes the write lock, and so waits until those writers have finished. Every revision up
+ * to the returned number is therefore visible. This object's monitor guards the list of empty entries. Always acquire
+ * an entry's lock before {@code publishing} or this object's monitor.
  */
 final class Revisions {
     static final int MAX_EMPTY = 10_000;

@@ -34,8 +34,8 @@ final class ServiceEntry {
     /** The total JSON size of all instances. Guarded by the lock. */
     private long jsonBytes;
     /**
-     * The earliest time at which any lease can expire. Each scan for expired leases recomputes this time, and a new
-     * lease can lower it.
+     * The earliest time at which any lease of this service can expire. Each scan for expired leases recomputes this
+     * time. Adding a lease can move the time earlier.
      */
     private volatile long nextExpiry = Long.MAX_VALUE;
 
@@ -54,7 +54,7 @@ final class ServiceEntry {
     private volatile long revision;
     private volatile boolean published;
     private volatile @Nullable Snapshot snapshot;
-    /** Guarded by the lock. */
+    /** The log of recently changed instances. Guarded by the lock. */
     private final RecentChanges recent;
     /** The last computed changes, cached because most subscribers request the same range of revisions. */
     private volatile @Nullable ServiceChanges changes;
@@ -283,8 +283,8 @@ final class ServiceEntry {
     }
 
     /**
-     * Returns the changes since a revision. Returns null if the revision is too old or more than 50% of the instances
-     * changed.
+     * Returns the changes since a revision. Returns null if the caller needs a full snapshot instead. A snapshot is
+     * needed if the revision is too old, or if more than 50% of the instances have changed.
      */
     @Nullable
     ServiceChanges changes(long since) {

@@ -35,8 +35,8 @@ import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
 /**
- * A load-balanced gateway request. An attempt completes when the response headers arrive. At that point a retry is
- * still possible, because an outer filter writes the response only later.
+ * A load-balanced gateway request. An attempt completes when the instance's response headers arrive. The gateway has
+ * not yet written the response to its client at that point, so Rollcall can still retry on another instance.
  *
  * @param scheme the scheme after {@code lb:} in the route URI, or null if there is none
  */
@@ -86,8 +86,9 @@ record GatewayExchange(
     }
 
     /**
-     * Discards the response of a failed attempt, and restores the response headers that the gateway itself had set.
-     * Gateway's reset removes those headers if the instance sent headers with the same names.
+     * Discards the response of a failed attempt before a retry. Gateway's reset method removes every response header
+     * that the instance sent, even if the gateway itself had set the same header. This method therefore restores the
+     * gateway's own headers afterwards.
      */
     private void discardResponse(HttpHeaders ownHeaders) {
         ServerWebExchangeUtils.reset(exchange);
@@ -122,8 +123,8 @@ record GatewayExchange(
     }
 
     /**
-     * Notifies {@code attempt} when the request body is read. An unread body shows that nothing was sent, because
-     * Reactor Netty reads the body only after connecting.
+     * Wraps the exchange so that {@code attempt} is notified when the request body is read. Reactor Netty reads the
+     * body only after it has connected. If the body was never read, the request was therefore never sent.
      */
     private static ServerWebExchange tracked(ServerWebExchange sent, SpringAttempt attempt) {
         if (HttpMethod.GET.equals(sent.getRequest().getMethod())) {
@@ -134,8 +135,8 @@ record GatewayExchange(
                 .request(new ServerHttpRequestDecorator(sent.getRequest()) {
                     @Override
                     public Flux<DataBuffer> getBody() {
-                        // Reading the body does not prove that it was sent, because a later filter may read a cached
-                        // body before connecting.
+                        // The body is being read, but the request may still be unsent. A later filter may read a cached
+                        // body before any connection exists.
                         return super.getBody().doOnSubscribe(started -> attempt.body(SpringAttempt.Body.UNKNOWN));
                     }
                 })

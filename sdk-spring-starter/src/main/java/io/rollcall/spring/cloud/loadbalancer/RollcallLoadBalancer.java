@@ -61,7 +61,7 @@ class RollcallLoadBalancer implements ReactorServiceInstanceLoadBalancer, Balanc
         this.properties = properties;
         this.callbacks = callbacks;
         this.gateway = gateway;
-        rollcall.service(service); // Start the lookup now, so that eager-load.clients loads it at startup.
+        rollcall.service(service); // Start the lookup now, so that services in eager-load.clients load at startup.
     }
 
     @Override

@@ -56,7 +56,8 @@ public final class RollcallLoadBalancerClientConfiguration {
     }
 
     /**
-     * Returns whether the supplier belongs to Rollcall. If Spring Retry is present, Spring Cloud wraps every supplier.
+     * Returns whether the instance supplier is Rollcall's own supplier. If Spring Retry is on the class path, Spring
+     * Cloud wraps every supplier, so this method checks the wrapped supplier.
      */
     private static boolean isRollcallSupplier(@Nullable ServiceInstanceListSupplier supplier) {
         return supplier instanceof RetryAwareServiceInstanceListSupplier retrying

@@ -55,7 +55,8 @@ public final class AttemptInterrupter {
 
     /**
      * Runs the exchange like {@link #run}, and also reads the status code within the timeout. After an upload,
-     * HttpURLConnection waits for the response only when the status is read.
+     * HttpURLConnection does not wait for the response until the status code is read. Reading the status code later
+     * would bypass the timeout.
      */
     public static ClientHttpResponse send(SpringAttempt attempt, Exchange<ClientHttpResponse> exchange)
             throws IOException {
@@ -83,7 +84,8 @@ public final class AttemptInterrupter {
             if (!(NestedExceptionUtils.getMostSpecificCause(e) instanceof InterruptedException)) {
                 warnIfIgnored(attempt, timeout);
             }
-            // Omit the cause, because some frameworks interrupt the thread again if they find an InterruptedException.
+            // Do not attach the original exception as the cause. Some frameworks interrupt the thread again if they
+            // find an InterruptedException among the causes.
             throw new SocketTimeoutException("No response within " + timeout);
         } finally {
             finish();

@@ -22,8 +22,8 @@ final class BalancedResponse implements ClientHttpResponse {
     }
 
     /**
-     * Lowers the Retry-After header if another instance asked for a shorter delay. The change is made on a copy of the
-     * headers, because the original headers may be read-only.
+     * Lowers the Retry-After header of this response if an earlier attempt received a shorter Retry-After delay. The
+     * change is made on a copy of the headers, because the original headers may be read-only.
      */
     void shortenRetryAfter() {
         attempt.shortenRetryAfter((name, value) -> {
@@ -50,7 +50,10 @@ final class BalancedResponse implements ClientHttpResponse {
         return changed == null ? response.getHeaders() : changed;
     }
 
-    /** Returns a new stream on each call, because both an interceptor and the client can read a buffered response. */
+    /**
+     * Returns a new stream on each call. A buffered response body can be read twice, first by an interceptor and then
+     * by the client.
+     */
     @Override
     public InputStream getBody() throws IOException {
         return new BalancedStream(response.getBody(), attempt);

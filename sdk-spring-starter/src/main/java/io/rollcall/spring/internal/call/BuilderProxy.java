@@ -61,7 +61,7 @@ public final class BuilderProxy<B> implements InvocationHandler {
             return proxy;
         }
         if (name.equals("equals")) {
-            return proxy == argument; // The target would never equal its proxy.
+            return proxy == argument; // If equals() were forwarded to the wrapped object, the proxy would not equal itself.
         }
         Object result;
         try {

@@ -37,8 +37,9 @@ public final class RequestContent {
     }
 
     /**
-     * Wraps a streaming body, and buffers it immediately if it is small. A body of unknown length is buffered only if
-     * it is repeatable. Such a body may overflow the buffer, and must then be written again.
+     * Wraps a streaming body. If the body is small, this method copies it into a buffer immediately. A body of unknown
+     * length may turn out too large for the buffer, and must then be written a second time. Such a body is therefore
+     * buffered only if its source is repeatable.
      */
     static RequestContent of(Body body, HttpHeaders headers) throws IOException {
         long length = headers.getContentLength();
@@ -48,7 +49,7 @@ public final class RequestContent {
         BoundedBuffer buffer = new BoundedBuffer();
         try {
             body.writeTo(buffer);
-        } catch (IOException | RuntimeException e) { // Message converters wrap the buffer's exception.
+        } catch (IOException | RuntimeException e) { // A message converter may wrap the buffer's overflow exception.
             if (!buffer.overflowed || !body.repeatable()) {
                 throw e;
             }
@@ -125,7 +126,8 @@ public final class RequestContent {
 
         @Override
         public void writeTo(OutputStream out) throws IOException {
-            // Jetty asks for the body before connecting. Only a successful flush proves that a connection exists.
+            // Jetty asks for the body before it connects, so this call does not prove that a connection exists. Report
+            // the body as written only after a flush has succeeded.
             progress.accept(SpringAttempt.Body.UNKNOWN);
             write(new FilterOutputStream(out) {
                 private boolean delivered;

@@ -62,7 +62,8 @@ public final class SpringAttempt implements AutoCloseable {
 
     /** Returns {@code url} with the given scheme and the address of this attempt's instance. */
     public URI url(String scheme, URI url) {
-        // Spring's UriComponentsBuilder would encode the query again, merge repeated slashes and reorder parameters.
+        // Build the URL by hand. Spring's UriComponentsBuilder would encode the query a second time, merge repeated
+        // slashes and reorder the parameters.
         return URI.create(scheme + "://"
                 + (url.getRawUserInfo() == null ? "" : url.getRawUserInfo() + "@")
                 + instance().authority()
@@ -118,8 +119,9 @@ public final class SpringAttempt implements AutoCloseable {
     }
 
     /**
-     * Reports an exception from the HTTP client. The state of the request body may show whether the request was sent.
-     * If the state is unknown, the SDK decides based on the exception.
+     * Reports an exception from the HTTP client. Rollcall must know whether the request was sent before it can retry
+     * safely. This method answers that question from how much of the request body the HTTP client has read. If that
+     * state is unknown, the SDK decides based on the exception.
      */
     void failed(Throwable cause) {
         if (body != Body.UNKNOWN

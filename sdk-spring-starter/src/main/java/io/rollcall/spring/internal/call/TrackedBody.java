@@ -40,7 +40,7 @@ final class TrackedBody {
         return (request, context) -> {
             attempt.body(
                     SpringAttempt.Body
-                            .UNKNOWN); // Some libraries connect only at this point, and the body may be empty.
+                            .UNKNOWN); // Some HTTP libraries connect only now. An empty body would not show whether they did.
             Tracked tracked = new Tracked(request, attempt);
             byte[] known = kept;
             if (known == null) {

@@ -116,7 +116,10 @@ public final class WebClientExchange {
             return balanced.build();
         }
 
-        /** Drains the discarded response in the background, because a stuck instance may never finish the body. */
+        /**
+         * Reads and discards the response body in the background. The retry must not wait for the body, because a stuck
+         * instance may never finish sending it.
+         */
         @Override
         public void close() {
             received.releaseBody().timeout(DRAIN_TIMEOUT).onErrorComplete().subscribe();

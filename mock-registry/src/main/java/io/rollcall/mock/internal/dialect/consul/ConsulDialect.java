@@ -137,7 +137,7 @@ public final class ConsulDialect implements Dialect {
                 Reply.json(200, json.get().getBytes(StandardCharsets.UTF_8)).with(headers(access.revision())));
     }
 
-    /** Consul indexes start at 1, whereas revisions start at 0. */
+    /** Converts a registry revision to a Consul index. Consul indexes start at 1, whereas revisions start at 0. */
     private static long index(long revision) {
         return revision + 1;
     }
@@ -153,7 +153,8 @@ public final class ConsulDialect implements Dialect {
     private Action register(DialectRequest request) {
         AgentRegistration definition =
                 AgentRegistration.read(DialectJson.object(request.body()), request.flag("replace-existing-checks"));
-        // Validate now, so that an invalid request is rejected before a fault is injected.
+        // Build the request once just to validate it. An invalid registration is then rejected before any injected
+        // fault applies.
         definition.request(null);
         String id = definition.instanceId();
         return Action.of(definition.name(), id, access -> {

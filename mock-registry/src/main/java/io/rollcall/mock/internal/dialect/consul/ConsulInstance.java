@@ -154,7 +154,8 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
     static RegisteredInstance with(RegisteredInstance instance, UnaryOperator<List<Check>> change) {
         List<Check> checks = change.apply(kept(instance));
         if (isForeign(instance)) {
-            // The instance did not register through the Consul API, so change its status but not its lease.
+            // The instance did not register through the Consul API, so Consul checks do not control its lease. Change
+            // only the status.
             return instance.withStatus(status(checks));
         }
         return DialectFields.changed(instance, status(checks), metadata -> put(metadata, checks));

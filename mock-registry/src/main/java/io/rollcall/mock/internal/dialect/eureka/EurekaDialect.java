@@ -98,7 +98,8 @@ public final class EurekaDialect implements Dialect {
             InstanceInfos.checkJson(info);
         }
         String id = InstanceValidator.legalId(registration.id());
-        // Validate now, so that an invalid request is rejected before a fault is injected.
+        // Build the request once just to validate it. An invalid registration is then rejected before any injected
+        // fault applies.
         registration.request(null);
         return Action.of(registration.service(), id, access -> {
             RegisteredInstance existing = store.find(registration.service(), id).orElse(null);

@@ -80,7 +80,8 @@ record InstanceInfos(LeaseConfig leases) {
             throw RefusedException.invalid(DATA_CENTER, null, "an object with a name");
         }
         String vip = DialectJson.text(info, VIP, "");
-        // Eureka upper-cases application names, but the VIP address preserves the original case.
+        // Eureka converts application names to upper case. The VIP address usually contains the same name in its
+        // original case, so prefer the VIP address as the service name.
         String service = vip.equalsIgnoreCase(named) ? vip : named.toLowerCase(Locale.ROOT);
         return new Registration(service, DialectJson.text(info, ID, host), host, address, Ports.read(info), info);
     }
@@ -286,8 +287,8 @@ record InstanceInfos(LeaseConfig leases) {
     }
 
     /**
-     * Caps the lease duration, because Eureka's clients reject the whole instance list if the duration overflows an
-     * int.
+     * Converts a lease duration to seconds, limited to the range of an int. If one duration overflows an int, Eureka
+     * clients reject the whole instance list.
      */
     private static long seconds(Duration ttl) {
         return Math.min(Integer.MAX_VALUE, Math.max(1, ttl.toSeconds()));

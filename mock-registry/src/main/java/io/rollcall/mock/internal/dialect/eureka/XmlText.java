@@ -57,7 +57,8 @@ final class XmlText {
      */
     static ObjectNode object(byte[] body) {
         try {
-            // Decode first, because the JDK's parser prints encoding errors to standard error.
+            // Decode the bytes before parsing. If the JDK's XML parser decoded them, it would print encoding errors to
+            // standard error.
             XMLStreamReader reader = READERS.createXMLStreamReader(new StringReader(ClientText.decoded(body)));
             while (reader.next() != XMLStreamConstants.START_ELEMENT) {
                 if (reader.getEventType() == XMLStreamConstants.DTD) {

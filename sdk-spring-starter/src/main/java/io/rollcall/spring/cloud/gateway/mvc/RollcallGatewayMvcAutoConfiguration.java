@@ -38,7 +38,10 @@ final class RollcallGatewayMvcAutoConfiguration {
         };
     }
 
-    /** Registers the filter last, because other filters, such as Gateway's form filter, replace the request body. */
+    /**
+     * Registers the filter that tracks whether the request body has been read. This filter must run last, because other
+     * filters, such as Gateway's form filter, replace the request body.
+     */
     @Bean
     FilterRegistrationBean<MvcGatewayFilter> rollcallMvcGatewayFilter() {
         FilterRegistrationBean<MvcGatewayFilter> registration = new FilterRegistrationBean<>(new MvcGatewayFilter());

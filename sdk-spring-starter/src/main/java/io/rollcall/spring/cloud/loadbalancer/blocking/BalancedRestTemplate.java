@@ -19,13 +19,13 @@ import org.springframework.http.client.InterceptingClientHttpRequestFactory;
 import org.springframework.web.client.RestTemplate;
 
 /**
- * Balances the calls of a RestTemplate. Balancing happens in the request factory. It therefore runs after all
- * interceptors, even after interceptors that are added later. As an interceptor, this class only marks the requests
- * that Rollcall should balance.
+ * Balances the calls of a RestTemplate. This class installs both a request factory and an interceptor. The interceptor
+ * only marks the requests that Rollcall should balance. The request factory then balances the marked requests. Load
+ * balancing therefore runs after all interceptors, even after interceptors that the application adds later.
  *
- * <p>Some code, such as {@code MockRestServiceServer}, replaces the request factory after startup. In that case, the
- * interceptor balances the calls itself. Requests for excluded services are passed to Spring Cloud. This class is
- * thread-safe.
+ * <p>Some code, such as {@code MockRestServiceServer}, replaces the request factory after startup. If the request
+ * factory has been replaced, the interceptor balances the calls itself. Requests for excluded services are passed to
+ * Spring Cloud. This class is thread-safe.
  */
 class BalancedRestTemplate implements ClientHttpRequestInterceptor {
     private static final String MARK = BalancedRestTemplate.class.getName();

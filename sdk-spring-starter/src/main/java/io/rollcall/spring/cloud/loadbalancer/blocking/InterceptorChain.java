@@ -39,8 +39,8 @@ record InterceptorChain(List<ClientHttpRequestInterceptor> interceptors) impleme
 
     /** Installs an interceptor chain if {@code builder} has a load balancing interceptor. */
     static void applyTo(RestClient.Builder builder) {
-        // Inspect a copy of the builder, because accessing the interceptors creates an interceptor list. Even an empty
-        // list makes Spring buffer every request body.
+        // Look for the interceptor in a copy of the builder. Calling requestInterceptors() creates an interceptor list
+        // in the builder. Once that list exists, Spring buffers every request body, even if the list is empty.
         AtomicBoolean balanced = new AtomicBoolean();
         builder.clone().requestInterceptors(all -> balanced.set(all.stream().anyMatch(InterceptorChain::balances)));
         if (balanced.get()) {

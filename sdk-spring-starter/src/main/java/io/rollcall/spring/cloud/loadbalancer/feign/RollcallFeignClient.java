@@ -120,8 +120,8 @@ final class RollcallFeignClient extends FeignBlockingLoadBalancerClient {
         if (left == null) {
             return options;
         }
-        // Limit the connect timeout by the configured timeout, not by the remaining time. Feign creates a new JDK
-        // client for each distinct connect timeout.
+        // Feign creates a new JDK HttpClient for each distinct connect timeout. The remaining time differs for every
+        // attempt, so limit the connect timeout by the fixed timeout from the policy instead.
         Duration configured = policy.attemptTimeout() == null ? policy.timeout() : policy.attemptTimeout();
         return new Request.Options(
                 shorter(options.connectTimeoutMillis(), configured),
