@@ -30,8 +30,8 @@ final class LoadSheddingFilter extends OncePerRequestFilter {
     }
 
     /**
-     * Returns the path as normalized by the container. The raw URL could look like an exempt path but resolve to a
-     * different path.
+     * Returns the request path as normalized by the servlet container. The raw URL is not safe to use, because a URL
+     * such as {@code /health/../orders} only looks like a path that is exempt from load shedding.
      */
     private static String path(HttpServletRequest request) {
         String rest = request.getPathInfo();

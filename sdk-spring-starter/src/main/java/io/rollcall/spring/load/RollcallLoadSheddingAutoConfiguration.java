@@ -55,7 +55,7 @@ public final class RollcallLoadSheddingAutoConfiguration {
     ShedderGate rollcallShedderGate(LoadShedder shedder, RollcallProperties properties, Environment environment) {
         List<String> neverRefused = new ArrayList<>(properties.server().neverRefused());
         String actuator = path(environment, "management.endpoints.web.base-path", "/actuator");
-        if (!actuator.isEmpty()) { // With an empty base path, Actuator is assumed to have a separate port.
+        if (!actuator.isEmpty()) { // If the Actuator base path is empty, assume that Actuator has its own port and needs no exemption.
             neverRefused.add(path(environment, "spring.mvc.servlet.path", "") + actuator);
         }
         return new ShedderGate(shedder, List.copyOf(neverRefused), properties.reportLoad());

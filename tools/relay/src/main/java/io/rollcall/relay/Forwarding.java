@@ -79,8 +79,8 @@ final class Forwarding implements AutoCloseable {
     }
 
     /**
-     * Deregisters an instance that has left the site but is still listed in the target registry. A stale entry can
-     * appear if a delayed registration request arrives after the deregistration.
+     * Deregisters an instance that has left the site but is still listed in the target registry. The instance can be
+     * listed again if a delayed registration request reaches the registry after the deregistration.
      *
      * @param whenDone a callback that is told whether the registry confirmed the removal. The callback runs on another
      *     thread.

@@ -23,13 +23,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the upstream instances of one service with the instances that registered in the site.
+ * Merges two instance lists of one service: the list from the upstream registry, and the instances that registered in
+ * the site.
  *
- * <p>The relay forwards local instances, so the upstream registry lists them too. While the site is offline, the
- * upstream list may still contain instances that have left. If the site has seen the same generation of an instance,
- * the local data therefore takes precedence. There is one exception. If the upstream list shows a status that the
- * instance never reported, an operator must have set that status. The operator's status then overrides the local
- * status.
+ * <p>An instance can be in both lists, because the relay also registers the site's instances upstream. The upstream
+ * entry can be outdated. For example, while the site is offline, the upstream list may still contain instances that
+ * have left. If the site knows the same generation of an instance, the relay therefore uses the site's data.
+ *
+ * <p>There is one exception. The upstream list may show a status that the instance itself never reported. The relay
+ * then assumes that an operator has set that status, and applies the status in the site as well.
  *
  * <p>This class is not thread-safe, and is used only by the relay thread.
  */
@@ -38,15 +40,16 @@ final class SiteService {
             EnumSet.of(InstanceStatus.DRAINING, InstanceStatus.DOWN);
 
     /**
-     * The maximum number of upstream removals per instance. Without a limit, a relay could keep removing an instance
-     * that the other, unreachable relay keeps registering.
+     * How often the relay may remove the same instance from the upstream registry. If the site's two relays cannot
+     * reach each other, one relay may keep registering an instance that the other relay considers gone. Without this
+     * limit, the two relays would register and remove the instance forever.
      */
     private static final int MAX_REMOVALS = 3;
 
     private final String name;
     /**
-     * The locally registered instances by id. An entry is kept until neither the site nor the upstream registry lists
-     * it.
+     * The instances that have registered in the site, by id. An entry is removed when the instance has disappeared from
+     * both the site's registry and the upstream registry.
      */
     private final Map<String, Seen> seen = new HashMap<>();
     /** Caches the converted form of each upstream instance. Unchanged instances are recognized by object identity. */
@@ -128,7 +131,8 @@ final class SiteService {
             RegisteredInstance instance = leased.instance();
             String id = instance.id();
             Seen known = seen(leased);
-            // Read the instance's own status before applying an operator's override.
+            // Determine the status to forward to other registries. If an operator is draining the instance, forward UP,
+            // so that the relay does not report the operator's status as the instance's own.
             InstanceStatus own = leased.drained() ? InstanceStatus.UP : SiteInstances.status(instance);
             ServiceInstance echo = upstream.get(id);
             if (echo != null && echo.generation() == known.generation) {

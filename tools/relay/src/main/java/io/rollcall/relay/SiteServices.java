@@ -35,8 +35,8 @@ final class SiteServices implements InstanceSource {
     private static final Logger LOG = LoggerFactory.getLogger(SiteServices.class);
     static final int MAX_WATCHED = 10_000;
     /**
-     * How long a client's request waits for the upstream instances. This timeout is shorter than the request timeout of
-     * clients.
+     * How long a client's request waits for the upstream registry to return the instances. This timeout is shorter than
+     * the client's own request timeout, so that the client still gets a response.
      */
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(1);
 
@@ -146,8 +146,8 @@ final class SiteServices implements InstanceSource {
     }
 
     /**
-     * Waits asynchronously for the first upstream lookup. A change listener is not enough, because an empty result
-     * triggers no change event.
+     * Waits asynchronously for the first lookup of the service in the upstream registry. The change listener alone
+     * would miss a lookup that finds no instances, because an empty result triggers no change event.
      */
     private void lookUp(String name, Followed service) {
         service.service.ready().whenComplete((snapshot, failure) -> found(name, service, failure == null));
@@ -181,7 +181,10 @@ final class SiteServices implements InstanceSource {
         }
     }
 
-    /** Refreshes every service, because no change event occurs when an instance switches to the other relay. */
+    /**
+     * Refreshes every service, even if no change was reported. When an instance starts sending its heartbeats to the
+     * other relay, this relay receives no change event.
+     */
     private void refreshAll() {
         boolean isFull = followed.size() >= maxWatched;
         followed.forEach((name, service) -> {
@@ -215,7 +218,7 @@ final class SiteServices implements InstanceSource {
 
     private void refresh(String name) {
         if (!site.isDone()) {
-            return; // Pending services are refreshed after startup.
+            return; // The relay is still starting. The service stays marked as changed and is refreshed after startup.
         }
         due.remove(name);
         try {
@@ -237,7 +240,7 @@ final class SiteServices implements InstanceSource {
             } else if (service.isEmpty()) {
                 services.remove(name);
             } else if (toUpstream.concerns(name)) {
-                follow(name); // Watch upstream, where an operator may drain these instances.
+                follow(name); // Watch the service upstream, because an operator may drain the site's instances there.
             }
         } catch (RuntimeException | Error e) {
             LOG.warn("Failed to refresh {}; retrying at the next heartbeat.", name, e);

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A file that lists the services that a relay watches, so that the relay can resume watching them after a restart. The
- * file also lists instances that left the site but are still listed upstream. Without that list, the cached upstream
- * snapshot would bring those instances back after a restart.
+ * file also lists the instances that have left the site but are still listed upstream. The relay's saved snapshot of
+ * the upstream registry still contains those instances. Without this file, a restarted relay would list them again.
  *
  * <p>Each line has a service name, optionally followed by an instance's id, generation, host and port. This class is
  * not thread-safe.

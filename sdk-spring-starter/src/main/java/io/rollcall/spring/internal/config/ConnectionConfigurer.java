@@ -48,7 +48,10 @@ public final class ConnectionConfigurer {
         tls(from.tls(), bundles, to);
     }
 
-    /** Joins the parts into one string again. Spring splits a list property at every comma, even inside a URL. */
+    /**
+     * Passes a list of URLs to {@code to} as one comma-separated string. Spring splits a list property at every comma,
+     * even inside a URL. Joining the parts restores the original value.
+     */
     private static void urls(String property, @Nullable List<String> parts, Consumer<String> to) {
         if (parts != null && !parts.isEmpty()) {
             PropertyApplier.apply(property, String.join(",", parts), to);

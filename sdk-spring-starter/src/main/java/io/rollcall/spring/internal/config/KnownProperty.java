@@ -49,7 +49,8 @@ record KnownProperty(ConfigurationPropertyName name, Type type) {
         if (type instanceof ParameterizedType entries) {
             Type[] types = entries.getActualTypeArguments();
             Type entry = types[types.length - 1];
-            // In a map of simple values, a key may contain dots.
+            // A key in a map of simple values may contain dots. Keep the map type, so that further name elements are
+            // accepted as part of the key.
             return new KnownProperty(name.append(key.subName(length()).chop(1)), isRecord(entry) ? entry : type);
         }
         String part = key.getElement(length(), Form.UNIFORM);
@@ -60,9 +61,9 @@ record KnownProperty(ConfigurationPropertyName name, Type type) {
     }
 
     /**
-     * Suggests a valid property for a misspelled {@code key} that starts with this prefix. A similar name directly
-     * under this prefix is preferred. If there is no such name, this method looks for any property whose name ends with
-     * the same element.
+     * Suggests a valid property for a misspelled {@code key} that starts with this prefix. This method first looks for
+     * a similar name directly under this prefix. If there is none, the method looks in all of {@code rollcall.*} for a
+     * property with the same last name element as {@code key}.
      */
     Optional<ConfigurationPropertyName> nearest(ConfigurationPropertyName key) {
         Map<String, KnownProperty> siblings =

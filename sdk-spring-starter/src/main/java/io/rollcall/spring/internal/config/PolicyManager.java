@@ -103,8 +103,9 @@ public final class PolicyManager implements AutoCloseable {
     }
 
     /**
-     * Returns whether parsing the rule file again would produce the same policies. Only the services that the rule file
-     * mentions need to be compared.
+     * Returns whether the parsed rule file is still valid after a property refresh. The rules are applied on top of the
+     * policies from the properties. The file must therefore be parsed again if the properties of a service in the file
+     * have changed. A new file location or caller identity also requires parsing.
      */
     private boolean hasSameRules(ConfiguredPolicies before, ConfiguredPolicies now) {
         return Objects.equals(before.rules(), now.rules())

@@ -19,7 +19,8 @@ public interface DevRegistry {
      * Starts the development registry if it is needed, and sets its URL on the builder. By default, the development
      * registry starts only if no other registry is configured.
      *
-     * <p>This decision cannot be a bean condition, because AOT processing evaluates conditions at build time.
+     * <p>This check runs at startup instead of in a bean condition. With AOT processing, Spring evaluates bean
+     * conditions at build time, before the runtime configuration is known.
      *
      * @param enabled the value of {@code rollcall.dev-registry.enabled}, or null if the property is not set
      * @param available the development registry, or null if its library is missing

@@ -19,8 +19,9 @@ final class OldConsulClient extends OldClient {
                 prefer-ip-address register scheme service-name tags.*
             """);
     /**
-     * The properties that Rollcall ignores. {@code instance-id} is ignored because it only has to be unique per Consul
-     * agent, so all instances may have the same ID.
+     * The properties that Rollcall ignores. The list includes {@code instance-id}. Consul only requires an ID to be
+     * unique per agent, so all instances of a service may have the same ID. Rollcall needs a different ID for each
+     * instance.
      */
     private static final List<String> HARMLESS = table("""
             spring.cloud.consul: retry.enabled retry.initial-interval retry.max-attempts retry.max-interval
@@ -113,7 +114,7 @@ final class OldConsulClient extends OldClient {
         String nameKey =
                 from.isSet(DISCOVERY + "service-name") ? DISCOVERY + "service-name" : "spring.application.name";
         String name = from.text(nameKey);
-        if (name != null) { // Clients look up the DNS-safe name that the old starter registered.
+        if (name != null) { // The old starter converted the service name to a DNS-safe form. Clients look up that form, so convert the name in the same way.
             to.put("rollcall.instance.service", name.replaceAll("[^\\p{L}\\p{Nd}]+", "-"), nameKey);
         }
         to.copy(

@@ -23,8 +23,9 @@ final class OldEurekaClient extends OldClient {
                 secure-port secure-port-enabled virtual-host-name
             """);
     /**
-     * The properties that Rollcall ignores. The list includes the TLS, proxy and DNS settings. Those settings only take
-     * effect if their feature is enabled, and the enabling properties are unsupported.
+     * The properties that Rollcall ignores. The list includes the detailed TLS, proxy and DNS settings. Each of those
+     * settings takes effect only if another property enables the feature. The properties that enable these features are
+     * listed as unsupported.
      */
     private static final List<String> HARMLESS = table("""
             eureka.client: allow-redirects cache-refresh-executor-exponential-back-off-bound
@@ -64,8 +65,8 @@ final class OldEurekaClient extends OldClient {
     }
 
     /**
-     * Returns specific prefixes instead of just {@code eureka}. That prefix would also match EUREKA_PORT, which
-     * Kubernetes sets if a service is named eureka.
+     * Returns the property prefixes of the Eureka client. The shorter prefix {@code eureka} would also match the
+     * environment variable EUREKA_PORT. Kubernetes sets that variable if the cluster has a service named eureka.
      */
     @Override
     List<String> prefixes() {

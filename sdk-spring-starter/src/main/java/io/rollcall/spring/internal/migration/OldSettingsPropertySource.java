@@ -61,8 +61,8 @@ public final class OldSettingsPropertySource extends MapPropertySource implement
     }
 
     /**
-     * Translates the old settings again after a refresh. The instance ID is kept, because it usually contains {@code
-     * ${random.value}} and would change on each refresh.
+     * Translates the old client's settings again after a refresh. The previous instance ID is kept. The ID usually
+     * contains {@code ${random.value}}, so translating it again would change the ID on each refresh.
      */
     public static void afterRefresh(ConfigurableEnvironment environment) {
         OldSettingsPropertySource before = in(environment);
@@ -128,7 +128,7 @@ public final class OldSettingsPropertySource extends MapPropertySource implement
         @Override
         public void onApplicationEvent(ApplicationPreparedEvent event) {
             ConfigurableEnvironment environment = event.getApplicationContext().getEnvironment();
-            if (!environment.getPropertySources().contains("bootstrap")) { // The bootstrap context lacks most settings.
+            if (!environment.getPropertySources().contains("bootstrap")) { // Skip Spring Cloud's bootstrap context, which lacks most of the application's properties.
                 update(environment, null);
             }
         }

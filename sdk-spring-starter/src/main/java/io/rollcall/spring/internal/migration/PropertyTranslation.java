@@ -76,8 +76,8 @@ public final class PropertyTranslation {
         } else if (enabled.isEmpty()) {
             put("rollcall.enabled", "false", configured.get(0).prefixes().get(0));
         } else {
-            // Prefer a client with discovery properties. A server address alone may be meant for Consul Config or Nacos
-            // Config.
+            // If several clients are configured, prefer a client that has discovery properties. A client with only a
+            // server address may be set up for Consul Config or Nacos Config instead.
             List<OldClient> discovering = enabled.stream()
                     .filter(client -> client.hasDiscoveryKeys(settings))
                     .toList();
@@ -107,7 +107,7 @@ public final class PropertyTranslation {
                         && settings.flag("spring.cloud.service-registry.enabled", true)
                         && settings.flag("spring.cloud.service-registry.auto-registration.enabled", true);
         int ofConnection = unsupported.size();
-        client.translateInstance(settings, this); // An application that does not register still needs its zone.
+        client.translateInstance(settings, this); // Translate the instance settings in any case. Even an application that does not register needs its zone.
         if (registers) {
             InetUtilsSettings.translate(settings, this);
         } else {

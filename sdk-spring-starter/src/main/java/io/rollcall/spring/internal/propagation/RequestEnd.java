@@ -33,8 +33,8 @@ public record RequestEnd(HttpServletResponse response, IntConsumer ended) implem
     }
 
     /**
-     * Invokes the callback. The container also calls this method after an error or a timeout. Some containers
-     * occasionally fail to call it, so request counters must not rely on the callback alone.
+     * Invokes the callback. The servlet container also calls this method after an error or a timeout. Some containers
+     * occasionally skip this call, so code that counts requests must tolerate a missing callback.
      */
     @Override
     public void onComplete(AsyncEvent event) {

@@ -62,8 +62,9 @@ public class WebServerPorts implements ListeningPorts, ApplicationListener<WebSe
     }
 
     /**
-     * Returns the bound address, or null for a wildcard, loopback or link-local address. A loopback address is not
-     * registered, because remote calls then arrive through a proxy on the same host.
+     * Returns the address that the web server is bound to, or null for a wildcard, loopback or link-local address. A
+     * server on the loopback address can receive remote calls only through a proxy on the same host. The loopback
+     * address must therefore not be registered.
      */
     @Override
     public @Nullable String host() {

@@ -94,8 +94,9 @@ final class ConfigServerDiscovery implements EnvironmentPostProcessor, Ordered {
                 failure = e;
             }
             if (found.isEmpty() && other != null) {
-                // Fall back to the other discovery client. Rollcall's lookup can fail if its registry URL comes from
-                // the config server, or if it needs an SSL bundle that is not available yet.
+                // Rollcall found no config server, so ask the other discovery client. Rollcall's lookup can fail if
+                // Rollcall's registry URL is itself stored in the config server. The lookup can also fail if it needs
+                // an SSL bundle, because SSL bundles are not available yet.
                 found = other.apply(service, binder, handler, log);
             }
             if (found.isEmpty() && failure != null) {

@@ -8,7 +8,10 @@ import java.util.List;
 
 /** A child process that runs one demo instance, so that the demo can kill the instance. */
 record ChildProcess(Process process) implements AutoCloseable {
-    /** The main class is given as a string to avoid a cyclic dependency between packages. */
+    /**
+     * The name of the main class. A class literal would create a cyclic dependency between this package and the package
+     * of the main class.
+     */
     private static final String MAIN_CLASS = "io.rollcall.cli.Main";
 
     /** Starts {@link DemoInstanceCommand} with the same Java executable and class path as this process. */

@@ -93,8 +93,8 @@ final class DemoCaller implements RollcallListener, AutoCloseable {
     }
 
     /**
-     * Records the changes that the caller has observed. A removed instance also counts as drained, because polling can
-     * miss the DRAINING status.
+     * Records the changes that the caller has observed. If an instance was removed, this method also records that the
+     * caller has observed its draining. A caller that polls the registry may never see the short DRAINING status.
      */
     private void changed(ServiceChangedEvent change) {
         String how = change.after().source().name().toLowerCase(Locale.ROOT);

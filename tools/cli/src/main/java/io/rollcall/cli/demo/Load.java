@@ -9,9 +9,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Generates calls at a constant rate without waiting for earlier calls, which avoids coordinated omission.
+ * Starts calls at a constant rate, without waiting for earlier calls to complete. Waiting would hide slow responses
+ * from the latency measurements, an error known as coordinated omission.
  *
- * <p><em>Concurrency:</em> one thread schedules the calls and a pool executes them. A latch counts the completed calls.
+ * <p><em>Concurrency:</em> one thread schedules the calls and a thread pool executes them. A latch counts the completed
+ * calls.
  */
 final class Load implements AutoCloseable {
     private static final int WORKERS = 16;

@@ -99,7 +99,10 @@ final class Screen implements AutoCloseable {
         return tally.calls() + " of " + calls + " requests, " + tally.failed() + " failed";
     }
 
-    /** Lists only events that the caller has observed, so that a printed line never has to change. */
+    /**
+     * Returns one line for each event that the caller has already observed. Other events are left out, because their
+     * detection time is not known yet and a printed line cannot be changed.
+     */
     private List<String> events() {
         return timeline.list().stream()
                 .filter(Observation::seen)
