@@ -41,7 +41,8 @@ final class HostRule {
 
     private static boolean isUsable(String text) {
         try {
-            return ADDRESS.matcher(text).matches() && isUsable(InetAddress.getByName(text)); // The string is an IP address, so no DNS lookup occurs.
+            // The string is an IP address, so no DNS lookup occurs.
+            return ADDRESS.matcher(text).matches() && isUsable(InetAddress.getByName(text));
         } catch (UnknownHostException noAddress) {
             return false;
         }

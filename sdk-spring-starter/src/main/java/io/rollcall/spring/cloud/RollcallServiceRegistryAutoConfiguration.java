@@ -32,7 +32,8 @@ import org.springframework.context.annotation.Primary;
         after = {
             RollcallAutoConfiguration.class,
             RollcallRegistrationAutoConfiguration.class,
-            AutoServiceRegistrationAutoConfiguration.class // The classes in afterName need this class, but do not declare that dependency.
+            // The classes in afterName need this class, but do not declare that dependency.
+            AutoServiceRegistrationAutoConfiguration.class
         },
         afterName = {
             "org.springframework.cloud.consul.serviceregistry.ConsulAutoServiceRegistrationAutoConfiguration",

@@ -55,7 +55,8 @@ public final class RollcallLoadSheddingAutoConfiguration {
     ShedderGate rollcallShedderGate(LoadShedder shedder, RollcallProperties properties, Environment environment) {
         List<String> neverRefused = new ArrayList<>(properties.server().neverRefused());
         String actuator = path(environment, "management.endpoints.web.base-path", "/actuator");
-        if (!actuator.isEmpty()) { // If the Actuator base path is empty, assume that Actuator has its own port and needs no exemption.
+        // If the Actuator base path is empty, assume that Actuator has its own port and needs no exemption.
+        if (!actuator.isEmpty()) {
             neverRefused.add(path(environment, "spring.mvc.servlet.path", "") + actuator);
         }
         return new ShedderGate(shedder, List.copyOf(neverRefused), properties.reportLoad());

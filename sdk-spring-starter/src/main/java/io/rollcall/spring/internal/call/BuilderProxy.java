@@ -61,7 +61,8 @@ public final class BuilderProxy<B> implements InvocationHandler {
             return proxy;
         }
         if (name.equals("equals")) {
-            return proxy == argument; // If equals() were forwarded to the wrapped object, the proxy would not equal itself.
+            // If equals() were forwarded to the wrapped object, the proxy would not equal itself.
+            return proxy == argument;
         }
         Object result;
         try {

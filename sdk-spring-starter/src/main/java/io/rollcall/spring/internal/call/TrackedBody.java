@@ -38,9 +38,8 @@ final class TrackedBody {
     BodyInserter<Object, ClientHttpRequest> forAttempt(SpringAttempt attempt) {
         attempt.body(SpringAttempt.Body.UNTOUCHED);
         return (request, context) -> {
-            attempt.body(
-                    SpringAttempt.Body
-                            .UNKNOWN); // Some HTTP libraries connect only now. An empty body would not show whether they did.
+            // Some HTTP libraries connect only now. An empty body would not show whether they did.
+            attempt.body(SpringAttempt.Body.UNKNOWN);
             Tracked tracked = new Tracked(request, attempt);
             byte[] known = kept;
             if (known == null) {

@@ -114,7 +114,9 @@ final class OldConsulClient extends OldClient {
         String nameKey =
                 from.isSet(DISCOVERY + "service-name") ? DISCOVERY + "service-name" : "spring.application.name";
         String name = from.text(nameKey);
-        if (name != null) { // The old starter converted the service name to a DNS-safe form. Clients look up that form, so convert the name in the same way.
+        if (name != null) {
+            // The old starter converted the service name to a DNS-safe form. Clients look up that form, so convert the
+            // name in the same way.
             to.put("rollcall.instance.service", name.replaceAll("[^\\p{L}\\p{Nd}]+", "-"), nameKey);
         }
         to.copy(

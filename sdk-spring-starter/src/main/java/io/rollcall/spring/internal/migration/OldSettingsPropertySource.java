@@ -128,7 +128,8 @@ public final class OldSettingsPropertySource extends MapPropertySource implement
         @Override
         public void onApplicationEvent(ApplicationPreparedEvent event) {
             ConfigurableEnvironment environment = event.getApplicationContext().getEnvironment();
-            if (!environment.getPropertySources().contains("bootstrap")) { // Skip Spring Cloud's bootstrap context, which lacks most of the application's properties.
+            // Skip Spring Cloud's bootstrap context, which lacks most of the application's properties.
+            if (!environment.getPropertySources().contains("bootstrap")) {
                 update(environment, null);
             }
         }

@@ -107,7 +107,8 @@ public final class PropertyTranslation {
                         && settings.flag("spring.cloud.service-registry.enabled", true)
                         && settings.flag("spring.cloud.service-registry.auto-registration.enabled", true);
         int ofConnection = unsupported.size();
-        client.translateInstance(settings, this); // Translate the instance settings in any case. Even an application that does not register needs its zone.
+        // Translate the instance settings in any case. Even an application that does not register needs its zone.
+        client.translateInstance(settings, this);
         if (registers) {
             InetUtilsSettings.translate(settings, this);
         } else {

@@ -162,7 +162,8 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
         Parameters parameters = sent.withFieldsOf("beat");
         return of(parameters, (access, service, id) -> {
             boolean done = access.renew(service, id) == UpdateResult.DONE;
-            if (!done && !parameters.get("beat", "").isEmpty()) { // If the heartbeat of an unknown instance contains the instance's details, register the instance.
+            if (!done && !parameters.get("beat", "").isEmpty()) {
+                // If the heartbeat of an unknown instance contains the instance's details, register the instance.
                 access.register(NacosInstances.read(NacosServiceKey.of(parameters), parameters));
                 done = true;
             }

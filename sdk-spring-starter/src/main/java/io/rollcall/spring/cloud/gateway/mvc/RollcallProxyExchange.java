@@ -72,7 +72,9 @@ class RollcallProxyExchange implements ProxyExchange {
             track(request.getServerRequest(), attempt);
             return new Sent(response, received, attempt);
         } catch (RuntimeException e) {
-            if (!balanced.isReplayable()) { // The request body has been read and cannot be replayed. Treat the body as written, even if the HTTP client only buffered it.
+            if (!balanced.isReplayable()) {
+                // The request body has been read and cannot be replayed. Treat the body as written, even if the HTTP
+                // client only buffered it.
                 attempt.body(SpringAttempt.Body.WRITTEN);
             } else if (balanced.hasUnreadBody()) {
                 attempt.body(SpringAttempt.Body.UNTOUCHED);
