@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /** The messages of memberlist's protocol version 5. The arrays in the messages must not be modified. */
-@SuppressWarnings("ArrayRecordComponent") // Only Alive is compared, by hasSameContent.
+@SuppressWarnings("ArrayRecordComponent") // Records compare arrays by identity. That is harmless here, because only Alive messages are compared, and hasSameContent compares their bytes.
 final class Messages {
     static final int PING = 0;
     static final int INDIRECT_PING = 1;
@@ -134,7 +134,9 @@ final class Messages {
                     .with("Vsn", versions);
         }
 
-        /** Returns a copy of this message with another incarnation number. */
+        /**
+         * Returns a copy of this message with another incarnation number, which is the version of the member's state.
+         */
         Alive in(long other) {
             return other == incarnation ? this : new Alive(other, node, address, meta, versions);
         }

@@ -79,7 +79,10 @@ final class MsgPack {
         };
     }
 
-    /** Checks a declared length against the remaining input. Each element takes at least one byte. */
+    /**
+     * Checks that the remaining input is long enough for {@code count} elements, assuming at least one byte per
+     * element.
+     */
     private int available(int count) {
         if (count < 0) {
             throw new IllegalArgumentException("msgpack: longer than 2 GB");
@@ -164,7 +167,7 @@ final class MsgPack {
      * Writes the type and length of a value.
      *
      * @param small the type byte for lengths below {@code few}
-     * @param wide the type byte for a 16-bit length. The next type byte denotes a 32-bit length
+     * @param wide the type byte for a 16-bit length. The type byte for a 32-bit length is {@code wide + 1}
      */
     private static void head(int length, int small, int few, int wide, ByteArrayOutputStream out) {
         if (length < few) {

@@ -70,8 +70,8 @@ final class Prober {
     }
 
     /**
-     * Probes the next member, and schedules the evaluation and the following probe. An exception does not stop the
-     * probe cycle.
+     * Pings the next member. After the probe interval, the result is evaluated and the following member is pinged.
+     * Probing continues even if the evaluation throws an exception.
      */
     void run() {
         long number = numbers++;
@@ -108,13 +108,13 @@ final class Prober {
     private void probe(long number, Member target) {
         List<PacketMessage> messages = new ArrayList<>(List.of(ping(number, target.name())));
         if (isSeed.test(target.address())) {
-            // The seed may have restarted with an empty member list. Announce this member to the seed, so that new
-            // processes that join through the seed learn about this member.
+            // The target is a seed, which may have restarted and lost its member list. Announce this member to the seed
+            // again. Processes that later join through the seed then learn about this member.
             messages.add(self().said());
         }
         if (target.status() == Status.SUSPECT && timing.lifeguard()) {
-            // Tell the suspected member directly, so that it can refute the suspicion immediately (Lifeguard's buddy
-            // system).
+            // Tell the target that it is suspected, so that it can immediately announce that it is alive. Lifeguard
+            // calls this the buddy system.
             messages.add(suspicionOf(target));
         }
         sender.accept(target.address(), messages);
@@ -140,7 +140,7 @@ final class Prober {
         List<Member> helpers = members.others(
                 timing.indirectProbes(),
                 member -> !member.name().equals(target.name()) && member.status() == Status.ALIVE);
-        probe.missingNacks = Math.max(1, helpers.size()); // Having no helpers counts as one missing nack.
+        probe.missingNacks = Math.max(1, helpers.size()); // If no other member can ping the target, count that as one missing response.
         IndirectPing request =
                 new IndirectPing(number, target.address(), target.name(), true, self().address(), self().name());
         helpers.forEach(helper -> sender.accept(helper.address(), List.of(request)));
@@ -164,8 +164,8 @@ final class Prober {
             awareness.improve();
             return;
         }
-        // If the members that were asked to ping the target sent neither an ack nor a nack, the network problem may be
-        // local.
+        // Each member that was asked to ping the target should report either success (ack) or failure (nack). A missing
+        // report suggests that this member's own network is the problem.
         awareness.worsen(probe.missingNacks);
         members.accuse(suspicionOf(probe.target));
     }

@@ -40,8 +40,8 @@ final class Reconnector {
     }
 
     /**
-     * Tries to reconnect to one random dead member. To limit the attempts across the cluster, a call makes an attempt
-     * only with probability {@code dead members / live members}.
+     * Tries to reconnect to one random dead member. Every live member calls this method, so most calls do nothing. The
+     * probability of an attempt is {@code dead members / live members}.
      */
     void tryOne() {
         long now = wire.nanoTime();

@@ -54,7 +54,10 @@ final class SerfLayer {
     private long clock = 1;
     private boolean isLeaving;
 
-    /** The latest join or leave intent of a member, with its Lamport time. */
+    /**
+     * The latest join or leave announcement of a member, with its Lamport time. Serf calls such an announcement an
+     * intent.
+     */
     private record Intent(long time, boolean leaves) {}
 
     SerfLayer(
@@ -70,7 +73,7 @@ final class SerfLayer {
         this.keysChanged = keysChanged;
     }
 
-    /** Broadcasts a join or leave intent for this member. */
+    /** Announces to the cluster that this member is joining or leaving. */
     void announce(boolean leaves) {
         clock++;
         isLeaving = leaves;
@@ -87,8 +90,8 @@ final class SerfLayer {
     }
 
     /**
-     * Records a join or leave intent, and returns whether it is new. An intent with an implausibly high Lamport time is
-     * ignored, because no later intent could supersede it.
+     * Records a join or leave announcement, and returns whether it is new. An announcement with an implausibly high
+     * Lamport time is ignored. If it were accepted, all later announcements of that member would look outdated.
      */
     private boolean note(String member, long time, boolean leaves) {
         Intent before = intents.get(member);
@@ -126,7 +129,10 @@ final class SerfLayer {
         }
     }
 
-    /** Refutes a leave intent that {@code serf force-leave} sent for this member. */
+    /**
+     * Announces that this member is still in the cluster, if {@code serf force-leave} has wrongly reported it as
+     * leaving.
+     */
     private void refuteForcedLeave() {
         Intent own = intents.get(name);
         if (!isLeaving && own != null && own.leaves) {
@@ -196,7 +202,8 @@ final class SerfLayer {
     /**
      * Returns the Serf state for a state exchange.
      *
-     * @param isKnown a predicate that tells whether a member is known. The intents of unknown members are evicted
+     * @param isKnown a predicate that tells whether a member is known. The join and leave announcements of unknown
+     *     members are discarded
      */
     byte[] state(Predicate<String> isKnown) {
         intents.keySet().removeIf(isKnown.negate());

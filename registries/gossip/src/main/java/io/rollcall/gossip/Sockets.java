@@ -41,8 +41,8 @@ final class Sockets implements Wire, AutoCloseable {
     /** The maximum number of packets read per event loop iteration, so that a packet flood cannot starve the timers. */
     private static final int MAX_PACKETS_PER_ITERATION = 1_000;
     /**
-     * The memory limit for all TCP streams together. While a buffer grows, its content exists twice, so the limit
-     * allows for two messages of the maximum size.
+     * The memory limit for all TCP streams together. The limit is up to twice the maximum message size, because growing
+     * a buffer briefly needs both the old and the new buffer.
      */
     private static final long MAX_STREAM_BYTES =
             Math.min(2L * Streams.MAX_LENGTH, Runtime.getRuntime().maxMemory() / 8);
@@ -155,7 +155,7 @@ final class Sockets implements Wire, AutoCloseable {
                 receiver.accept(from, packet);
             }
         } catch (IOException e) {
-            LOG.debug("gossip: failed to receive a packet", e); // An earlier packet may have been undeliverable.
+            LOG.debug("gossip: failed to receive a packet", e); // The exception may only mean that an earlier outgoing packet was undeliverable.
         }
     }
 
@@ -194,7 +194,7 @@ final class Sockets implements Wire, AutoCloseable {
     public void send(InetSocketAddress to, byte[] packet) {
         try {
             packets.send(ByteBuffer.wrap(packet), to);
-        } catch (IOException | RuntimeException e) { // An IPv6 target without IPv6 causes a RuntimeException.
+        } catch (IOException | RuntimeException e) { // Sending to an IPv6 address throws a RuntimeException if this host has no IPv6 support.
             LOG.debug("gossip: {} cannot be reached", to, e); // Treat this as packet loss.
         }
     }

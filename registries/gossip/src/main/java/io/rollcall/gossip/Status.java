@@ -5,7 +5,10 @@ import java.util.List;
 /** The status of a member. The order of the constants matches memberlist's numeric values. */
 enum Status {
     ALIVE,
-    /** The member did not respond to a probe. It becomes {@link #DEAD} unless it refutes the suspicion in time. */
+    /**
+     * The member did not respond to a probe. The member becomes {@link #DEAD} unless it announces in time that it is
+     * alive.
+     */
     SUSPECT,
     DEAD,
     /** The member left gracefully. */

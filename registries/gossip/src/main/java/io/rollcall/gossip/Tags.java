@@ -37,8 +37,8 @@ final class Tags {
             Set.of(SERVICE, DETAILS, PORT, ID, HOST, SECURE, STATUS, GENERATION, REGISTERED);
 
     /**
-     * The magic byte that precedes tags. Metadata without this byte is a role name, as used by Serf's first protocol
-     * version.
+     * The magic byte that precedes tags. If this byte is missing, the metadata is in the format of Serf's first
+     * protocol version and contains only a role name.
      */
     private static final int PREFIX = 255;
     /** The maximum number of metadata entries in tags. Larger instances are fetched through {@link DetailsFetcher}. */

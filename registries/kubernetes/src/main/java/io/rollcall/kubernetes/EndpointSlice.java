@@ -21,8 +21,9 @@ record EndpointSlice(
     private static final int MAX_REFUSED = 32;
 
     /**
-     * Orders the entries of one pod by preference. IPv4 is preferred to IPv6 regardless of the status, so that a status
-     * change does not change the address of an instance.
+     * Decides which entry to use if a pod is listed several times. An IPv4 entry always takes precedence over an IPv6
+     * entry, even if its status is worse. If the status came first, a status change could change the address of the
+     * instance.
      */
     private static final Comparator<ServiceInstance> PREFERENCE = Comparator.comparing(
                     (ServiceInstance instance) -> instance.host().contains(":"))
@@ -39,8 +40,8 @@ record EndpointSlice(
 
     /**
      * Merges the slices of a service into a view. A pod can appear in several slices, for example in an IPv4 slice and
-     * an IPv6 slice, or while Kubernetes reassigns it. If a pod is in both the main Service and a Service labeled as a
-     * part of it, the labeled Service takes precedence.
+     * an IPv6 slice. A pod can also belong to both the main Service and an additional Service, such as a canary. In
+     * that case, the entry from the additional Service is used.
      */
     static ServiceView view(String service, Collection<EndpointSlice> slices, long revision) {
         Map<String, ServiceInstance> byId = byId(slices, false);

@@ -32,8 +32,8 @@ record NamespaceServices(String label, String namespace, Set<String> services) {
     private static final int MAX_LENGTH = 4_000;
 
     /**
-     * Returns two selections per namespace. One selects Services by name, and the other selects Services by the {@link
-     * #PART_OF} label. A single label selector cannot match both.
+     * Returns two selections per namespace. The first selects Services by name, and the second selects Services by the
+     * {@link #PART_OF} label. Two selections are needed because a Kubernetes label selector has no OR operator.
      */
     static List<NamespaceServices> of(Set<String> services) {
         return services.stream()

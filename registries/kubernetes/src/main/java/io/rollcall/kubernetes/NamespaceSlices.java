@@ -16,9 +16,9 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * The slices and views of the watched services in one namespace. Two watch streams update this state. One stream
- * delivers the slices of the main Services. The second stream delivers the slices of Services that are labeled as a
- * part of a main Service. No view is published until both streams have delivered their initial list. This class is
- * thread-safe.
+ * delivers the slices of the main Services. The second stream delivers the slices of additional Services, such as
+ * canaries, which have the {@code rollcall.io/service} label. No view is published until both streams have delivered
+ * their initial list. This class is thread-safe.
  */
 final class NamespaceSlices {
     private final Set<String> services;
@@ -49,7 +49,8 @@ final class NamespaceSlices {
         slices.values().removeIf(slice -> slice.isPart() == parts);
         all.forEach(slice -> put(SliceReader.nameOf(slice), slice));
         listed.add(parts);
-        // The other stream may have published a higher revision in the meantime.
+        // Revisions must increase. If the other watch stream has published a higher revision during this list request,
+        // use a new revision.
         return changed(services, revision > newest ? revision : revisions.next());
     }
 
@@ -63,8 +64,9 @@ final class NamespaceSlices {
     }
 
     /**
-     * Removes a slice, and returns the views that changed. If the slice now belongs to another service, it is kept.
-     * Such a slice was relabeled, not deleted, and the other watch stream now reports it.
+     * Removes a slice, and returns the views that changed. Kubernetes also sends a delete event when a slice's labels
+     * no longer match the selector. If the other watch stream has already assigned the slice to another service, the
+     * slice is kept.
      */
     synchronized List<ServiceView> remove(JsonNode slice) {
         String service = reader.serviceOf(slice);

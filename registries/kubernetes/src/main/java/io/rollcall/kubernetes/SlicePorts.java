@@ -9,8 +9,8 @@ import tools.jackson.databind.JsonNode;
 /**
  * The TCP ports of a slice, which apply to all of its endpoints. This class is immutable.
  *
- * @param wanted the name or number of the port to call, or null to use the port named {@code http} or {@code https}. If
- *     neither name exists, null selects the first port
+ * @param wanted the name or number of the port to call, or null to choose automatically. The automatic choice is the
+ *     port named {@code http} or {@code https}, or else the first port
  */
 record SlicePorts(List<Port> ports, @Nullable String wanted) {
 

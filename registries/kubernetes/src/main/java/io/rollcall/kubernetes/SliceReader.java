@@ -19,8 +19,8 @@ import tools.jackson.databind.JsonNode;
  */
 record SliceReader(RefusedEntries refused, @Nullable String port, NamespaceServices services) {
     /**
-     * The metadata key prefix for topology hints. An endpoint gets one metadata key for each zone whose callers should
-     * use the endpoint.
+     * The metadata key prefix for Kubernetes topology hints. A hint names a zone whose callers should use the endpoint.
+     * Each hint becomes one metadata key, such as {@code for-zone.eu-1a}.
      */
     private static final String FOR_ZONE = "for-zone.";
 

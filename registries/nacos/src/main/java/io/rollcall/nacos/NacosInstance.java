@@ -17,10 +17,12 @@ import tools.jackson.databind.node.ObjectNode;
  * An entry in the Nacos instance list of a service. Nacos identifies an instance by its address. {@link StateEntry}
  * holds the fields that Nacos lacks.
  *
- * <p>An instance that is not UP is registered as unhealthy, so that native Nacos clients do not call it. Rollcall uses
- * the health flag for this purpose, because an operator's edit can override every other registered value. An instance
- * that is not UP also gets the minimum weight. The low weight limits its traffic if Nacos reaches its protection
- * threshold and reports unhealthy instances as healthy.
+ * <p>An instance that is not UP is registered as unhealthy, so that native Nacos clients do not call it. The health
+ * flag is the only reliable way to do this. Once an operator has edited an instance, Nacos may ignore changes to all
+ * other registered values.
+ *
+ * <p>An instance that is not UP also gets the minimum weight. If too many instances are unhealthy, Nacos reaches its
+ * protection threshold and reports all instances as healthy. The low weight then limits the traffic to the instance.
  *
  * @param instance the instance
  * @param suspect whether the instance is DOWN only because its heartbeats are overdue
@@ -56,8 +58,8 @@ record NacosInstance(ServiceInstance instance, boolean suspect) {
     static FormBody write(ServiceInstance instance, StateEntry state, NacosUrl url) {
         boolean isUp = instance.status() == InstanceStatus.UP;
         double own = instance.weight() / (double) ServiceInstance.DEFAULT_WEIGHT;
-        // For a persistent instance, Nacos sets the health flag with its own health checks. Only weight 0 stops the
-        // traffic to such an instance.
+        // Nacos runs its own health checks for a persistent instance and overwrites the health flag. A persistent
+        // instance that is not UP therefore needs weight 0 to stop its traffic.
         double weight = isUp ? own : url.ephemeral() ? Math.min(own, MIN_WEIGHT) : 0;
         return new FormBody.Builder(StandardCharsets.UTF_8)
                 .add("weight", Double.toString(weight))

@@ -41,22 +41,23 @@ final class NacosRegistrations {
     /**
      * A registration that was written to Nacos.
      *
-     * @param doubts 0 once the instance list has confirmed the registration. Until then, the value starts at 1 and
-     *     grows with each failed check
+     * @param doubts 0 if the registration has been seen in the instance list. A new registration starts at 1, and each
+     *     check that does not find it as expected adds 1
      */
     private record Written(ServiceInstance instance, StateEntry state, int doubts) {
 
         /**
          * Returns whether an operator has disabled the instance or set its weight to 0. The instance list may be stale,
-         * so a single check that shows such a change is not enough.
+         * so at least two checks must show the change.
          */
         boolean isTakenOut() {
             return doubts > 2;
         }
 
         /**
-         * Checks this registration against the instance list, and returns the updated registration. Returns null if the
-         * instance must be registered again, because an operator's edit hides its state.
+         * Looks for this registration in the instance list, and returns a copy with an updated {@code doubts} count.
+         * Returns null if Nacos lists a different state, which happens after an operator has edited the instance. The
+         * instance must then be registered again.
          */
         @Nullable
         Written seenIn(JsonNode entries) {
@@ -86,9 +87,9 @@ final class NacosRegistrations {
     }
 
     /**
-     * Returns whether the instance is renewed by heartbeats. A heartbeat would mark the instance as healthy, so an
-     * ephemeral instance that is not UP is renewed by registering it again. Each registration makes the server push the
-     * instance list, so such an instance is renewed only once per TTL.
+     * Returns whether the instance is renewed by heartbeats. Nacos marks an instance as healthy whenever it receives a
+     * heartbeat. An ephemeral instance that is not UP therefore sends no heartbeats, and registers again instead. It
+     * does so only once per TTL, because each registration makes the server push the instance list to all subscribers.
      */
     private boolean isBeating(ServiceInstance instance) {
         return instance.status() == InstanceStatus.UP || !url.ephemeral();
@@ -179,8 +180,8 @@ final class NacosRegistrations {
     }
 
     /**
-     * Returns whether an entry belongs to a newer process that is still alive. Expired entries are ignored, because
-     * with clock skew a dead process can have a higher generation than its successor.
+     * Returns whether an entry belongs to a newer process that is still alive. Expired entries are ignored. Generations
+     * are based on the clock, so clock skew can give a dead process a higher generation than its replacement.
      */
     private static boolean isNewer(JsonNode json, ServiceInstance instance) {
         return NacosInstance.generation(json) > instance.generation() && !NacosInstance.isOverdue(json);

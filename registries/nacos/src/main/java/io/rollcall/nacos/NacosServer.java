@@ -115,7 +115,8 @@ final class NacosServer extends EndpointClient {
                         issued.path("accessToken").asString(""),
                         Duration.ofSeconds(issued.path("tokenTtl").asLong(0)));
             } else if (!answer.isMissing()) {
-                // A missing login endpoint is not an error. The server has no authentication, or another API version.
+                // Fail unless the login endpoint is missing. A missing endpoint only means that the server has no
+                // authentication or uses the other API version.
                 Kind kind = answer.status() == 500 ? Kind.UNAUTHORIZED : answer.kind();
                 throw failures.failed(kind, "login", "status " + answer.status());
             }

@@ -19,9 +19,9 @@ import tools.jackson.databind.JsonNode;
  * often, and tries to reopen the stream with backoff.
  *
  * <p><b>Concurrency.</b> Each stream has a dedicated reader thread, and only one stream is open at a time. Any thread
- * may call {@link #close}. The opening side writes {@code stream} first, and then checks whether the watch has ended.
- * {@code close()} ends the watch first, and then reads {@code stream}. In a race, at least one side therefore closes
- * the stream.
+ * may call {@link #close}. {@code open()} writes {@code stream} before the reader thread checks whether the watch has
+ * ended. {@code close()} ends the watch before it reads {@code stream}. If both methods run concurrently, either the
+ * reader thread or {@code close()} therefore closes the new stream.
  */
 final class PushedWatch implements Watch {
     private static final Logger LOG = LoggerFactory.getLogger(PushedWatch.class);

@@ -14,10 +14,10 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * The Rollcall-specific state of an instance, stored as one Nacos metadata entry.
  *
- * <p>When an operator edits an instance, Nacos stores all metadata of the instance as an override. The override hides
- * any value that is later registered under the same key, even by a new process at that address. Rollcall therefore
- * writes each new state under a new, numbered key, such as {@code rollcall.7 = UP 42 1767225600000 orders-1 1.4.0}. The
- * key with the highest number holds the current state.
+ * <p>When an operator edits an instance, Nacos saves a copy of all its metadata. From then on, Nacos returns the saved
+ * value of each key and ignores newly registered values. This applies even to a new process at the same address.
+ * Rollcall therefore writes each new state under a new, numbered key, such as {@code rollcall.7 = UP 42 1767225600000
+ * orders-1 1.4.0}. The key with the highest number holds the current state.
  *
  * @param number the number in the key
  * @param version the version of the instance, or an empty string
@@ -69,8 +69,8 @@ record StateEntry(long number, InstanceStatus status, long generation, long regi
     }
 
     /**
-     * Returns whether the metadata contains a state with a status other than UP. Old states count too, because an
-     * operator's edit can preserve them.
+     * Returns whether any current or old state in the metadata has a status other than UP. Old states remain in the
+     * metadata if an operator has edited the instance.
      */
     static boolean wasOut(JsonNode metadata) {
         return metadata.properties().stream()

@@ -7,8 +7,7 @@ import java.time.Duration;
  * the registry.
  *
  * @param number the generation of the newer registration
- * @param age the newer generation has been registered for at least this long
+ * @param age how long the newer generation has been registered. The actual time may be longer
  * @param left the time until the lease of the newer generation expires, unless the lease is renewed
- * @since 0.1
  */
 public record NewerGeneration(long number, Duration age, Duration left) {}

@@ -108,9 +108,9 @@ public interface RegistryBackend extends AutoCloseable {
     }
 
     /**
-     * Returns whether the registry still lists {@code instance}. The SDK calls this method periodically. Override this
-     * method if {@link #renew} can succeed for an instance that the registry has lost. The default implementation
-     * returns true, which is correct if {@link #renew} reports lost instances.
+     * Returns whether the registry still lists {@code instance}. The SDK calls this method periodically. Some
+     * registries accept heartbeats for an instance that they no longer list. Override this method for such a registry.
+     * The default implementation returns true, which is correct if {@link #renew} fails for an unlisted instance.
      */
     default boolean holds(ServiceInstance instance) {
         return true;

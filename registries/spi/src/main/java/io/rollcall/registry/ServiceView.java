@@ -14,16 +14,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param service the service name
  * @param incarnation an identifier that changes whenever the registry loses or replaces its data. The value is null if
- *     the registry never resets its revisions. Two revisions can be compared only if their views have the same
- *     incarnation
- * @param revision a number that increases with each change of the service. The number may restart when {@code
- *     incarnation} changes
+ *     the registry never resets its revisions. The revisions of two views can be compared only if this identifier is
+ *     equal
+ * @param revision a number that increases with each change of the service. The number may start again from a low value
+ *     after the registry has lost its data
  * @param instances all instances of the service, regardless of their status
  * @param departures the reasons why instances left recently, by instance id. The map may be incomplete, and is empty if
  *     the registry reports no reasons
  * @param suspects the ids of instances that are still listed although their leases are overdue. Some registries remove
- *     such instances with a delay, or keep them while too many leases are overdue. If one of these instances is listed
- *     as DOWN, it was UP before its lease became overdue
+ *     such instances with a delay, or keep them while too many leases are overdue. If such an instance is listed as
+ *     DOWN, the overdue lease is the only reason
  * @param validator a value for conditional requests, such as an ETag, or null
  * @param refused the invalid entries that were dropped from {@code instances}. The list is truncated if there are many
  *     invalid entries
@@ -67,16 +67,18 @@ public record ServiceView(
     }
 
     /**
-     * Returns whether this view may replace {@code other}. The result is true if this view has a higher revision or a
-     * different {@link #incarnation()}.
+     * Returns whether this view may replace {@code other}. The result is true if this view has a higher revision. The
+     * result is also true if the registry has lost or replaced its data between the two views, as shown by a different
+     * {@link #incarnation()}.
      */
     public boolean supersedes(ServiceView other) {
         return !Objects.equals(incarnation, other.incarnation) || revision > other.revision;
     }
 
     /**
-     * Returns whether this view differs from {@code before} in its {@link #incarnation()}, instances, suspects or
-     * invalid entries. Returns true if {@code before} is null.
+     * Returns whether this view has different instances, suspects or invalid entries than {@code before}. Also returns
+     * true if {@code before} is null, or if the registry has since lost or replaced its data (see {@link
+     * #incarnation()}).
      */
     public boolean differsFrom(@Nullable ServiceView before) {
         return before == null
@@ -105,7 +107,10 @@ public record ServiceView(
             this.service = service;
         }
 
-        /** Sets {@link ServiceView#incarnation()}. */
+        /**
+         * Sets the {@linkplain ServiceView#incarnation() identifier} that changes whenever the registry loses or
+         * replaces its data.
+         */
         public Builder incarnation(@Nullable String incarnation) {
             this.incarnation = incarnation;
             return this;

@@ -196,7 +196,7 @@ public abstract class RegistryBackendContract {
                 });
     }
 
-    /** Dubbo uses names of this form in Nacos, with the group as a prefix. */
+    /** Dubbo registers service names with colons in Nacos. The part before {@code @@} is the Nacos group. */
     @Test
     void aServicesNameMayHaveColons() {
         needs(Capability.REGISTRATION);
@@ -269,7 +269,10 @@ public abstract class RegistryBackendContract {
                 .isEqualTo(43L);
     }
 
-    /** If two entries have the same address, callers use only one of them, chosen by generation. */
+    /**
+     * The registry may still list the old id as well. If two entries have the same address, callers compare the
+     * generations and use only one entry.
+     */
     @Test
     @DisplayName("F79 a process that restarts with a different id is listed under the new id")
     void listsAProcessUnderItsNewId() {

@@ -60,8 +60,8 @@ public abstract class EndpointClient implements AutoCloseable {
     }
 
     /**
-     * Creates a login call. Logins have a longer timeout, because a restarted registry may have many passwords to
-     * check.
+     * Creates a login call. Logins have a longer timeout than other requests. After a registry restart, all clients log
+     * in at the same time, and each password check is slow.
      */
     protected final Call newLogin(Request request) {
         OkHttpClient loginClient = client.newBuilder()

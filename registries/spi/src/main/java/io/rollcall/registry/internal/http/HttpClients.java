@@ -18,9 +18,9 @@ import okhttp3.OkHttpClient;
 public final class HttpClients {
     private static final int MAX_IDLE = 32;
     /**
-     * The call timeout as a multiple of the request timeout. The call timeout must be longer, because it also includes
-     * time for class loading and process pauses. In a new JVM with about 15% of a CPU, the first call takes several
-     * times as long as the request timeout.
+     * The call timeout as a multiple of the request timeout. The call timeout covers the whole call, including class
+     * loading and process pauses. If a new JVM gets only about 15% of a CPU, its first call takes several times as long
+     * as the request timeout.
      */
     private static final int CALL_TIMEOUT_FACTOR = 5;
 

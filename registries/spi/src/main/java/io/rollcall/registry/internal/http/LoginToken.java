@@ -47,10 +47,10 @@ public final class LoginToken {
      * Creates an instance that has not logged in yet.
      *
      * @param prefix the string that precedes the token in the header, such as {@code "Bearer "}
-     * @param fresh how long a token counts as fresh after a login. If the registry rejects a fresh token, the user
-     *     lacks a permission, so no new login starts
-     * @param spread the maximum random delay before each login except the first. The delay spreads the load when a
-     *     registry loses all tokens
+     * @param fresh the time after a login during which a rejected request does not trigger a new login. Such a
+     *     rejection means that the user lacks a permission
+     * @param spread the maximum random delay before each login except the first. If a registry loses all tokens, the
+     *     delay keeps the clients from logging in at the same time
      */
     public LoginToken(
             BackendContext context, RegistryFailures failures, String prefix, Duration fresh, Duration spread) {

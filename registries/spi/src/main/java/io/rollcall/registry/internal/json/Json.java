@@ -60,7 +60,10 @@ public final class Json {
         return read(FACTORY, json, JsonNodeType.OBJECT);
     }
 
-    /** Parses a JSON object whose strings contain embedded documents. Each string may be as long as a response body. */
+    /**
+     * Parses a JSON object that may contain very long strings, such as embedded documents. Each string may be as long
+     * as the maximum size of a response body.
+     */
     public static JsonNode envelope(byte[] json) throws UnreadableException {
         return read(ENVELOPES, json, JsonNodeType.OBJECT);
     }
@@ -120,7 +123,7 @@ public final class Json {
         while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
             String name = parser.currentName();
             parser.nextToken();
-            if (object.replace(name, tree(parser)) != null) { // Parsers disagree on which duplicate to use.
+            if (object.replace(name, tree(parser)) != null) { // Reject duplicate fields, because JSON parsers disagree on which value to use.
                 throw new StreamReadException(parser, "duplicate field");
             }
         }

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * <p>An instance sends a separate heartbeat if its status has changed, or if the registry rejected the instance in a
  * batch. If an instance requests no renewal for a full TTL, it is considered abandoned and is removed from the batch.
  *
- * <p><b>Concurrency.</b> A lock is held while a batch is sent. The lock ensures that an update of an instance cannot
- * reach the registry before an older batch. A thread that waited for the lock does not need to send another batch.
+ * <p><b>Concurrency.</b> A lock is held while a batch is sent. An update of a single instance waits for this lock, so a
+ * batch with the old state cannot reach the registry after the update. If another thread sends a batch while a thread
+ * waits for the lock, the waiting thread skips its own heartbeat.
  */
 public final class JointHeartbeats {
     /** The maximum batch size, chosen so that the instance names fit into one request. */
@@ -43,8 +44,9 @@ public final class JointHeartbeats {
         Set<String> send(List<ServiceInstance> instances);
 
         /**
-         * Called when an abandoned instance is removed from the batch. Override this method if removal from the batch
-         * is not enough to make the instance expire.
+         * Called before an instance is removed from the batch because it has requested no renewal for a full TTL.
+         * Override this method if the instance would not expire by itself, for example because it shares a lease with
+         * other instances.
          *
          * @return false to keep the instance in the batch, in which case this method is called again later
          */
@@ -84,7 +86,8 @@ public final class JointHeartbeats {
 
         /**
          * Records a renewal request, and returns whether a heartbeat must be sent. The heartbeat is skipped if a recent
-         * batch has already renewed the lease for long enough. The calculation allows for 10% jitter.
+         * batch has renewed the lease and the lease will outlast the next heartbeat interval. The calculation allows
+         * for 10% jitter in the interval.
          */
         boolean isDue(long now) {
             Duration period =
