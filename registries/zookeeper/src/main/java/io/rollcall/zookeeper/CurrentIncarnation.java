@@ -5,13 +5,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects when the data in ZooKeeper has been lost or replaced, by checking whether the root node of the services was
- * recreated. Each data loss starts a new incarnation, which is the identifier that views carry.
+ * recreated. This class maintains an identifier, called the incarnation, that changes with each data loss. Every
+ * service view contains this identifier.
  *
- * <p>A new incarnation starts as soon as the root node is missing. When the next registration recreates the root node,
- * the incarnation does not change again. Callers therefore keep the instances that have not registered again yet.
+ * <p>The identifier changes as soon as the root node is missing. The identifier does not change a second time when the
+ * next registration recreates the root node. Callers therefore see a single data loss, and keep the instances that have
+ * not registered again yet.
  *
- * <p>Responses may be processed out of order. A stale response never restores an earlier incarnation, because callers
- * would then discard all later views as outdated.
+ * <p>Responses may be processed out of order. An outdated response never restores an earlier identifier. If it did,
+ * callers would discard all later views as outdated.
  *
  * <p><b>Concurrency.</b> This class is thread-safe. All state is guarded by this object's monitor.
  */
@@ -24,8 +26,8 @@ final class CurrentIncarnation {
     private @Nullable String root;
 
     /**
-     * Records a response, and returns the current incarnation. The response is ignored if a newer response has already
-     * been recorded.
+     * Records a response, and returns the identifier that changes with each data loss. The response is ignored if a
+     * newer response has already been recorded.
      *
      * @param revision the revision from before the request was sent
      * @param answer the state of the root node, which is empty if the node does not exist

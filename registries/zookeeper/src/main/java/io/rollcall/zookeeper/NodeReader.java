@@ -71,8 +71,8 @@ final class NodeReader {
     }
 
     /**
-     * Rereads services that were listed before, usually with a single request. A service that is no longer readable is
-     * marked as not listed.
+     * Rereads the nodes of services that have been read before, usually with a single request. If ZooKeeper now denies
+     * read access to a service, this method marks the service's cached entries as stale.
      *
      * @return the views of the services that are still readable
      */

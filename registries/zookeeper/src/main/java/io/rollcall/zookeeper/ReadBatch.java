@@ -10,14 +10,14 @@ import org.apache.zookeeper.OpResult;
 /** Batches node reads into as few requests as ZooKeeper permits. This class is not thread-safe. */
 final class ReadBatch {
     /**
-     * The maximum size of a batch in bytes. A server accepts requests of up to 1 MB. A response is larger than this
-     * limit only if nodes have grown since the last read.
+     * The maximum size of a batch in bytes, including the expected node data. ZooKeeper accepts requests of up to 1 MB.
+     * The actual response can exceed the batch size if nodes are larger than expected.
      */
     private static final int MAX_BATCH_BYTES = 1 << 19;
 
     /**
-     * The assumed size of a node that has not been read yet. The value keeps batches small enough that the response
-     * fits the size limit, even if every node has the maximum size.
+     * The assumed size of a node that has not been read yet. The value limits how many such nodes fit into one batch.
+     * The response then fits into the client's buffer, even if every node has the maximum size of 1 MB.
      */
     static final int UNKNOWN = MAX_BATCH_BYTES / (Untrusted.MAX_BODY >> 20);
 

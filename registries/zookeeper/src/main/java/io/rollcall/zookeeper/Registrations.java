@@ -31,8 +31,9 @@ final class Registrations {
     private static final int MAX_ATTEMPTS = 5;
     private static final int HEARTBEATS_PER_TTL = 3;
     /**
-     * The highest version that a recreated node is given. A recreated node normally gets the old version plus 1. If
-     * that would exceed this limit, the node starts at version 0, which also differs from the old version.
+     * The highest version that a recreated node is given. A recreated node normally gets the version of the deleted
+     * node plus 1. Each increment costs one write operation, so above this limit the node starts again at version 0.
+     * Either way, the new version differs from the old version.
      */
     private static final int MAX_FIRST_VERSION = 16;
 
@@ -64,9 +65,9 @@ final class Registrations {
     }
 
     /**
-     * Fails if Dubbo has registered an application with the same name. A single entry in another format makes Dubbo
-     * clients fail for the entire application. Dubbo's nodes are recognized by their {@code host:port} names, because
-     * Rollcall's node names contain no colon.
+     * Fails if Dubbo has registered an application with the same name. If Rollcall added its own entry there, Dubbo
+     * clients could not parse it and would fail for the entire application. Dubbo names its nodes {@code host:port},
+     * whereas Rollcall's node names contain no colon.
      */
     private void refuseBesideDubbo(String operation, String parent) {
         String foreign = read(operation, Op.getChildren(parent)) instanceof OpResult.GetChildrenResult listed
@@ -171,8 +172,9 @@ final class Registrations {
             operations.add(Op.delete(path, node.version()));
         }
         operations.add(Op.create(path, data, acl, CreateMode.EPHEMERAL));
-        // A recreated node starts at version 0. Raise its version above that of the deleted node, so that a conditional
-        // write meant for the deleted node fails.
+        // A recreated node starts at version 0, which may equal the version of the deleted node. Another process could
+        // then overwrite the new node with a conditional write meant for the deleted node. Raise the version to prevent
+        // that.
         int first = node.version() < MAX_FIRST_VERSION ? node.version() + 1 : 0;
         for (int version = 0; version < first; version++) {
             operations.add(Op.setData(path, data, version));

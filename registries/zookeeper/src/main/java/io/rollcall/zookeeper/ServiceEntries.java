@@ -61,7 +61,10 @@ final class ServiceEntries {
         return changed;
     }
 
-    /** Returns whether all entries have been read. Incremental changes can be applied only after that. */
+    /**
+     * Returns whether the complete list of entries has been read. Changes to single nodes can be applied only to a
+     * complete list.
+     */
     boolean isListed() {
         return listed;
     }

@@ -67,9 +67,10 @@ final class Session implements Watcher, AutoCloseable {
     }
 
     /**
-     * Returns whether the session has expired, was rejected or was closed. This method also measures the disconnected
-     * time itself, because servers that have lost their data never report the expiry. Those servers refuse a client
-     * that has seen newer data, and the client would retry indefinitely.
+     * Returns whether the session has expired, was rejected or was closed. The session also counts as expired if it has
+     * been disconnected for longer than the session timeout. This check is needed because a server that has lost its
+     * data never reports the expiry. Such a server rejects every connection from a client that has seen newer data, so
+     * the client would retry forever.
      */
     boolean isOver() {
         Long since = awaySince;

@@ -33,7 +33,7 @@ final class Sessions implements AutoCloseable {
     private final RegistryFailures failures;
     private final ResponseWaiter waiter;
     private @Nullable Session session;
-    /** The replaced sessions, which may still own the nodes of instances. */
+    /** The old sessions that are not closed yet. An old session may still own the ephemeral nodes of instances. */
     private final Set<Session> former = new HashSet<>();
 
     private boolean closed;
@@ -65,8 +65,8 @@ final class Sessions implements AutoCloseable {
     }
 
     /**
-     * Closes a replaced session after one TTL. Closing deletes the session's nodes, so the delay gives heartbeats time
-     * to recreate the nodes in the new session.
+     * Closes an old session after one TTL. Closing a session deletes its ephemeral nodes. The delay gives the
+     * heartbeats time to recreate those nodes in the new session first.
      */
     private void closeLater(Session ended) {
         former.add(ended);

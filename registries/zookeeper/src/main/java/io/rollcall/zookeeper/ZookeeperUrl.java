@@ -16,9 +16,9 @@ import org.apache.zookeeper.common.PathUtils;
  *
  * @param servers the ZooKeeper connect string, {@code host:port,host:port}
  * @param root the path of the parent node of all services
- * @param isForCurator whether to write instances without Spring Cloud's payload. Spring Cloud requires this payload,
- *     but Curator clients that expect another payload type reject it. Rollcall reads both formats, regardless of this
- *     setting
+ * @param isForCurator whether to write instances without Spring Cloud's payload. Spring Cloud clients need this
+ *     payload. Plain Curator clients reject the payload if they expect another type. Rollcall reads both formats,
+ *     regardless of this setting
  * @param ttl the session timeout, which is how long instances stay registered after the connection is lost
  */
 record ZookeeperUrl(String servers, String root, boolean isForCurator, Duration ttl) {

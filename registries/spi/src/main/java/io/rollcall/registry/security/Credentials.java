@@ -41,8 +41,8 @@ public final class Credentials {
     private final @Nullable Function<Credentials, String> basic;
     private final Runnable renewal;
     /**
-     * The recently used passwords, for redaction. Passwords are stored separately from tokens, so that new tokens
-     * cannot evict a password.
+     * The recently used passwords, which are redacted from error messages. Each redactor remembers only a few secrets.
+     * Tokens have a separate redactor, so that frequent token changes cannot evict the password.
      */
     private final SecretRedactor password = new SecretRedactor();
 
@@ -99,7 +99,7 @@ public final class Credentials {
     public static Credentials basic(String user, String password) {
         Credentials credentials = basic(() -> user, () -> password);
         try {
-            credentials.authorization(); // This also registers the password for redaction.
+            credentials.authorization(); // Validate the values. This call also records the password, so that it is redacted from messages.
         } catch (CredentialsException e) {
             throw new IllegalArgumentException(e.getMessage());
         }

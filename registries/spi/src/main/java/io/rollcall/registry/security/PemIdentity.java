@@ -12,8 +12,9 @@ import javax.net.ssl.X509KeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client certificate and its private key, loaded from PEM files. The certificate is sent even if its issuer is not
- * among the issuers that the server asks for. Some servers send an incomplete list of issuers. This class is immutable.
+ * A client certificate and its private key, loaded from PEM files. During the TLS handshake, the server lists the
+ * certificate issuers that it accepts. This class ignores that list and sends the certificate anyway, because some
+ * servers send an incomplete list. This class is immutable.
  */
 record PemIdentity(List<X509Certificate> chain, PrivateKey key) implements X509KeyManager {
     private static final String ALIAS = "own";

@@ -15,8 +15,8 @@ import java.util.Set;
 final class SecretRedactor {
     private static final String HIDDEN = "…";
     /**
-     * The minimum and maximum length of a partial secret that is redacted. Truncated strings cannot contain a longer
-     * part.
+     * The minimum and maximum length of a partial secret that is redacted. Error messages from the registry are
+     * truncated after 300 characters, so a partial secret cannot be longer.
      */
     private static final int MIN_PREFIX_LENGTH = 4;
 

@@ -74,8 +74,8 @@ public final class Tls {
     }
 
     /**
-     * Returns the trust manager, which some HTTP clients require in addition to the socket factory. The socket factory,
-     * not this trust manager, determines which certificates are trusted.
+     * Returns the trust manager, which some HTTP clients require in addition to the socket factory. The TLS handshake
+     * does not use the returned object. The socket factory determines which certificates are trusted.
      */
     public X509TrustManager trustManager() {
         return trust;

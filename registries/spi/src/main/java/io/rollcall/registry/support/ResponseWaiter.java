@@ -42,8 +42,8 @@ public record ResponseWaiter(RegistryFailures failures, Duration timeout) {
 
     /**
      * Waits like {@link Future#get(long, TimeUnit)}, but excludes the time during which this process is paused. For
-     * example, CPU throttling can pause a container for most of every 100 ms period. Each pause uses up only 10 ms of
-     * the timeout, however long the pause lasts.
+     * example, CPU throttling can pause a container for most of every 100 ms period. This method waits in steps of 10
+     * ms. Each step counts as 10 ms of the timeout, even if a pause made the step take longer.
      *
      * @throws TimeoutException if no response arrives within {@code timeout}
      */

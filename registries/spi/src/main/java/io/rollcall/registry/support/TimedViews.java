@@ -38,8 +38,8 @@ public final class TimedViews {
 
     private final InferredDepartures departures = new InferredDepartures();
     /**
-     * The revision of the last failed request. {@code restarted} holds the revision of the last failure that was
-     * treated as a restart.
+     * The time of the last failed request, as a revision. The field {@code restarted} holds the time of the last
+     * failure that turned out to be a registry restart.
      */
     private long failed;
 
@@ -81,8 +81,8 @@ public final class TimedViews {
     }
 
     /**
-     * Records that the registry has restarted and lost its instances. Later views have a new {@link
-     * ServiceView#incarnation()}.
+     * Records that the registry has restarted and lost its instances. Later views have a different {@link
+     * ServiceView#incarnation()} value, which tells the SDK about the data loss.
      */
     public void restarted() {
         incarnations.restarted(ALL);

@@ -7,8 +7,8 @@ import okhttp3.Response;
 
 /**
  * An interceptor that converts a 403 response from a proxy to an exception, so that backends do not report it as an
- * authentication failure. A proxy is recognized by an HTML body or by a known phrase. Any other body may come from the
- * registry, because Consul and Nacos 2 send plain text with a 403. This class is thread-safe.
+ * authentication failure. A proxy is recognized by an HTML body or by a known phrase. A plain-text body does not
+ * indicate a proxy, because Consul and Nacos 2 also send their 403 responses as plain text. This class is thread-safe.
  */
 public final class ProxyRejections implements Interceptor {
     private static final int FORBIDDEN = 403;

@@ -6,12 +6,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects when a registry such as Consul or etcd has lost or replaced its data. The registry's index normally only
- * increases. The index decreases if a server restarts without its data directory or restores a snapshot. The period
- * between two decreases is called an incarnation. The incarnations of a service are numbered {@code "0"}, {@code "1"}
- * and so on.
+ * increases. The index decreases if a server restarts without its data directory or restores a snapshot. This class
+ * counts such data losses for each service. The count is called the incarnation, and has the values {@code "0"}, {@code
+ * "1"} and so on.
  *
- * <p>A lower index can also come from a server that lags behind. A decrease therefore counts only after a consistent
- * read has confirmed it.
+ * <p>A lower index can also come from a server that lags behind. This class therefore assumes a data loss only after a
+ * consistent read has confirmed the lower index.
  *
  * <p>This class is thread-safe. It tracks the 10,000 most recently queried services.
  */
@@ -21,7 +21,7 @@ public final class Incarnations {
     /**
      * The highest index seen for a service since the registry last lost its data.
      *
-     * @param incarnation the incarnation number, which starts at 0 and increases with each data loss
+     * @param incarnation the number of data losses detected so far
      * @since 0.1
      */
     public record HighestIndex(int incarnation, long index) {
@@ -59,8 +59,8 @@ public final class Incarnations {
     }
 
     /**
-     * Records a suspected data loss by starting a new incarnation of {@code service}. Call this method if all instances
-     * of the service disappeared at the same time.
+     * Records that the registry has probably lost the data of {@code service}. Call this method if all instances of the
+     * service disappeared at the same time.
      */
     public synchronized void restarted(String service) {
         HighestIndex mark = of(service);
@@ -72,11 +72,12 @@ public final class Incarnations {
     }
 
     /**
-     * Determines the incarnation that a response belongs to.
+     * Checks the index of a response for a data loss, and returns the value for {@link ServiceView#incarnation()}.
      *
      * @param before the highest index seen before the query was sent
      * @param consistent whether the query was a consistent read
-     * @return the incarnation, or null if the caller must repeat the query as a consistent read
+     * @return the number of data losses before this response, or null if the caller must repeat the query as a
+     *     consistent read
      */
     public synchronized @Nullable String incarnation(
             String service, long index, HighestIndex before, boolean consistent) {
@@ -86,8 +87,8 @@ public final class Incarnations {
             return null;
         }
         if (now.incarnation != before.incarnation) {
-            // A concurrent response has already detected a data loss and started a new incarnation. If the index of
-            // this response did not decrease, the response predates the data loss.
+            // Another thread detected a data loss while this query was running. If this response still has the old,
+            // high index, it shows the data from before the loss.
             return fell ? now.id() : before.id();
         }
         HighestIndex after = fell ? new HighestIndex(now.incarnation + 1, index) : now.raisedTo(index);

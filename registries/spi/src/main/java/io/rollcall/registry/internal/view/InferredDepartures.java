@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Infers why instances left a registry that reports no reason, such as etcd or Eureka. The SDK always drains an
  * instance before deregistering it. If an instance disappears without draining, this class therefore assumes that its
- * lease expired. The exception is a service with several instances that all disappear together, because the registry
- * may have lost its data.
+ * lease expired. This class makes no such assumption if a service had several instances and all disappear together. In
+ * that case, the registry may have lost its data.
  *
  * <p>This class stores the latest view of each service. After a reconnect, the stored view is used to infer why
  * instances left while the connection was down. This class is thread-safe.
