@@ -328,7 +328,10 @@ public final class DiscoveredService {
         return left == null ? end : end.completeOnTimeout(null, left.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Returns the cache entry of this service, and creates a new entry if the service was evicted. */
+    /**
+     * Returns the cache entry of this service. If the service was evicted from the cache, this method creates a new
+     * entry.
+     */
     CachedService current() {
         CachedService followed = entry;
         if (!followed.isKnown()) {

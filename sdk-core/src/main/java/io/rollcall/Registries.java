@@ -75,7 +75,10 @@ final class Registries implements AutoCloseable {
         }
     }
 
-    /** Returns the snapshot directory of the next registry, or null if snapshots are not stored. */
+    /**
+     * Returns the snapshot directory for the registry that the constructor is currently adding, or null if snapshots
+     * are not stored.
+     */
     private @Nullable SnapshotDirectory directory(
             RollcallBuilder from, List<RegistryBackend> endpoints, AllowedInstances allowed) {
         Path path = from.snapshotDirectory;
@@ -112,8 +115,9 @@ final class Registries implements AutoCloseable {
     }
 
     /**
-     * Creates a registrar for each registry that accepts registrations. If all registries are read-only, the first
-     * registry still gets a registrar, so that an attempt to register fails with a clear message.
+     * Creates a registrar for each registry that accepts registrations. If all registries are read-only, this method
+     * still creates a registrar for the first registry. That registrar rejects every registration with a clear error
+     * message.
      */
     Registrars registrars(RollcallBuilder from, SdkRuntime runtime, Listeners listeners) {
         List<Connected> registering = connected.stream()
@@ -126,7 +130,8 @@ final class Registries implements AutoCloseable {
                     one.registry(),
                     runtime.withIo(one.source().io()),
                     first ? from.registration() : from.registration().withoutFailFast(),
-                    // Address detection needs its own thread, because all I/O threads may be blocked.
+                    // Detect the local address on a separate thread. All threads of the I/O pool may be blocked by
+                    // requests to the registry.
                     from.ownAddress(SdkThreads.newThreads("rollcall-address")),
                     own));
         }

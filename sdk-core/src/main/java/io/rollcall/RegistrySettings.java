@@ -18,11 +18,14 @@ import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registry connection settings of a {@link RollcallBuilder}, which documents each value. This class is not
+ * The settings for connecting to the registries. {@link RollcallBuilder} documents each setting. This class is not
  * thread-safe.
  */
 final class RegistrySettings {
-    /** Matches a comma that separates two URLs or ends the string. Commas in passwords and host lists do not match. */
+    /**
+     * Matches the commas at which a list of URLs is split. A comma matches if a URL scheme or the end of the string
+     * follows. A comma inside a password or between two hosts does not match.
+     */
     private static final String BETWEEN_URLS = ",(?=\\s*([A-Za-z][A-Za-z0-9+.-]*:(?![0-9])|$))";
 
     private final List<String> urls = new ArrayList<>();
@@ -36,7 +39,7 @@ final class RegistrySettings {
     Duration requestTimeout = Duration.ofSeconds(2);
     private @Nullable Tls tls;
 
-    /** The purposes for which a registry is used. */
+    /** Specifies whether a registry is used for registration, for discovery, or as a fallback. */
     record Role(boolean registers, boolean discovers, boolean isFallback) {
         static final Role REGISTERS = new Role(true, false, false);
         static final Role DISCOVERS = new Role(false, true, false);
@@ -143,7 +146,7 @@ final class RegistrySettings {
         return URI.create(first.toString().replaceFirst("^([^/]*//[^,/?#]*),[^/?#]*", "$1"));
     }
 
-    /** Returns whether the first endpoint is an agent on this host. */
+    /** Returns whether the first registry URL refers to an agent that runs on this host, such as a Consul agent. */
     boolean isAgent() {
         return Backends.isAgent(urls.get(0));
     }

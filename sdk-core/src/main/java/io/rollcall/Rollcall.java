@@ -83,7 +83,7 @@ import org.slf4j.LoggerFactory;
  * @since 0.1
  */
 public final class Rollcall implements AutoCloseable {
-    /** The time allowed for closing, in addition to the drain delay and the wait for outgoing calls. */
+    /** The extra time that {@code close()} may take, on top of the drain delay and the timeout for outgoing calls. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(Rollcall.class);
@@ -303,8 +303,8 @@ public final class Rollcall implements AutoCloseable {
     }
 
     /**
-     * Returns {@code name} with the capitalization that the application declared. For an undeclared service, the first
-     * capitalization that was used applies.
+     * Normalizes the capitalization of a service name if all registries ignore case. A name that was declared in the
+     * builder keeps its declared capitalization. Any other name keeps the capitalization with which it was first used.
      */
     private String usualSpelling(String name) {
         if (!registries.allIgnoreCase()) {

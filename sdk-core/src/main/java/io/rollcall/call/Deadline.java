@@ -38,7 +38,7 @@ public final class Deadline {
      */
     public static final String HEADER = "x-envoy-expected-rq-timeout-ms";
 
-    /** Larger header values are ignored as mistakes, such as a timestamp sent instead of a duration. */
+    /** The largest accepted header value. A larger value is probably a mistake, such as a timestamp, and is ignored. */
     private static final Duration MAX_DURATION = Duration.ofDays(1);
 
     private static final Pattern MILLIS = Pattern.compile("[0-9]{1,8}");

@@ -37,7 +37,8 @@ public record ServiceChangedEvent(
         List<ServiceInstance> old = before.instances();
         List<ServiceInstance> now = after.instances();
         int shorter = Math.min(old.size(), now.size());
-        // Most changes affect one instance, so skip the common prefix and suffix and compare only the rest by id.
+        // Most changes affect only one instance. Skip the equal instances at the start and at the end of both lists,
+        // and match only the remaining instances by id.
         int from = 0;
         while (from < shorter && old.get(from).equals(now.get(from))) {
             from++;

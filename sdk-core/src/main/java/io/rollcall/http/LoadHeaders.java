@@ -29,7 +29,10 @@ public final class LoadHeaders {
     /** The response header that contains the load metrics. */
     public static final String METRICS = "endpoint-load-metrics";
 
-    /** The header that gRPC uses. It contains the Base64-encoded protobuf message without a format prefix. */
+    /**
+     * The response header in which gRPC servers report their load. The value is a Base64-encoded protobuf message
+     * without a format prefix.
+     */
     private static final String MESSAGE = "endpoint-load-metrics-bin";
 
     private LoadHeaders() {}

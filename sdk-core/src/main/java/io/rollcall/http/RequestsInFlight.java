@@ -25,7 +25,9 @@ public final class RequestsInFlight {
     /** The name of the response header. Its value is an integer from 0 to 1,000,000. */
     public static final String HEADER = "X-Rollcall-Load";
 
-    /** Larger values are ignored, because no server handles that many concurrent requests. */
+    /**
+     * The largest accepted header value. No real server handles more concurrent requests, so a larger value is ignored.
+     */
     private static final int LIMIT = 1_000_000;
 
     private static final Pattern DIGITS = Pattern.compile("[0-9]{1,7}");

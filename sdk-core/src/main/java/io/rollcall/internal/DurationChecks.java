@@ -3,7 +3,8 @@ package io.rollcall.internal;
 import java.time.Duration;
 
 /**
- * Validates durations from the user. Durations are limited to one year, so that sums of nanoseconds cannot overflow.
+ * Validates durations that the user configures. The maximum is one year. This limit prevents an overflow when durations
+ * are added as nanoseconds.
  */
 public final class DurationChecks {
     private static final Duration MAX = Duration.ofDays(365);

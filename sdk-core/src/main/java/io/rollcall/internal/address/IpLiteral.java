@@ -8,7 +8,10 @@ import java.util.regex.Pattern;
 /** Parses IP address literals without ever querying DNS. All methods are pure functions and are thread-safe. */
 public final class IpLiteral {
     private static final Pattern NUMBERS = Pattern.compile("[0-9.]+");
-    /** Matches only the strict IPv4 form, because parsers disagree about short forms and leading zeros. */
+    /**
+     * Matches an IPv4 address of four decimal numbers. Short forms such as 127.1 and leading zeros do not match,
+     * because different parsers read them differently.
+     */
     private static final Pattern IPV4 = Pattern.compile("(0|[1-9][0-9]{0,2})(\\.(0|[1-9][0-9]{0,2})){3}");
 
     private static final Pattern IPV6 = Pattern.compile("[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*");

@@ -87,8 +87,9 @@ public record OwnAddress(
     }
 
     /**
-     * Returns a copy of this detector. If {@code last} is true, the copy uses loopback only as a last resort. Avoiding
-     * loopback matters when the registry is a local agent but callers run on other hosts.
+     * Returns a copy of this detector. If {@code last} is true, the copy chooses a loopback address only if no other
+     * address exists. Use this option if the registry is an agent on this host. The route to such an agent uses
+     * loopback, which callers on other hosts cannot reach.
      */
     public OwnAddress loopbackLast(boolean last) {
         return new OwnAddress(host, preferred, interfaceName, interfaces, route, last);
@@ -111,8 +112,8 @@ public record OwnAddress(
     }
 
     /**
-     * Returns whether {@code address} is missing from all network interfaces. Interfaces that are down are searched
-     * too, because their addresses work again when the link recovers.
+     * Returns whether no network interface has {@code address} any more. This method also searches interfaces that are
+     * down, because their addresses work again when the link recovers.
      */
     @Override
     public boolean isGone(String address) {
@@ -128,9 +129,10 @@ public record OwnAddress(
     }
 
     /**
-     * Returns a replacement for a lost address. The replacement is never loopback or link-local, and stays within the
-     * configured network or interface. The restriction matters because Rollcall never switches back to the old address,
-     * for example after a VPN reconnects.
+     * Returns a new address to register after this host has lost the address {@code gone}. The new address is never a
+     * loopback or link-local address. If the user's choice of network or interface applied to the lost address, that
+     * choice also restricts the new address. A wrong replacement would be permanent. Rollcall does not switch back when
+     * the old address returns, for example after a VPN reconnects.
      */
     @Override
     public @Nullable String replacementFor(String gone) {
@@ -215,7 +217,10 @@ public record OwnAddress(
         return !address.isLinkLocalAddress() && !address.isLoopbackAddress();
     }
 
-    /** Returns the better address, preferring IPv4 and then the address that was found first. */
+    /**
+     * Chooses between two addresses. An IPv4 address is preferred over an IPv6 address. If both addresses are of the
+     * same kind, this method returns {@code found}.
+     */
     private static InetAddress better(@Nullable InetAddress found, InetAddress next) {
         return found == null || next.getAddress().length < found.getAddress().length ? next : found;
     }

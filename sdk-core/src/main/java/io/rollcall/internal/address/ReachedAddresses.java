@@ -47,7 +47,7 @@ final class ReachedAddresses {
         try {
             return InetAddress.getByAddress(Arrays.copyOfRange(address, from, from + 4));
         } catch (UnknownHostException e) {
-            throw new IllegalStateException(e); // Unreachable, as four bytes are always valid.
+            throw new IllegalStateException(e); // This cannot happen, because any four bytes form a valid IPv4 address.
         }
     }
 }

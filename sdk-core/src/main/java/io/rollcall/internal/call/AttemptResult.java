@@ -60,7 +60,7 @@ public interface AttemptResult {
     /** Returns the kind of failure. Call this method only for an attempt without a response. */
     AttemptFailure kindOfFailure();
 
-    /** Returns whether the attempt failed to connect, and therefore caused no load on a server. */
+    /** Returns whether the attempt failed to connect. Such an attempt causes no load on the server. */
     boolean isUnconnected();
 
     /** Returns the exception of an attempt without a response. */

@@ -8,7 +8,10 @@ public interface CallBounds {
 
     boolean isCancelled();
 
-    /** Returns the limit that results from the policy's timeout and the deadline of the incoming request. */
+    /**
+     * Returns the time limit of the whole call. The limit is the policy's timeout or the deadline of the incoming
+     * request, whichever expires first.
+     */
     TimeLimit limit();
 
     /** Returns whether {@link #limit()} has expired. */

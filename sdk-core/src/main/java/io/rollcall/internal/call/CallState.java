@@ -96,8 +96,8 @@ public final class CallState {
     }
 
     /**
-     * Returns whether the call had too little time for a timeout to count against the instance. The cause is a short
-     * deadline or a long wait in the queue.
+     * Returns whether the instance was given too little time to respond. This happens if the deadline is short, or if
+     * the call waited long in the bulkhead's queue. In that case, a timeout does not count against the instance.
      */
     public boolean hadTooLittleTime() {
         return queuedTooLong || bounds.limit().isTooShort();
@@ -126,9 +126,9 @@ public final class CallState {
     }
 
     /**
-     * Creates the {@link ServiceCallException} of this call and attaches it to the last attempt's exception as a
-     * suppressed exception. Returns false if the attempt's exception has suppression disabled, as Netty's timeout
-     * exceptions do.
+     * Adds a {@link ServiceCallException} for this call as a suppressed exception to the exception of the last attempt.
+     * Returns false if the attempt's exception does not accept suppressed exceptions. Netty's timeout exceptions are an
+     * example.
      */
     public boolean attachFailure(AttemptResult last, String why) {
         Throwable carrier = last.failure();
@@ -149,7 +149,8 @@ public final class CallState {
         if (bounds.isMissed()) {
             return bounds.limit().reason();
         }
-        // A failure to connect is classified as BROKEN if it may have occurred after a redirect.
+        // If the connection to a redirect target may have failed, the attempt is classified as BROKEN. The reason in
+        // the exception should still be CONNECT_FAILED.
         AttemptFailure failure = last.kindOfFailure();
         boolean unconnected =
                 failure == AttemptFailure.BROKEN && ConnectionFailures.of(last.failure()) == AttemptFailure.NOT_SENT;
@@ -166,8 +167,9 @@ public final class CallState {
     }
 
     /**
-     * Returns a shorter {@code Retry-After} value for a response from an overloaded instance. The value is the shortest
-     * delay that an earlier instance requested. Returns null if the response should keep its own value.
+     * Returns a shorter {@code Retry-After} value for the response of an overloaded instance. The value is the shortest
+     * delay that any instance requested earlier in this call. Returns null if the header of the response should stay
+     * unchanged.
      */
     public @Nullable String shorterRetryAfter(AttemptResult last) {
         if (!last.hasResponse() || last.outcome() != Outcome.OVERLOADED) {
@@ -236,7 +238,10 @@ public final class CallState {
         return headers;
     }
 
-    /** Excludes the last attempt from the attempt limit, because its connection was refused. */
+    /**
+     * Stops counting the last attempt toward the maximum number of attempts. Call this method if the instance refused
+     * the connection.
+     */
     void uncount() {
         ATTEMPTS.decrementAndGet(this);
     }

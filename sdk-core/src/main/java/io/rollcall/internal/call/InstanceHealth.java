@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The circuit breaker and the connection probe of one instance. The load balancer {@linkplain Selection#memory stores}
- * this object with its other state for the instance, and discards both together.
+ * this object, and discards it together with the rest of its data about the instance.
  *
  * <p><em>Concurrency:</em> thread-safe. The circuit breaker synchronizes itself. The running probe is guarded by this
  * object's monitor.
@@ -62,7 +62,7 @@ public final class InstanceHealth {
         return breaker == null || breaker.tryAcquirePermission();
     }
 
-    /** Releases the permission for an attempt that is not made. */
+    /** Returns an unused permission to the circuit breaker. Call this method if the permitted attempt is not sent. */
     void release() {
         if (breaker != null) {
             breaker.releasePermission();

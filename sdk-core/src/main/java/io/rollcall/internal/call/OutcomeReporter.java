@@ -18,9 +18,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the outcome of one attempt to the load balancer, the circuit breaker, the latency statistics for hedging, the
- * observers and the listener. Callers must report exactly one outcome per attempt. This object is also the attempt's
- * entry in the {@link CallHistory}. Thread-safe.
+ * Reports the outcome of one attempt. The outcome goes to the load balancer, the circuit breaker, the observers and the
+ * listener. The latency is also recorded for hedging. Callers must report exactly one outcome per attempt. The {@link
+ * CallHistory} stores this object as its record of the attempt. This class is thread-safe.
  */
 public final class OutcomeReporter {
     private final CallState call;
@@ -117,8 +117,8 @@ public final class OutcomeReporter {
     }
 
     /**
-     * Reports that no connection was established. Unless the connection was refused, this method also probes the
-     * instance to find out whether it is unreachable or only slow.
+     * Reports that no connection was established. A refused connection needs no further check. After any other failure,
+     * this method probes the instance to find out whether the instance is unreachable or only slow.
      *
      * @param connects tests the connection on a background thread
      */
@@ -137,8 +137,8 @@ public final class OutcomeReporter {
     }
 
     /**
-     * Reports the loss of a connection that may have been idle in a pool. The failure counts against the instance only
-     * if a new connection fails too.
+     * Reports that a connection was lost. The server may simply have closed an idle connection, so this method tests a
+     * new connection. The failure counts against the instance only if that test fails too.
      *
      * @param connects tests the connection on a background thread
      */
@@ -150,8 +150,8 @@ public final class OutcomeReporter {
     }
 
     /**
-     * Reports that another attempt got a response first. The elapsed time is recorded as a lower bound of this
-     * attempt's latency.
+     * Reports that a parallel attempt got a response first. The real latency of this attempt is then unknown, so the
+     * time that has elapsed so far is recorded instead.
      */
     public void superseded() {
         if (kind != Kind.HEDGE && call.isTimed()) {
@@ -195,7 +195,10 @@ public final class OutcomeReporter {
         return instance.id() + " " + instance.authority() + ": " + what;
     }
 
-    /** Returns the message of the deepest cause that is still informative. */
+    /**
+     * Returns the message of the root cause of {@code failure}. The search stops early if the next cause would be less
+     * informative, for example because it has no message.
+     */
     private static String rootMessage(Throwable failure) {
         Throwable root = failure;
         for (Throwable cause : ConnectErrors.causes(failure).skip(1).toList()) {

@@ -88,7 +88,10 @@ public record RetryDecision(
                                 : "the retry budget of the service is exhausted");
     }
 
-    /** Retries on the same instance, which may accept a rejected request after a delay or on a new connection. */
+    /**
+     * Decides whether to retry a rejected request on the same instance. That instance may accept the request after a
+     * delay or on a new connection.
+     */
     private static RetryDecision onSameInstance(AttemptResult attempt, CallState call) {
         Duration wait = backoff(call);
         Selection again = call.bounds().hasRoomFor(wait) ? call.selector().again(attempt.selection()) : null;
@@ -124,8 +127,8 @@ public record RetryDecision(
     }
 
     /**
-     * Returns the delay before retrying the same instance, or null for no retry. A 4xx response such as 429 is not
-     * retried on the same instance, because it indicates an exhausted quota.
+     * Returns the delay before a retry on the same instance, or null if there should be no such retry. A 4xx response
+     * such as 429 means that a quota is exhausted, so the result for a 4xx response is null.
      */
     private static @Nullable Duration waitForSame(AttemptResult attempt) {
         return attempt.status() < AttemptResult.SERVER_ERRORS ? null : attempt.retryAfter();

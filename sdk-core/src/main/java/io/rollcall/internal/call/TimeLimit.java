@@ -32,7 +32,10 @@ public record TimeLimit(@Nullable Duration bound, @Nullable Duration timeout, bo
         return new TimeLimit(bound, deadlineFirst ? null : timeout, tooShort);
     }
 
-    /** Returns the minimum time that an instance must be given before a timeout counts against it. */
+    /**
+     * Returns how much time an instance must have had to respond. If the instance had less time, a timeout does not
+     * count against it.
+     */
     static Duration enough(@Nullable Duration timeout) {
         return timeout == null ? MIN_TIME : timeout.dividedBy(2);
     }

@@ -15,16 +15,17 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks with one request whether the watched services of a registry have changed. The check runs shortly before a
  * service is due to be fetched. If the registry confirms that a service is unchanged, the next fetch of that service is
- * postponed by one TTL. All other services keep their fetch schedule, so a failed or slow check delays no fetch.
+ * postponed by one TTL. A service without such a confirmation is fetched as scheduled. A failed or slow check therefore
+ * never delays a fetch.
  *
- * <p><em>Concurrency:</em> only the periodic sweep calls {@link #tick}. At most one check runs on the executor at a
- * time.
+ * <p><em>Concurrency:</em> only the periodic task of {@code Discovery} calls {@link #tick}. At most one check runs on
+ * the executor at a time.
  */
 final class BatchCheck {
     private static final Logger LOG = LoggerFactory.getLogger(BatchCheck.class);
     /**
-     * The minimum number of services for a batch check. For fewer services, individual requests may be cheaper than one
-     * response about the whole registry.
+     * Batch checks are used only if at least this many services are watched. The response to a batch check describes
+     * the whole registry, so fetching a few services individually may be cheaper.
      */
     static final int MIN_SERVICES = 10;
 
@@ -34,8 +35,8 @@ final class BatchCheck {
     private final Map<String, CachedService> services;
     private final long periodNanos;
     /**
-     * A check starts if a fetch is due within this time. The value exceeds the interval between checks, to leave time
-     * for the request.
+     * A check starts if any service is due to be fetched within this time. The value is longer than the interval
+     * between checks, so that the check can finish before the fetch is due.
      */
     private final long lookaheadNanos;
 

@@ -62,7 +62,10 @@ final class BoundedExecutor implements Executor {
         }
     }
 
-    /** Runs a single task and submits the next task separately, so that other users of the executor are not starved. */
+    /**
+     * Runs one task, and then submits the next queued task to the underlying executor. Running all queued tasks in a
+     * loop would keep the thread from other users of that executor.
+     */
     private void run(Runnable task) {
         try {
             task.run();

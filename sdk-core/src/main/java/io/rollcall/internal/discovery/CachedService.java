@@ -23,13 +23,13 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * The cache entry of one service. A view is the instance list from one registry. The entry merges the views into a
- * snapshot, and passes each snapshot to the service's load balancer.
+ * The cache entry of one service. The entry stores one instance list per registry, and calls each list a <em>view</em>.
+ * The entry merges the views into a snapshot, and passes each snapshot to the service's load balancer.
  *
- * <p><em>Concurrency:</em> views arrive on watch threads and fetch threads. Each view is compared, stored and compiled
- * under {@code lock}, so snapshots reach the balancer in order. Registry requests and listeners run outside the lock.
- * Callers take no lock after the first snapshot has arrived. Listeners are notified of pushed changes on the watch
- * thread. All other notifications, subscribers and stages run on a separate executor.
+ * <p><em>Concurrency:</em> views arrive on watch threads and fetch threads. A thread holds {@code lock} while it stores
+ * a view and updates the balancer, so snapshots reach the balancer in order. Registry requests and listeners run
+ * outside the lock. Callers take no lock after the first snapshot has arrived. Listeners are notified of pushed changes
+ * on the watch thread. All other notifications, subscribers and stages run on a separate executor.
  */
 public final class CachedService {
     private static final int MAX_INSTANCES_FOR_IMMEDIATE_DROP = 100;
@@ -119,7 +119,7 @@ public final class CachedService {
         try {
             first.await(config.lookupTimeout(), end);
         } catch (RegistryException e) {
-            if (!end.isDone()) { // The lookup itself failed, so use the snapshot files. If only this caller's wait ended, the registry may still respond in time.
+            if (!end.isDone()) { // The lookup has failed, so fall back to the snapshot files. Do not fall back if only this caller has run out of time, because the registry may still respond.
                 views.forEach(this::restore);
             }
             if (!known) {
@@ -178,8 +178,9 @@ public final class CachedService {
     }
 
     /**
-     * Applies an instance list from a mock registry in this JVM. Until the application uses the service, each update
-     * creates a new balancer. As a result, instances that a test adds one by one all start with the same state.
+     * Applies an instance list from a mock registry in this JVM. Until the application first uses the service, each
+     * update replaces the load balancer with a new one. If a test adds instances one by one, the balancer therefore
+     * treats them as if they had all been added together.
      *
      * @param reset whether to discard the state that was learned from calls and earlier updates
      */
@@ -219,7 +220,7 @@ public final class CachedService {
 
     private void noteActivity() {
         if (activity.used()) {
-            balancer.tick(); // Run the missed tick now, so that the idle time does not distort the statistics of the next calls.
+            balancer.tick(); // The balancer was not ticked while the service was idle. Tick it now, so that the idle time does not distort the statistics of the next calls.
         }
     }
 
@@ -240,7 +241,10 @@ public final class CachedService {
         update(views.get(registry), Source.PUSH, RegistryView::confirm);
     }
 
-    /** Returns whether a fetch is due before {@code horizonNanos} that a {@link BatchCheck} could make unnecessary. */
+    /**
+     * Returns whether a {@link BatchCheck} is worthwhile for this service. The service must be eligible for batch
+     * checks, and must be due for a fetch before {@code horizonNanos}.
+     */
     boolean needsCheck(int registry, long horizonNanos) {
         synchronized (lock) {
             RegistryView view = views.get(registry);
@@ -254,7 +258,10 @@ public final class CachedService {
         }
     }
 
-    /** Records that a {@link BatchCheck} has confirmed {@code unchanged} as current. */
+    /**
+     * Records the result of a {@link BatchCheck}, which found that the instance list {@code unchanged} is still up to
+     * date.
+     */
     void checked(int registry, ServiceView unchanged) {
         update(views.get(registry), Source.PULL, view -> view.confirm(unchanged));
     }
@@ -271,15 +278,16 @@ public final class CachedService {
                 replaceSnapshot(view.actual(source), Duration.ZERO);
                 mergedViews.changed(view, balancer.snapshot());
             }
-            // Resume the periodic work of a suspended service only if needed, because some watches confirm every
-            // service once per second.
+            // Some watches confirm every service once per second, even if nothing has changed. Such a confirmation
+            // alone should not restart the periodic work for an idle service.
             if (views.size() > 1
                     || !view.isSteady()
                     || !before.equals(balancer.snapshot().instances())) {
                 activity.resume();
             }
         }
-        // Deliver pushed changes on this thread, because a thread handoff would cost more than the update itself.
+        // Notify the listeners of a pushed change on this thread. Handing the notification to another thread would take
+        // longer than the update itself.
         if (source == Source.PUSH) {
             paused.remove(view);
             notifier.deliver();
@@ -367,7 +375,10 @@ public final class CachedService {
         }
     }
 
-    /** Handles a failed first fetch. The lookup fails only if no other registry and no snapshot file has data. */
+    /**
+     * Handles the failure of the first fetch from one registry. Waiting callers get an exception only if no other
+     * registry and no snapshot file can provide the instances.
+     */
     private void lookupFailed(RegistryView view, RegistryException e) {
         if (view.stored.isPending(e) || restore(view)) {
             return;
@@ -431,8 +442,9 @@ public final class CachedService {
     }
 
     /**
-     * Drops {@code instance} after it refused a connection, if the instance is unconfirmed. For a large service, the
-     * snapshot is rebuilt only on the next tick, so that many failures cause a single rebuild.
+     * Stops using {@code instance} after it refused a connection, if the registry has not confirmed that the instance
+     * is alive. For a service with many instances, the new snapshot is built later by {@link #tick}. Many refused
+     * connections then cause only one rebuild.
      */
     void refused(ServiceInstance instance) {
         synchronized (lock) {
@@ -449,8 +461,9 @@ public final class CachedService {
     }
 
     /**
-     * Runs the periodic work for this service. This method expires retained instances, falls back to the snapshot
-     * files, starts due fetches and ticks the balancer.
+     * Runs the periodic work for this service. This method removes retained instances whose time is up, and starts any
+     * fetch that is due. It also calls {@code tick()} on the load balancer. If the first lookup takes too long, this
+     * method loads the snapshot files.
      *
      * @param isWatched tests whether the registry with a given index currently pushes changes of this service
      */
@@ -475,8 +488,9 @@ public final class CachedService {
     }
 
     /**
-     * Suspends the periodic work for this service until the next fetch, unless work is pending. A service without
-     * instances is never suspended, because the periodic sweep has to evict it.
+     * Stops the periodic work for this service until its next fetch is due. This method does nothing if any work is
+     * pending. It also does nothing if the service has no instances, because the periodic work is what evicts an empty
+     * service.
      */
     private void suspendIfSteady(long nowNanos) {
         synchronized (lock) {

@@ -90,7 +90,10 @@ final class ChangeNotifier {
         }
     }
 
-    /** Returns the next change. If the queue is empty, returns null and lets another thread deliver. */
+    /**
+     * Returns the next queued change. If the queue is empty, this method returns null and clears the {@code delivering}
+     * flag, so that another thread can deliver future changes.
+     */
     private synchronized @Nullable Change next() {
         Change next = changes.poll();
         delivering = next != null;

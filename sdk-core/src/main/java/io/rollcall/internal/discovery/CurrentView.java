@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds the newest view (instance list) of a service, and decides whether an incoming view replaces it.
  *
- * <p>A registry starts a new <em>incarnation</em> whenever it loses its data. Revisions from different incarnations
- * cannot be compared. A late response may still carry a view from the previous incarnation. Such a view is stale if its
- * request or watch started before Rollcall first saw the current incarnation.
+ * <p>A registry changes its <em>incarnation</em> id whenever it loses its data, for example in a restart. Two revision
+ * numbers can be compared only if they have the same incarnation id. A delayed response from before the restart may
+ * arrive after a response from the restarted registry. This class ignores a view with the previous incarnation id if
+ * its request or watch started before Rollcall saw the new id.
  *
  * <p>This class is not thread-safe.
  */
@@ -71,15 +72,18 @@ final class CurrentView {
         return true;
     }
 
-    /** Returns whether {@code other} has the same revision and incarnation as the current view. */
+    /**
+     * Returns whether {@code other} is the same version of the instance list as the current view, neither older nor
+     * newer.
+     */
     boolean isCurrent(@Nullable ServiceView other) {
         ServiceView current = view;
         return current != null && other != null && !other.supersedes(current) && !current.supersedes(other);
     }
 
     /**
-     * Handles a view with the same revision as the current view. The new view is stored if it has a validator, so that
-     * the next fetch can be a conditional request.
+     * Handles a response that has the same revision as the current instance list. If the response has a validator, such
+     * as an ETag, this method stores the response. The next fetch can then be a conditional request.
      */
     private boolean confirmedBy(ServiceView same, long nowNanos) {
         lost.responded(nowNanos);
@@ -101,7 +105,10 @@ final class CurrentView {
         return current == null ? 0 : current.revision();
     }
 
-    /** Returns the listed instances plus the retained instances. */
+    /**
+     * Returns the instances that the registry lists, plus the instances that Rollcall still uses after the registry
+     * lost them.
+     */
     List<ServiceInstance> served() {
         ServiceView current = view;
         return current == null ? List.of() : lost.served(current);
@@ -112,7 +119,10 @@ final class CurrentView {
         return view != null && view.suspects().contains(instance.id());
     }
 
-    /** Returns whether {@code instance}, which is no longer listed, was removed on purpose. */
+    /**
+     * Returns whether {@code instance} was removed from the registry on purpose, rather than lost. The instance must no
+     * longer be listed.
+     */
     boolean hasLeft(ServiceInstance instance) {
         return view != null && LostInstances.isRemoved(instance, view);
     }

@@ -24,22 +24,26 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The discovery cache, which holds one {@link CachedService} for each requested service. One watch per registry keeps
- * all entries up to date. A periodic sweep fetches any service that the watch has not refreshed in time. The sweep
- * skips {@linkplain ServiceActivity idle services} until their next fetch is due.
+ * all entries up to date. A periodic task, called the <em>sweep</em>, fetches any service that the watch has not
+ * refreshed in time. The sweep skips {@linkplain ServiceActivity idle services} until their next fetch is due.
  *
- * <p>To keep misspelled names from accumulating, services without instances are evicted after a while. If more than
- * {@value #MAX_EMPTY} services are empty, the services that have been empty the longest are evicted immediately.
+ * <p>Services without instances are evicted after a while, so that misspelled service names do not fill the cache. If
+ * more than {@value #MAX_EMPTY} services are empty, the services that have been empty the longest are evicted
+ * immediately.
  *
  * <p><em>Concurrency:</em> this class is thread-safe. Entries are stored in a concurrent map and have their own locks.
  * The sweep runs on the scheduler and never blocks. At most {@value #MAX_PULLS} fetches run concurrently on each
- * registry's executor, so that heartbeats on that executor are not starved.
+ * registry's executor. This limit leaves threads free for heartbeats, which use the same executor.
  */
 public final class Discovery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
     private static final Duration SWEEP_INTERVAL = Duration.ofMillis(250);
     private static final int MAX_PULLS = 2;
     private static final int MAX_EMPTY = 2_000;
-    /** The cache checks for too many empty services once per this many added services. */
+    /**
+     * Each time this many services have been added, the cache checks whether it holds too many services without
+     * instances.
+     */
     private static final int COUNT_EVERY = 256;
 
     private final List<DiscoverySource> sources;
@@ -54,7 +58,10 @@ public final class Discovery implements AutoCloseable {
     private final List<BatchCheck> checks = new ArrayList<>();
     private final ScheduledFuture<?> sweeping;
     private volatile boolean closed;
-    /** The number of disconnected feeds, guarded by this object's monitor. */
+    /**
+     * The number of registries whose watch is disconnected, not counting the fallback registry. This object's monitor
+     * guards the field.
+     */
     private int disconnected;
 
     /**
@@ -97,7 +104,10 @@ public final class Discovery implements AutoCloseable {
                         TimeUnit.NANOSECONDS);
     }
 
-    /** Reports the watch as connected only while all registries except the fallback are connected. */
+    /**
+     * Notifies the listeners when the overall connection state changes. The overall state is "connected" only if the
+     * watch of every registry is connected. The fallback registry is ignored.
+     */
     private synchronized void connectionChanged(boolean now) {
         boolean before = disconnected == 0;
         disconnected += now ? -1 : 1;
@@ -143,7 +153,10 @@ public final class Discovery implements AutoCloseable {
         return views;
     }
 
-    /** Drops {@code instance} after it refused a connection, if the instance is unconfirmed. */
+    /**
+     * Stops using {@code instance} after it refused a connection, if the registry has not confirmed that the instance
+     * is alive.
+     */
     public void refused(ServiceInstance instance) {
         CachedService entry = entries.get(instance.service());
         if (entry != null) {

@@ -17,8 +17,8 @@ public record DiscoveryConfig(Duration ttl, Duration unwatchedTtl, Duration look
     private static final Duration UNWATCHED = Duration.ofSeconds(5);
     private static final Duration FIRST_RETRY = Duration.ofMillis(100);
     /**
-     * The number of times that a service is fetched during the retention period, to check whether lost instances have
-     * returned.
+     * While Rollcall retains lost instances, it fetches the service this many times to check whether the instances have
+     * registered again.
      */
     private static final int CONFIRMING_FETCHES = 6;
 
@@ -29,8 +29,8 @@ public record DiscoveryConfig(Duration ttl, Duration unwatchedTtl, Duration look
     }
 
     /**
-     * Returns the delay until the next regular fetch. Jitter shortens the delay by up to 20%, to spread the fetches
-     * out.
+     * Returns the delay until the next regular fetch. The delay is randomly shortened by up to 20%, so that fetches do
+     * not all happen at the same time.
      */
     long refreshNanos(boolean watched, int emptyResponses, Randomness randomness) {
         long nanos = emptyResponses == 0
@@ -48,7 +48,10 @@ public record DiscoveryConfig(Duration ttl, Duration unwatchedTtl, Duration look
         return (long) (nanos * (1 - randomness.unit() / 5));
     }
 
-    /** Returns how far apart two responses may be for the registry to still count as responsive. */
+    /**
+     * Returns the longest allowed gap between two responses from the registry. During a longer gap, the registry counts
+     * as unresponsive.
+     */
     Duration confirmationWindow() {
         return protection.multipliedBy(2).dividedBy(CONFIRMING_FETCHES);
     }
@@ -61,8 +64,8 @@ public record DiscoveryConfig(Duration ttl, Duration unwatchedTtl, Duration look
     }
 
     /**
-     * Returns how long to wait before fetching a service after the registry pushed invalid data. The delay is longer if
-     * the affected service is unknown, because all services must then be fetched.
+     * Returns how long to wait before fetching a service after the registry pushed invalid data. If Rollcall cannot
+     * tell which service the data was for, it must fetch all services. The delay is longer in that case.
      */
     long insteadNanos(int failures, boolean serviceUnknown, Randomness randomness) {
         return serviceUnknown

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets callers wait for the first snapshot of a service. All waiting callers share one lookup. After a failure or a
- * timeout, later callers fail immediately until a snapshot arrives.
+ * Lets callers wait for the first snapshot of a service. All waiting callers share one lookup. Once the lookup has
+ * failed or timed out, further callers fail without waiting. Callers succeed again as soon as a snapshot arrives.
  *
  * <p><em>Concurrency:</em> this object's monitor guards the state. The monitor is never held while waiting or while
  * application code runs.
@@ -55,7 +55,10 @@ final class FirstLookup {
         failed(reason);
     }
 
-    /** Returns a future for the first snapshot. After a failure, the future reports the result of the next lookup. */
+    /**
+     * Returns a future for the first snapshot. If the previous lookup failed, this method returns a new future for the
+     * next lookup.
+     */
     synchronized CompletableFuture<ServiceSnapshot> next() {
         if (future.isCompletedExceptionally() && !over) {
             future = new CompletableFuture<>();

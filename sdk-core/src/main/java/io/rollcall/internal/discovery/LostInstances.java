@@ -24,18 +24,19 @@ import org.jspecify.annotations.Nullable;
  * <p>If an UP instance is missing from the registry's next instance list, the instance counts as lost in two cases:
  *
  * <ul>
- *   <li>The registry has lost its data and started a new incarnation. A registry that restarts empty learns about its
- *       instances one by one.
- *   <li>All instances disappear together, including at least two UP instances that the registry does not report as
+ *   <li>The registry reports that it has lost its data, by sending a new incarnation id. After such a restart, the
+ *       registry is empty and the instances register again one by one.
+ *   <li>All instances disappear at the same time. At least two of them must have been UP and must not be reported as
  *       removed. A registry failure is the likely cause, because a real shutdown usually drains instances one by one.
  * </ul>
  *
- * <p>If the previous instance list came from a snapshot file, only a new incarnation marks instances as lost. The file
- * may be old, so its instances may really have stopped.
+ * <p>If the previous instance list came from a snapshot file, only the first of these cases applies. The file may be
+ * old, so its instances may really have stopped.
  *
- * <p>When a few leases expire, the instances are assumed to have stopped. If expired leases outnumber the UP instances,
- * a network failure is more likely. Rollcall then retains the expired instances too, as in Eureka's self-preservation
- * mode and Envoy's panic mode. This rule needs at least two leases that expired within the retention period.
+ * <p>When a few leases expire, the instances are assumed to have stopped. If there are more expired leases than UP
+ * instances, a network failure is more likely. Rollcall then keeps using the expired instances too, as in Eureka's
+ * self-preservation mode and Envoy's panic mode. This rule applies only if at least two leases expired within the
+ * retention period.
  *
  * <p>All other removals take effect immediately. Examples are the deregistration of the last instance, and the removal
  * of an instance that was DRAINING or DOWN.
@@ -48,22 +49,22 @@ import org.jspecify.annotations.Nullable;
  * a suspect is listed as UP, the registry is deliberately keeping it in use. If a suspect is listed as DOWN, its lease
  * counts as expired.
  *
- * <p>Only a call can show whether an unconfirmed instance is dead. If a retained or suspect instance refuses a
- * connection, it is dropped until the registry confirms it again.
+ * <p>Rollcall cannot know whether a retained or suspect instance is alive until it calls the instance. If the instance
+ * refuses a connection, Rollcall stops using it until the registry confirms it again.
  *
  * <p>This class is not thread-safe.
  */
 final class LostInstances {
     private final long boundNanos;
     private final ResponsiveTime time;
-    /** The number of UP instances at the last full comparison of two instance lists. */
+    /** The number of UP instances in the registry's list, as counted by the last call of {@code compare}. */
     private long up;
 
     private final Map<String, Retained> retained = new LinkedHashMap<>();
     private final Map<String, Retained> expired = new LinkedHashMap<>();
     /**
-     * The instances that disappeared for an unknown reason. A registry may hide an instance before it reports the
-     * expired lease.
+     * The instances that disappeared without a reported reason. A registry may first stop listing an instance, and
+     * report only later that its lease has expired.
      */
     private final Map<String, Retained> unexplained = new LinkedHashMap<>();
     /** Whether the registry has ever reported why an instance was removed. */
@@ -108,8 +109,8 @@ final class LostInstances {
     }
 
     /**
-     * Returns whether all instances are confirmed. In this common case, an update needs a full comparison only if the
-     * instance ids have changed.
+     * Returns true if no instance is suspect, retained, expired or otherwise tracked by this object. This is the common
+     * case. An update can then skip the full comparison, unless the instance ids have changed.
      */
     private boolean areAllConfirmed(ServiceView after) {
         return after.suspects().isEmpty()
@@ -153,7 +154,10 @@ final class LostInstances {
         refused.values().removeIf(instance -> !isUnconfirmed(instance));
     }
 
-    /** Removes from {@code some} the instances whose removal reason is now known. */
+    /**
+     * Removes an instance from {@code some} if the registry now reports why the instance left. If the reason is an
+     * expired lease, the instance is added to {@code expired}.
+     */
     private void explain(Map<String, Retained> some, ServiceView after) {
         some.values().removeIf(left -> {
             Departure departure = after.departures().get(left.instance.id());
@@ -165,8 +169,8 @@ final class LostInstances {
     }
 
     /**
-     * Records the instances that the registry lists as expired. An instance is not retained again after its retention
-     * period has ended.
+     * Starts the retention period for instances that the registry newly lists as expired. If an instance is still
+     * listed as expired after its retention period, the period does not start again.
      */
     private void addExpired(Map<String, ServiceInstance> there, @Nullable ServiceView before, long nowNanos) {
         if (there.isEmpty() || boundNanos <= 0) {
@@ -211,8 +215,9 @@ final class LostInstances {
     }
 
     /**
-     * Drops {@code instance} after it refused a connection, if the instance is unconfirmed. A dropped instance still
-     * counts toward the number of expired leases, so that dropping it does not end the retention of other instances.
+     * Stops using {@code instance} after it refused a connection, if the instance is retained or suspect. The instance
+     * still counts as an expired lease. If the number of expired leases fell, Rollcall might stop retaining the other
+     * instances too.
      *
      * @return whether the instance was in use until now
      */
@@ -242,7 +247,7 @@ final class LostInstances {
 
     List<ServiceInstance> retained() {
         Map<String, ServiceInstance> unheard = unheard();
-        if (unheard.isEmpty()) { // This fast path is taken for almost every update.
+        if (unheard.isEmpty()) { // Almost every update returns here, because usually no instance is retained.
             return List.of();
         }
         return unheard.values().stream()
@@ -250,7 +255,10 @@ final class LostInstances {
                 .toList();
     }
 
-    /** Returns the retained instances by id, including instances that were dropped. */
+    /**
+     * Returns the retained instances by id. The result includes instances that are no longer used because they refused
+     * a connection.
+     */
     private Map<String, ServiceInstance> unheard() {
         if (retained.isEmpty() && expired.isEmpty()) {
             return Map.of();
@@ -263,7 +271,10 @@ final class LostInstances {
         return all;
     }
 
-    /** Returns the listed and retained instances, except for instances that were dropped. */
+    /**
+     * Returns the listed instances and the retained instances. A retained or suspect instance is left out if it has
+     * refused a connection.
+     */
     List<ServiceInstance> served(ServiceView view) {
         List<ServiceInstance> kept = retained();
         if (kept.isEmpty() && refused.isEmpty()) {
@@ -316,7 +327,10 @@ final class LostInstances {
                 .collect(Collectors.toMap(ServiceInstance::id, i -> i, (one, other) -> other, LinkedHashMap::new));
     }
 
-    /** Returns whether {@code instance}, which is missing from {@code after}, was removed on purpose. */
+    /**
+     * Returns whether {@code instance} was removed on purpose, rather than lost. The instance must be missing from
+     * {@code after}.
+     */
     static boolean isRemoved(ServiceInstance instance, ServiceView after) {
         Departure reason = after.departures().get(instance.id());
         return reason == null ? instance.status() == InstanceStatus.DRAINING : reason != Departure.EXPIRED;

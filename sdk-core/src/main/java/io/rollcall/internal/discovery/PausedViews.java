@@ -11,12 +11,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks which registries have {@linkplain io.rollcall.registry.WatchListener#paused paused} their watch of one
- * service. While a watch is paused, the cached instances may be a minute old. Another process may have taken over an
- * instance's address in that time, so the next use of the service waits for a refresh.
+ * service. While a watch is paused, the cached instances may be a minute old. In that time, another process may have
+ * taken over the address of an instance. The next use of the service therefore waits until the instances have been
+ * fetched again.
  *
  * <p><em>Concurrency:</em> this class is thread-safe. State changes happen under this object's monitor, and {@link
- * #isEmpty()} takes no lock. The {@code refreshed} future may complete under the service's lock, so application
- * callbacks must be attached asynchronously.
+ * #isEmpty()} takes no lock. The {@code refreshed} future may complete while a thread holds the service's lock.
+ * Application callbacks on that future must therefore run on another thread.
  */
 final class PausedViews {
     private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(1);
@@ -49,7 +50,10 @@ final class PausedViews {
         }
     }
 
-    /** Records that a fetch has completed. The view stays paused if no caller was waiting for the fetch. */
+    /**
+     * Records that a fetch has completed. If no caller was waiting for this fetch, the view stays paused, and the next
+     * caller still triggers a refresh.
+     */
     synchronized void fetched(RegistryView view) {
         if (refreshing) {
             remove(view);
@@ -57,7 +61,8 @@ final class PausedViews {
     }
 
     /**
-     * Starts one shared fetch of the paused views. The returned future completes when the fetches finish or time out.
+     * Fetches the instance lists of all paused views. Concurrent callers share the same fetches. The returned future
+     * completes when the fetches finish or time out.
      */
     CompletableFuture<Void> refresh(Consumer<RegistryView> fetch) {
         CompletableFuture<Void> waiting;
@@ -89,7 +94,7 @@ final class PausedViews {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
-            // The caller's future failed, and the caller handles that failure.
+            // The future {@code end} has failed. The caller passed in that future and handles its failure.
         }
     }
 

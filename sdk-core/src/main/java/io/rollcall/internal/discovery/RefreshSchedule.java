@@ -22,8 +22,8 @@ final class RefreshSchedule {
     /** The number of watch failures since the last valid push. */
     private int watchFailures;
     /**
-     * Whether a new fetch is needed because the registry pushed invalid data. A fetch that is already running is not
-     * enough, because it may return older data.
+     * True if the registry pushed invalid data, so the service must be fetched instead. A fetch that is already running
+     * does not count, because it may return data from before that push.
      */
     private boolean fetchesInstead;
 

@@ -25,13 +25,16 @@ import org.slf4j.LoggerFactory;
 final class RegistryView {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryView.class);
     /**
-     * After a failed request, the registry's instance list counts as incomplete for this long. A recovering registry
-     * learns about its instances one by one.
+     * For this long after a failed request, Rollcall assumes that the registry's instance list is incomplete. After a
+     * registry outage, the instances register again one by one.
      */
     private static final long RETURNING_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final String name;
-    /** The registry. Call its {@code restriction} filter outside the lock, because the filter notifies listeners. */
+    /**
+     * The registry. Do not hold the lock while calling {@code source.restriction()}, because that filter notifies
+     * listeners.
+     */
     final DiscoverySource source;
 
     final boolean pushes;
@@ -142,8 +145,8 @@ final class RegistryView {
     }
 
     /**
-     * Handles a fetch that returned no new view. If {@code known} is null, the registry has no data yet, so this method
-     * schedules another fetch.
+     * Handles a fetch that returned no new instance list. Normally, this result means that {@code known} is unchanged.
+     * If {@code known} is null, the registry has no data yet, so this method schedules another fetch.
      *
      * @return whether {@code known} is still the current view
      */
@@ -215,8 +218,8 @@ final class RegistryView {
     }
 
     /**
-     * Drops {@code instance} after it refused a connection, if the instance is unconfirmed. Returns whether it was
-     * dropped.
+     * Stops using {@code instance} after it refused a connection, if the registry has not confirmed that the instance
+     * is alive. Returns whether the instance was in use until now.
      */
     boolean refused(ServiceInstance instance) {
         boolean dropped = current.lost.refused(instance);
@@ -245,7 +248,10 @@ final class RegistryView {
         return schedule.isRegular() && !current.lost.hasDeadlines() && !isOutOfReach(now());
     }
 
-    /** Returns the view for a {@link BatchCheck}, or null if the service has to be fetched on its own. */
+    /**
+     * Returns the instance list that a {@link BatchCheck} should verify. Returns null if this service cannot take part
+     * in a batch check and must be fetched individually.
+     */
     @Nullable
     ServiceView checkable() {
         ServiceView view = current.fromRegistry();

@@ -33,7 +33,7 @@ final class RegistryViews {
     private final List<RegistryView> withoutFallback;
     private final TimeSource time;
     private final DuplicateEntries duplicates = new DuplicateEntries();
-    /** The ids that are used by two different processes. */
+    /** The instance ids that two different processes have registered, in different registries. */
     private final Map<String, Boolean> shared = new RecentlyUsed<>();
 
     private boolean stoppedWaiting;
@@ -119,8 +119,9 @@ final class RegistryViews {
     }
 
     /**
-     * Returns whether {@code newer} replaces {@code older}. An entry is replaced if both entries describe the same
-     * registration, or if the older process may have stopped unnoticed.
+     * Returns whether {@code newer} replaces {@code older}, which has the same id. The result is true if both entries
+     * describe the same registration. The result is also true if the older process may have stopped, because its lease
+     * is overdue or its registry's watch is disconnected.
      */
     private boolean isReplaced(Entry older, Entry newer) {
         ServiceInstance one = older.instance();
@@ -146,8 +147,9 @@ final class RegistryViews {
     }
 
     /**
-     * Handles an update from one registry. If only the fallback registry lists an instance, the other registries may be
-     * unreachable. This method then schedules an early fetch from the other registries to test them.
+     * Handles an update from one registry. If the fallback registry lists an instance that no other registry has
+     * reported, the other registries may be unreachable. To find out, this method schedules an early fetch from the
+     * other registries.
      */
     void changed(RegistryView changed, ServiceSnapshot snapshot) {
         if (changed.source.isFallback() && !fallsBack) {
@@ -170,8 +172,8 @@ final class RegistryViews {
     }
 
     /**
-     * Returns whether {@code snapshot} can complete the first lookup. If the snapshot is empty, the lookup waits for
-     * the remaining registries, because the fastest registry may not know the service.
+     * Returns whether the first lookup can return {@code snapshot} to its callers. An empty snapshot is not enough
+     * while other registries have yet to respond. The service may exist only in one of those registries.
      */
     boolean completesLookup(ServiceSnapshot snapshot) {
         return stoppedWaiting || !snapshot.instances().isEmpty() || isSettled();

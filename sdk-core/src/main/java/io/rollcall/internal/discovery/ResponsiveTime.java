@@ -31,8 +31,8 @@ final class ResponsiveTime {
     }
 
     /**
-     * Returns the elapsed time in nanoseconds. The value can decrease when the time since the last response exceeds the
-     * window.
+     * Returns the elapsed time in nanoseconds. The time since the last response is included only while it is no longer
+     * than the window. The result can therefore decrease if the registry stops responding.
      */
     long at(long nowNanos) {
         long since = nowNanos - respondedNanos;

@@ -3,12 +3,13 @@ package io.rollcall.internal.discovery;
 import java.time.Duration;
 
 /**
- * Tracks when a service was last used, and whether the periodic sweep may skip it. An idle service without pending
- * timers is <em>suspended</em> until its next fetch is due.
+ * Tracks when a service was last used, and whether the periodic task of {@code Discovery} may skip the service. A
+ * service that is idle and has no pending timers is <em>suspended</em>. The periodic task skips a suspended service
+ * until its next fetch is due.
  *
- * <p><em>Concurrency:</em> any thread can record a use by setting a flag, without locking or reading the clock. The
- * sweep converts the flag into a timestamp. The sweep suspends a service under the service's lock, and updates resume
- * the service under the same lock.
+ * <p><em>Concurrency:</em> any thread can record a use by setting a flag, without locking or reading the clock. When
+ * the periodic task sees the flag, it stores the current time as the time of the last use. A service is suspended under
+ * the service's lock, and updates resume the service under the same lock.
  */
 final class ServiceActivity {
     private static final long SUSPEND_AFTER_NANOS = Duration.ofSeconds(10).toNanos();
@@ -23,7 +24,10 @@ final class ServiceActivity {
         this.usedNanos = nowNanos;
     }
 
-    /** Records a use. Returns true if the service was suspended, which means that its balancer has missed ticks. */
+    /**
+     * Records that the service was used. Returns true if the service was suspended. In that case, the periodic task has
+     * not been calling {@code tick()} on the service's load balancer.
+     */
     boolean used() {
         if (!usedSinceTick) {
             usedSinceTick = true;

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 final class WatchConnection implements WatchListener {
     private static final Logger LOG = LoggerFactory.getLogger(WatchConnection.class);
 
-    /** A watch that closes sooner than this does not reset the reconnect backoff. */
+    /** The backoff between reconnects is reset only after a watch has stayed open for this long. */
     private static final Duration MIN_STABLE_DURATION = Duration.ofSeconds(10);
     /** A watch counts as dead after this long without a keep-alive. Backends detect most failures within 30 s. */
     private static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofSeconds(35);
@@ -37,7 +37,7 @@ final class WatchConnection implements WatchListener {
     private volatile boolean connected;
     private volatile boolean closed;
     private volatile boolean outdated;
-    /** Needs no synchronization, because the backend calls the listener from one thread at a time. */
+    /** This field needs no synchronization, because the backend calls this listener from one thread at a time. */
     private boolean unknownFailureLogged;
 
     private volatile @Nullable Watch watch;
@@ -59,7 +59,7 @@ final class WatchConnection implements WatchListener {
         return !outdated && services.containsAll(required);
     }
 
-    /** Returns whether this watch has lasted long enough to reset the backoff. */
+    /** Returns whether this watch has been open for long enough to reset the backoff between reconnects. */
     boolean isSteady() {
         return time.nanoTime() - openedNanos >= MIN_STABLE_DURATION.toNanos();
     }
@@ -137,8 +137,9 @@ final class WatchConnection implements WatchListener {
     }
 
     /**
-     * Reports that the watch of a service is paused. The report is ignored before the watch has connected, so that
-     * calls never wait for a registry that is down.
+     * Reports that the registry has paused the watch of a service. The next call to a paused service waits for a
+     * refresh. If this watch has not connected yet, the registry may be down, so the report is ignored and calls do not
+     * wait.
      */
     @Override
     public void paused(String service) {
@@ -150,7 +151,7 @@ final class WatchConnection implements WatchListener {
     @Override
     public void moved() {
         outdated = true;
-        feed.servicesChanged(); // The feed replaces this connection with a new connection.
+        feed.servicesChanged(); // This makes WatchFeed open a new watch, which replaces this one.
     }
 
     @Override

@@ -29,7 +29,10 @@ import org.slf4j.LoggerFactory;
  */
 final class WatchFeed implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchFeed.class);
-    /** Services that are requested within this time are batched into one new watch. */
+    /**
+     * How long to wait after a service is added before opening a new watch. All services that are added in this time
+     * share that watch.
+     */
     private static final Duration BATCH_DELAY = Duration.ofMillis(20);
     /** While new services keep arriving, the batching delay doubles up to this limit. */
     private static final Duration MAX_BATCH_DELAY = Duration.ofSeconds(1);
@@ -52,7 +55,7 @@ final class WatchFeed implements AutoCloseable {
     private @Nullable WatchConnection opening;
     private boolean scheduled;
     private boolean closed;
-    /** The number of failures since the last long-lived watch. */
+    /** The number of watch failures. The count starts over after a watch has stayed open for a while. */
     private int failures;
 
     /**
@@ -95,8 +98,9 @@ final class WatchFeed implements AutoCloseable {
     }
 
     /**
-     * Schedules a new watch after the batching delay. Batching matters because the registry resends the instances of
-     * all services for each new watch. The caller must hold the lock.
+     * Schedules a new watch after a short delay, so that one watch can include several newly added services. Opening a
+     * watch is expensive, because the registry sends the instances of all services again. The caller must hold the
+     * lock.
      */
     private void scheduleBatch() {
         if (scheduled || opening != null) {
@@ -278,7 +282,7 @@ final class WatchFeed implements AutoCloseable {
             opening = lost ? opening : null;
             boolean steady = lost && connection.isSteady();
             failures = steady ? 1 : failures + 1;
-            isFirstFailure = failures == 1; // Log once, as servers like WireMock close every watch immediately.
+            isFirstFailure = failures == 1; // Log only the first failure. Some servers, such as WireMock, close every watch immediately.
             schedule(REOPENING.fullJitterNanos(failures, runtime.randomness()));
         }
         if (isFirstFailure) {

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one health check periodically, without overlapping runs. While a run hangs or waits for a thread, each interval
- * that passes counts as another failure. The timeout starts when the run gets a thread.
+ * Runs one health check periodically, without overlapping runs. If a run hangs or is still waiting for a thread when
+ * the next run is due, another failure is counted. The timeout of a run starts when the run gets a thread.
  *
  * <p><b>Concurrency.</b> This object's monitor guards the status and the current run. The check and the {@code changed}
  * callback run outside the monitor. A thread is interrupted only under the monitor, and only while the thread is
@@ -114,7 +114,7 @@ final class PeriodicCheck {
             return result;
         }
         if (returned
-                instanceof CompletionStage<?> stage) { // Some stages, such as minimal stages, do not support get().
+                instanceof CompletionStage<?> stage) { // Convert the stage first, because some stages throw an exception from get(). CompletableFuture.minimalCompletionStage() is an example.
             return awaited(stage.toCompletableFuture());
         }
         if (returned instanceof Future<?> later) {
@@ -128,7 +128,7 @@ final class PeriodicCheck {
 
     private static Result awaited(Future<?> later) throws Exception {
         Object value = later.get();
-        return value == null ? Result.up() : result(value); // Null counts as a success here, because most futures complete with null.
+        return value == null ? Result.up() : result(value); // A future that completes with null counts as a success, because many futures, such as {@code Future<Void>}, have no value.
     }
 
     /** A single run of the check. The monitor of the enclosing object guards its fields. */

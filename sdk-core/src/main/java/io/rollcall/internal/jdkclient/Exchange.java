@@ -23,8 +23,9 @@ import okhttp3.Response;
  * Runs one call, and acts as the future for its response. The future completes when the body subscriber provides its
  * value, which may happen before the whole body is read.
  *
- * <p><em>Concurrency:</em> the call runs on a thread of OkHttp's dispatcher, which also reads the body. Another thread
- * obtains the subscriber's value and completes the future, because both steps may block until the body is read.
+ * <p><em>Concurrency:</em> the call runs on a thread of OkHttp's dispatcher, which also reads the body. A second thread
+ * calls {@code getBody()} on the subscriber and completes the future. Both steps may block until the body has been
+ * read, so they must not run on the thread that reads the body.
  */
 final class Exchange<T> extends CompletableFuture<HttpResponse<T>> implements Callback {
     private final Call call;

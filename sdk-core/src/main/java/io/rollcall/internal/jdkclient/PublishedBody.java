@@ -28,7 +28,9 @@ final class PublishedBody extends RequestBody {
 
     private final BodyPublisher publisher;
     private final BodyRecorder recorder = new BodyRecorder();
-    /** Completes on cancellation, to unblock a write that is waiting for the publisher. */
+    /**
+     * Completes when the call is cancelled. A thread that is waiting for data from the publisher then stops waiting.
+     */
     final CompletableFuture<Void> cancelled = new CompletableFuture<>();
 
     private PublishedBody(BodyPublisher publisher) {
@@ -93,7 +95,10 @@ final class PublishedBody extends RequestBody {
         }
     }
 
-    /** Adapts the publisher's buffers to a response body subscriber, which expects lists of buffers. */
+    /**
+     * Wraps each buffer from the request's publisher in a list. The JDK subscriber that converts the buffers to an
+     * InputStream accepts only lists of buffers.
+     */
     private final class Pieces implements Flow.Subscriber<ByteBuffer> {
         private final BodySubscriber<?> to;
         private volatile @Nullable Throwable failure;

@@ -70,8 +70,8 @@ final class DesiredState {
     }
 
     /**
-     * Returns whether at most the status has changed since the last acknowledged request. In that case, a lease renewal
-     * is enough to update the registry.
+     * Returns true if nothing except the status has changed since the last acknowledged request. A lease renewal
+     * includes the status, so no new registration is needed in that case.
      */
     boolean differsInStatusOnly() {
         ServiceInstance last = acknowledged;

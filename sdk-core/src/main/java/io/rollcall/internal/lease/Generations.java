@@ -4,12 +4,13 @@ import io.rollcall.time.TimeSource;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Creates generation numbers, which distinguish newer registrations of an id from older ones. A generation is the
- * wall-clock time in milliseconds, so a process that starts later gets a higher number. Within one process, generations
- * always increase, even if the clock goes backward.
+ * Creates generation numbers. If an instance id is registered twice, the higher generation number marks the newer
+ * registration. A generation is the wall-clock time in milliseconds, so a process that starts later gets a higher
+ * number. Within one process, generations always increase, even if the clock goes backward.
  *
- * <p>Clock skew can give an older process the higher generation. {@link Succession} tries to correct such cases. If the
- * correction fails, the rejected registration is retried until the lease of the other process expires.
+ * <p>If clocks differ, an older process can have the higher generation, and the registry then rejects the newer
+ * process. {@link Succession} tries to correct such cases. If the correction fails, the newer process keeps retrying
+ * until the lease of the older process expires.
  */
 final class Generations {
     private static final AtomicLong LAST = new AtomicLong();

@@ -88,7 +88,8 @@ final class InstanceIdentity {
             return;
         }
         String host = context.ownAddress().replacementFor(detectedHost);
-        // A default id changes with the address, so that clones of one machine get different ids.
+        // The default id is derived from the address, so change the id too. Clones of one virtual machine would
+        // otherwise all keep the same id.
         if (host != null && change(next -> next.host(host).id(hasDefaultId ? defaultId(before, host) : before.id()))) {
             log.moved(detectedHost, host);
             detectedHost = host;
@@ -98,9 +99,10 @@ final class InstanceIdentity {
     }
 
     /**
-     * Resolves an id conflict. If an older process has registered the id, this method raises the generation. If a newer
-     * process has registered the same default id, this process switches to a unique id. The two processes are then
-     * replicas behind one address.
+     * Handles a registration that was rejected because another process uses the same id. If the other process is older,
+     * this method raises the generation number so that this process takes over the id. If the other process is newer
+     * and the id is the default id, both processes are replicas behind one address. This process then switches to a
+     * unique id.
      *
      * @return whether the instance has changed and should be registered again
      */
@@ -123,8 +125,9 @@ final class InstanceIdentity {
     }
 
     /**
-     * Deregisters the ids that this registration used earlier. A failed removal is retried before the next request,
-     * because some registries keep an entry for as long as the process runs.
+     * Deregisters the ids that this registration used earlier. If a removal fails, it is retried before the next
+     * request. Waiting for the old entry to expire is not enough, because some registries keep an entry for as long as
+     * the process runs.
      */
     void removeFormerEntries() {
         formerEntries.removeIf(former -> {

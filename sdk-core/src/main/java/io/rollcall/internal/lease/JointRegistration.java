@@ -42,8 +42,8 @@ final class JointRegistration implements ManagedRegistration {
     }
 
     /**
-     * Returns whether {@code part} is the lease loop of the primary registry. Only that loop reports events that are
-     * the same for all registries.
+     * Returns whether {@code part} is the lease loop of the primary registry. All lease loops report the same health
+     * changes, so only the reports of that loop are passed to the listeners.
      */
     boolean isFirst(Object part) {
         return parts.get(0) == part;
@@ -122,7 +122,10 @@ final class JointRegistration implements ManagedRegistration {
         return up;
     }
 
-    /** Updates the instance in all registries, except where a newer process has taken over the id. */
+    /**
+     * Updates the instance in all registries. A registry is skipped if a newer process has taken over the instance id
+     * there.
+     */
     @Override
     public void update(Consumer<ServiceInstance.Builder> change) {
         IllegalStateException refusal = null;

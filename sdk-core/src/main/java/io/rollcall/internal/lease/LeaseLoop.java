@@ -85,7 +85,7 @@ public final class LeaseLoop implements ManagedRegistration {
     private void sendAndContinue() {
         try {
             sendNext();
-        } catch (Throwable e) { // Set the backoff first, because logging may fail too.
+        } catch (Throwable e) { // Schedule the retry delay before logging, because the logging call may throw too.
             synchronized (this) {
                 state.turnFailed(now());
             }
@@ -165,8 +165,8 @@ public final class LeaseLoop implements ManagedRegistration {
     }
 
     /**
-     * Reports an overdue request, and wakes the loop in case its timer was lost. The watchdog calls this method
-     * periodically.
+     * Reports a request that should have been sent long ago. This method also wakes the loop, in case the loop's timer
+     * never fired. The registrar calls this method periodically.
      */
     void checkOverdue() {
         long lateBy;
@@ -288,7 +288,10 @@ public final class LeaseLoop implements ManagedRegistration {
         return state.chosen();
     }
 
-    /** Applies {@code change}, and returns false if a concurrent update changed the instance first. */
+    /**
+     * Applies {@code change} to the instance. Returns false without applying the change if another thread has updated
+     * the instance in the meantime.
+     */
     private boolean replace(ServiceInstance before, Consumer<ServiceInstance.Builder> change) {
         ServiceInstance after = DesiredState.changed(before, change);
         synchronized (this) {
@@ -387,7 +390,9 @@ public final class LeaseLoop implements ManagedRegistration {
         return context.time().nanoTime();
     }
 
-    /** Returns whether this registration is closing or closed, which frees its id for a new registration. */
+    /**
+     * Returns whether this registration is closing or closed. If so, a new registration may use the same instance id.
+     */
     synchronized boolean isClosing() {
         return state.phase() != Phase.OPEN;
     }

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 record LeaseRequest(Kind kind, ServiceInstance instance, boolean checked) {
 
     /**
-     * A placeholder lease for an instance that the registry does not list. The placeholder determines how often
-     * requests are sent.
+     * A placeholder lease for an instance that the registry does not list. The lease loop uses its heartbeat interval
+     * to schedule the next request.
      */
     static final Lease UNLISTED = new Lease(Duration.ofSeconds(30), Duration.ofSeconds(10));
 
@@ -28,7 +28,10 @@ record LeaseRequest(Kind kind, ServiceInstance instance, boolean checked) {
         NOTHING,
         REGISTER,
         RENEW,
-        /** Deregisters an instance that is not UP. This request is used for registries that cannot store a status. */
+        /**
+         * Deregisters an instance while it is not UP. Some registries cannot store a status, so removing the instance
+         * is the only way to stop its traffic.
+         */
         WITHHOLD,
         DEREGISTER
     }

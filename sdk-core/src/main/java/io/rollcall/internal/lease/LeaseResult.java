@@ -18,7 +18,9 @@ record LeaseResult(
         @Nullable RegistryException failure,
         long sentAt) {
 
-    /** Returns whether the registry rejected the request because of a newer process. */
+    /**
+     * Returns whether the registry rejected the request because a newer process has registered the same instance id.
+     */
     boolean isConflict() {
         return failure != null && failure.kind() == RegistryException.Kind.CONFLICT;
     }

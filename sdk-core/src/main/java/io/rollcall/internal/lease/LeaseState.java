@@ -83,7 +83,8 @@ final class LeaseState {
     }
 
     /**
-     * Returns whether a renewal is enough. If the registry stores no status, any change requires a full registration.
+     * Returns whether a lease renewal is enough to bring the registry up to date. If not, the instance must be
+     * registered again. A renewal can carry a new status, but only if the registry stores statuses.
      */
     private boolean isRenewalEnough() {
         return keepsStatus ? desired.differsInStatusOnly() : !desired.isUnacknowledged();
@@ -204,8 +205,9 @@ final class LeaseState {
     }
 
     /**
-     * Raises the generation so that this process can replace an older process with the same id. The generation is
-     * raised only before the first successful registration, because any later conflict comes from a newer process.
+     * Raises the generation number so that this process can take over the id of an older process. This method does
+     * nothing after the first successful registration. From then on, a conflict means that a newer process has taken
+     * over the id.
      *
      * @return whether the generation was raised
      */
@@ -217,7 +219,7 @@ final class LeaseState {
         return registering;
     }
 
-    /** Backs off after an iteration of the loop threw an unexpected exception. */
+    /** Delays the next request after the lease loop threw an unexpected exception. */
     void turnFailed(long now) {
         failures++;
         due = now + timing.untilNextTurn(failures);
@@ -242,7 +244,8 @@ final class LeaseState {
     }
 
     /**
-     * Returns the remaining drain delay. Time that the instance already spent as DRAINING counts toward the delay.
+     * Returns how much of the drain delay is left. If the registry already lists the instance as DRAINING, the time
+     * since then is subtracted.
      *
      * @param sending whether a request that may register the instance is in flight
      */

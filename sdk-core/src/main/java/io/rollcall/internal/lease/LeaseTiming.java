@@ -32,8 +32,8 @@ record LeaseTiming(Randomness randomness, @Nullable Duration heartbeat) {
     }
 
     /**
-     * Returns the backoff after a failed request. Until the registry grants the first lease, the backoff is capped at
-     * the configured heartbeat interval, if any.
+     * Returns the delay before a failed request is retried. If the registry has not granted a lease yet and the user
+     * has configured a heartbeat interval, the delay never exceeds that interval.
      *
      * @param failures the number of consecutive failures, at least 1
      */

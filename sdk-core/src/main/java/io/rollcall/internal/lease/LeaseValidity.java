@@ -4,8 +4,9 @@ import io.rollcall.registry.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks whether a lease is valid. A lease is valid for one TTL after the last acknowledged request was sent. Times are
- * monotonic nanoseconds. This class is not thread-safe, and is guarded by its {@link LeaseLoop}.
+ * Tracks whether a lease is valid. Each request that the registry acknowledges makes the lease valid for one TTL. The
+ * TTL is counted from the time at which the request was sent. Times are monotonic nanoseconds. This class is not
+ * thread-safe, and is guarded by its {@link LeaseLoop}.
  */
 final class LeaseValidity {
     private static final int HEARTBEATS_BETWEEN_CHECKS = 10;
@@ -24,8 +25,8 @@ final class LeaseValidity {
     }
 
     /**
-     * Records that the registry acknowledged a renewal. If {@code granted} is null, the previous lease terms still
-     * apply.
+     * Records that the registry acknowledged a renewal. If {@code granted} is null, the previous TTL and heartbeat
+     * interval still apply.
      */
     void renewed(@Nullable Lease granted, long sentAt) {
         heartbeats++;
@@ -60,7 +61,10 @@ final class LeaseValidity {
         return valid;
     }
 
-    /** Returns true if the lease has not been marked as lost, even if it has expired. */
+    /**
+     * Returns false if the lease has been marked as lost. Unlike {@code isValid}, this method does not check whether
+     * the TTL has passed.
+     */
     boolean isNotReportedLost() {
         return valid;
     }

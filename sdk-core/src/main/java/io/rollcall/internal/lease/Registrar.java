@@ -88,8 +88,8 @@ public final class Registrar implements AutoCloseable {
      */
     public CompletedInstance complete(ServiceInstance instance) {
         ServiceInstance.Builder builder = instance.toBuilder();
-        // An instance that already has a registration time was first registered elsewhere, so its id must not change.
-        // The relay forwards such instances.
+        // If the instance already has a registration time, it was first registered in another registry, and the relay
+        // is forwarding it. Rollcall must not change the id of such an instance.
         boolean isNew = instance.registeredAt() == 0;
         if (isNew) {
             builder.registeredAt(context.time().currentTimeMillis());

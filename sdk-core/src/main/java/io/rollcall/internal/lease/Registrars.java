@@ -27,8 +27,8 @@ public final class Registrars implements AutoCloseable {
     private final List<Registrar> registrars;
     private final Listeners listeners;
     /**
-     * Maps the registration in each registry to the combined {@code JointRegistration}. The map is empty if there is
-     * only one registrar.
+     * Maps each single-registry registration to the {@code JointRegistration} that it is part of. The map is empty if
+     * there is only one registry.
      */
     private final Map<Registration, JointRegistration> joints = new ConcurrentHashMap<>();
 
@@ -71,7 +71,7 @@ public final class Registrars implements AutoCloseable {
         }
         List<LeaseLoop> parts = new ArrayList<>();
         try {
-            for (int i = registrars.size() - 1; i >= 0; i--) { // The primary registrar goes last, because it may block.
+            for (int i = registrars.size() - 1; i >= 0; i--) { // Register in the primary registry last. With fail-fast, that call blocks and would delay the other registries.
                 parts.add(0, registrars.get(i).register(instance, health));
             }
         } catch (RuntimeException e) {
@@ -112,11 +112,14 @@ public final class Registrars implements AutoCloseable {
         registrars.forEach(Registrar::close);
     }
 
-    /** Forwards the events of per-registry registrations to their joint registration. */
+    /**
+     * Receives the events of the registration in each registry, and passes them to the {@code JointRegistration} that
+     * combines those registrations.
+     */
     private final class PartListener implements RollcallListener {
         private void with(Registration part, Consumer<JointRegistration> action) {
             JointRegistration joint = joints.get(part);
-            if (joint != null) { // It is safe to skip a joint registration that is still being created, because it reads the current states afterwards.
+            if (joint != null) { // The joint registration is null while it is still being created. Skipping the event is then safe, because a new joint registration reads the current state of all its parts.
                 action.accept(joint);
             }
         }

@@ -8,10 +8,10 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * Decides whether a registration may replace an entry that has a higher generation. Generations are wall-clock times.
- * If the clock of a killed process ran ahead, its leftover entry looks newer than the restarted process and blocks the
- * registration. This class therefore compares ages instead of timestamps. If the entry has existed for longer than this
- * registration, the entry belongs to an older process.
+ * Decides whether a registration may replace an entry that has a higher generation number. Generations are wall-clock
+ * times. Suppose that a process with a fast clock is killed and restarted. Its leftover entry then looks newer than the
+ * restarted process, and the registry rejects the new registration. This class therefore compares ages instead of
+ * timestamps. If the entry has existed for longer than this registration, the entry belongs to an older process.
  *
  * <p>The age of this registration is measured with both the monotonic clock and the wall clock, and the larger value is
  * used. One of the clocks may miss the time during which this process was suspended.
@@ -19,7 +19,10 @@ import java.util.OptionalLong;
  * <p>This class is immutable.
  */
 final class Succession {
-    /** The tolerance for clocks that run at different rates on different machines. */
+    /**
+     * The clocks of two machines may run at slightly different rates. The other entry counts as older only if its age
+     * is greater by more than this percentage.
+     */
     private static final int DRIFT_PERCENT = 1;
     /**
      * The range of a random offset that is added to the new generation. The offset keeps two processes that start
@@ -46,7 +49,10 @@ final class Succession {
         this.beganMillis = time.currentTimeMillis();
     }
 
-    /** Returns the generation to use after a conflict, or empty if the registered instance may be newer. */
+    /**
+     * Returns a generation number that is high enough to replace the conflicting entry. Returns empty if that entry may
+     * really belong to a newer process.
+     */
     OptionalLong generationAfter(RegistryException refusal) {
         return refusal.newerGeneration().stream()
                 .filter(other -> possible && other.number() < Long.MAX_VALUE - SPREAD && isOlder(other))

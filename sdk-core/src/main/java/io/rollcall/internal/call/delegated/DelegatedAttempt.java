@@ -29,9 +29,10 @@ import org.jspecify.annotations.Nullable;
  * An attempt that is sent by the application's own client. The outcome and latency are reported when the response
  * headers arrive. The attempt stays in flight until it is closed or garbage-collected.
  *
- * <p><em>Concurrency:</em> thread-safe. The thread that atomically sets the result also reports the result. A response
- * may be closed before it is added to {@link OpenResponses}. To handle that race, the closing thread writes {@code
- * closed} before reading {@code unread}, and the responding thread does the opposite.
+ * <p><em>Concurrency:</em> thread-safe. The thread that atomically sets the result also reports the result. One thread
+ * may close the attempt while another thread adds the response to {@link OpenResponses}. The closing thread writes
+ * {@code closed} and then reads {@code unread}. The other thread writes {@code unread} and then reads {@code closed}.
+ * At least one thread therefore sees both changes and removes the response.
  */
 final class DelegatedAttempt implements CallAttempt, AttemptResult {
     private static final int OK = 200;
@@ -52,7 +53,10 @@ final class DelegatedAttempt implements CallAttempt, AttemptResult {
     private volatile boolean closed;
     private volatile boolean kept;
 
-    /** Whether the connection failure was attributed to the instance without confirmation by a probe. */
+    /**
+     * True if Rollcall assumed, without a probe, that the failed connection was to the instance and not to a redirect
+     * target.
+     */
     private volatile boolean unverified;
 
     private volatile @Nullable Throwable thrown;
@@ -150,13 +154,13 @@ final class DelegatedAttempt implements CallAttempt, AttemptResult {
      * Classifies an exception that the sender threw without reporting it. The returned future completes when the
      * attempt has a result.
      *
-     * <p>A client that follows redirects throws the same exception for an unreachable instance and for an unreachable
-     * redirect target. If the redirect target is unreachable, the instance has already processed the request. To
-     * distinguish the two cases, this method probes the instance, unless the exception names another address. The
-     * request counts as unsent if the probe fails too.
+     * <p>If a client follows redirects, a failure to connect has two possible causes. Either the instance is
+     * unreachable, or the instance processed the request and redirected to an unreachable server. Unless the exception
+     * names another address, this method probes the instance to find out. If the probe cannot connect either, the
+     * request counts as not sent.
      *
-     * <p>A request that is safe to retry does not always need the probe. For such a request, the probe is skipped if
-     * the exception names the instance, or if probing could be slow.
+     * <p>The difference matters less if the request is safe to retry. For such a request, the probe is skipped if the
+     * exception names the instance, or if probing could be slow.
      */
     CompletableFuture<?> threw(Throwable cause) {
         thrown = cause;
@@ -192,8 +196,8 @@ final class DelegatedAttempt implements CallAttempt, AttemptResult {
         if (!settle(new Result(0, null, false, AttemptFailure.BROKEN, cause))) {
             return;
         }
-        // Skip the TCP probe after a TLS failure or a connect timeout, because the probe could succeed although real
-        // connections fail.
+        // After a TLS failure or a connect timeout, count the failure against the instance without a probe. The probe
+        // only opens a TCP connection, so it could succeed although real calls fail.
         if (!ConnectErrors.isAboutOther(cause, instance())
                 && (ConnectErrors.isHandshake(cause) || ConnectErrors.isTimedOut(cause))) {
             report.ended(Outcome.CONNECTION_ERROR, cause);

@@ -78,7 +78,7 @@ public final class DelegatedCall {
                 try {
                     await(attempt.threw(e));
                 } finally {
-                    attempt.failedAfterSending(e); // Gives the attempt a result if the wait for the probe ended early.
+                    attempt.failedAfterSending(e); // If the wait for the probe ended early, the attempt has no result yet. Assume that the request was sent.
                 }
             }
             RetryDecision decision = next(attempt);
@@ -175,8 +175,9 @@ public final class DelegatedCall {
     }
 
     /**
-     * Returns the exception to throw after the last attempt, or null if the call has a reply. A client-specific timeout
-     * exception is rethrown so that the application's catch blocks still match.
+     * Returns the exception to throw after the last attempt, or null if the call has a reply. If the client threw its
+     * own type of timeout exception, this method returns that exception. The application may have a catch block for
+     * that type.
      */
     @Nullable
     Throwable failure(DelegatedAttempt last, @Nullable String reason) {
@@ -260,7 +261,7 @@ public final class DelegatedCall {
                     .scheduler()
                     .schedule(() -> background(task), delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException closed) {
-            return CompletableFuture.completedFuture(null); // PendingCall detects that Rollcall is closed.
+            return CompletableFuture.completedFuture(null); // Rollcall is closed. PendingCall checks for this case and aborts the call.
         }
     }
 
@@ -273,8 +274,8 @@ public final class DelegatedCall {
     }
 
     /**
-     * Closes a discarded reply on a background thread. Closing may block, because clients read the rest of the body to
-     * keep the connection reusable.
+     * Closes a discarded reply on a background thread. Closing may block, because a client may read the rest of the
+     * body before it reuses the connection.
      */
     void discard(@Nullable Object reply) {
         if (reply instanceof AutoCloseable open) {

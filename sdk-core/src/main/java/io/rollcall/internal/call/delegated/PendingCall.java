@@ -54,8 +54,8 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
         if (ticket.admitted().isDone()) {
             runOrFail(() -> lookUp(lookup));
         } else {
-            // Continue on another thread to avoid deep recursion. A queued call that completes immediately would start
-            // the next queued call on the same stack.
+            // Start the queued call on another thread. A call that completes immediately starts the next queued call.
+            // On a single thread, a long queue could therefore overflow the stack.
             await(ticket.admitted().thenRunAsync(() -> {}, call::background), call.timeLeft(), (admitted, failure) -> {
                 call.dequeued();
                 lookUp(lookup);
@@ -119,7 +119,7 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
     }
 
     private void send(DelegatedAttempt attempt) {
-        if (aborted) { // Do not send, because the caller may already have been told that the request was not processed.
+        if (aborted) { // The call was aborted, and the caller may believe that nothing was sent. Sending the request now would contradict that.
             attempt.close();
             return;
         }
@@ -146,7 +146,7 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
             return;
         }
         await(classified.copy(), call.timeLeft(), (probed, cutShort) -> {
-            attempt.failedAfterSending(thrown); // Gives the attempt a result if the wait for the probe ended early.
+            attempt.failedAfterSending(thrown); // If the wait for the probe ended early, the attempt has no result yet. Assume that the request was sent.
             ended(attempt, noReply, immediate);
         });
     }
@@ -154,8 +154,8 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
     /**
      * Retries or completes the call after an attempt.
      *
-     * @param immediate whether the sender's stage was already complete; the retry then runs on another thread to keep
-     *     the stack from growing
+     * @param immediate whether the sender returned a stage that was already complete. If true, the retry runs on
+     *     another thread, so that repeated retries cannot overflow the stack.
      */
     private void ended(DelegatedAttempt attempt, R reply, boolean immediate) {
         RetryDecision decision = call.next(attempt);

@@ -8,7 +8,10 @@ import io.rollcall.time.TimeSource;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** The time limits of a call through a client whose own timeouts are unknown to Rollcall. Thread-safe. */
+/**
+ * The time limits of a call that is sent by the application's own client. Rollcall does not know the timeouts of that
+ * client, so only the policy and the deadline apply. This class is thread-safe.
+ */
 public final class PolicyBounds implements CallBounds {
     private final ServicePolicy policy;
     private final TimeLimit limit;

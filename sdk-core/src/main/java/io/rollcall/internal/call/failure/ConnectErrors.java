@@ -25,7 +25,7 @@ public final class ConnectErrors {
 
     private static final Pattern WORD_BOUNDARY = Pattern.compile("[^\\w.-]+");
 
-    /** The destination of a failed connection, according to the exception. */
+    /** The server that the client failed to connect to, as far as the exception reveals it. */
     public enum Target {
         INSTANCE,
         OTHER,
@@ -45,7 +45,8 @@ public final class ConnectErrors {
             return isHandshake(failure) && !instance.secure() ? Target.OTHER : Target.UNKNOWN;
         }
         String message = message(unmade);
-        // An IPv6 address has many notations, so only the port is compared.
+        // If the instance has an IPv6 address, compare only the port. The message may write the same address in a
+        // different notation.
         boolean sameHost = instance.host().contains(":")
                 || WORD_BOUNDARY.splitAsStream(message).anyMatch(instance.host()::equalsIgnoreCase);
         if (unmade instanceof UnknownHostException) {
@@ -99,8 +100,8 @@ public final class ConnectErrors {
     }
 
     /**
-     * Returns whether {@code failure} and all its suppressed exceptions are failures to connect, which proves that
-     * nothing was sent.
+     * Returns whether {@code failure} and all its suppressed exceptions are failures to connect. If so, the request was
+     * certainly not sent.
      */
     public static boolean isWholeCauseOf(Throwable failure) {
         return isCauseOf(failure)
@@ -116,8 +117,8 @@ public final class ConnectErrors {
     }
 
     /**
-     * Returns whether the connect timeout of the operating system or of Netty expired. Only the message identifies
-     * these timeouts, because the JDK has no exception type for them.
+     * Returns whether the connect timeout of the operating system or of Netty expired. The JDK has no exception type
+     * for these timeouts, so this method checks the exception message.
      */
     private static boolean isTimeout(Throwable e) {
         return message(e.getCause() instanceof ConnectException inner ? inner : e)

@@ -37,12 +37,13 @@ public final class ConnectionFailures {
             entry("reactor.netty.internal.shaded.reactor.pool.PoolAcquireTimeoutException", AttemptFailure.CALLER));
 
     /**
-     * The failures of Reactor Netty and the JDK's client that can be recognized only by their message. The starter's
-     * {@code ConnectionFailuresTest} and {@code ClientMessagesTest} fail if an upgrade changes a message.
+     * Maps exception messages of Reactor Netty and the JDK's client to failures. These failures have no exception type
+     * of their own. If a library upgrade changes a message, the starter's {@code ConnectionFailuresTest} or {@code
+     * ClientMessagesTest} fails.
      */
     private static final Map<String, AttemptFailure> BY_MESSAGE = Map.of(
-            // Reactor Netty found that a pooled connection was closed. Similar Reactor Netty messages are not listed,
-            // because they may refer to an incoming connection.
+            // Reactor Netty found that a pooled connection was already closed. Do not add similar messages, because
+            // Reactor Netty's server also uses them for incoming connections.
             "Connection has been closed BEFORE send operation", AttemptFailure.NOT_SENT,
             // The JDK's client received REFUSED_STREAM.
             "Received RST_STREAM: Stream not processed", AttemptFailure.REFUSED);
@@ -50,9 +51,9 @@ public final class ConnectionFailures {
     private ConnectionFailures() {}
 
     /**
-     * Classifies {@code thrown}. Returns {@link AttemptFailure#CALLER} if the exception is not a network failure. The
-     * result is also {@code CALLER} on an interrupted thread, because an interrupt closes sockets and can cause any
-     * exception.
+     * Classifies {@code thrown}. Returns {@link AttemptFailure#CALLER} if the exception is not a network failure. If
+     * the current thread is interrupted, the result is always {@code CALLER}. An interrupt closes the socket, so the
+     * exception may look like a network failure.
      */
     public static AttemptFailure of(Throwable thrown) {
         if (Thread.currentThread().isInterrupted()) {

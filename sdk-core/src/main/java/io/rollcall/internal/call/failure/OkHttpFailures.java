@@ -23,12 +23,12 @@ public final class OkHttpFailures {
     private static final String REFUSED_STREAM = STREAM_RESET + "REFUSED_STREAM";
 
     /**
-     * The message that OkHttp uses for an open stream when the server closes the HTTP/2 connection without an error
+     * OkHttp fails a running request with this message if the server closes the HTTP/2 connection without an error
      * code.
      */
     private static final String ENDED_CONNECTION = STREAM_RESET + "CANCEL";
 
-    /** The failures that can be recognized only by their message. */
+    /** Maps OkHttp's exception messages to failures. These failures cannot be recognized by their exception type. */
     static final Map<String, AttemptFailure> BY_MESSAGE = Map.of(
             REFUSED_STREAM, AttemptFailure.REFUSED,
             CALL_TIMEOUT, AttemptFailure.TIMED_OUT,

@@ -14,14 +14,15 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces the {@link Bulkhead} of each service. A call takes a {@link Ticket}, starts when the ticket is admitted, and
- * closes the ticket on completion.
+ * Enforces the {@link Bulkhead} of each service. Each call obtains a {@link Ticket} and waits until the ticket is
+ * admitted. The call closes its ticket when it completes.
  *
- * <p>Calls that need a platform thread also share one limit across all services. A service with few running calls is
- * exempt from the shared limit, so slow services cannot block a healthy service.
+ * <p>A second limit caps the total number of platform threads that the calls to all services occupy. A service with
+ * only a few running calls may exceed this second limit. Slow services therefore cannot block the calls to a healthy
+ * service.
  *
  * <p><em>Concurrency:</em> thread-safe. All state is guarded by this object's monitor. Waiting tickets are admitted
- * outside the monitor. A call that needs no thread and has no configured limit takes no lock.
+ * outside the monitor. If a call needs no thread and its service has no limit, the call acquires no lock.
  */
 public final class Bulkheads {
     /** The message for a call that a full bulkhead rejected. */
@@ -38,7 +39,7 @@ public final class Bulkheads {
     private final TimeSource time;
     private final Ticket unlimited = new Ticket(null, 0, false);
 
-    /** Only services with running or waiting calls have an entry. */
+    /** The state of each service, by name. A service has an entry only while it has running or waiting calls. */
     private final Map<String, Compartment> compartments = new HashMap<>();
 
     /** The services whose next call is waiting for a platform thread, in first-come, first-served order. */
@@ -160,7 +161,7 @@ public final class Bulkheads {
                 start(next);
                 started.add(next);
                 queueMovedNanos = time.nanoTime();
-                waitingForThread.remove(this); // Go to the back of the line, so that another service gets the next free thread.
+                waitingForThread.remove(this); // Move this service to the end of the waiting list, so that another service gets the next free thread.
             }
             if (!queue.isEmpty() && running < next().limit) {
                 waitingForThread.add(this);

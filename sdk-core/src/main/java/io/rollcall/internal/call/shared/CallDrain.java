@@ -9,8 +9,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Waits for outgoing calls to complete during shutdown. The wait lasts until no call has run for 200 ms, because an
- * incoming request may make several calls in sequence. If no call has run since shutdown started, there is no wait.
+ * Waits for outgoing calls to complete during shutdown. The wait ends only after 200 ms without any running call. A
+ * shorter gap is not enough, because the handler of an incoming request may make several calls in sequence. If no call
+ * has run since shutdown started, there is no wait.
  *
  * <p><em>Concurrency:</em> one thread creates and starts this object. The checks then run on the scheduler, without
  * blocking a thread.

@@ -57,8 +57,8 @@ public final class CircuitBreakers implements RollcallListener, AutoCloseable {
     }
 
     /**
-     * Creates a circuit breaker in the closed state. If an earlier process had the same instance ID, its breaker is
-     * replaced.
+     * Creates a circuit breaker in the closed state. If the resilience4j registry already has a breaker for the same
+     * instance ID, the new breaker replaces the old one.
      */
     public CircuitBreaker create(ServiceInstance instance, CircuitBreakerConfig config) {
         String name = instance.service() + ":" + instance.id();
@@ -76,8 +76,9 @@ public final class CircuitBreakers implements RollcallListener, AutoCloseable {
     }
 
     /**
-     * Removes the breakers of instances that are gone. This method checks all breakers of the service, because a late
-     * call may have created a breaker for an instance that was removed earlier.
+     * Removes the breakers of all instances that are no longer listed. Checking only the instances that this event
+     * removes would not be enough. A call that was still running may have created a breaker after its instance was
+     * removed.
      */
     @Override
     public synchronized void onServiceChanged(ServiceChangedEvent event) {

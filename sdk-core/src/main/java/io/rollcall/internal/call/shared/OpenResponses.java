@@ -10,12 +10,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the responses whose body is incomplete. If the caller never closes a response, the call could stay in flight
- * forever. This class completes a leaked response after its attempt is garbage-collected, as OkHttp does for leaked
- * connections.
+ * Tracks the responses whose body has not been read completely. If the caller never closes a response, the call would
+ * count as in flight forever. This class therefore completes such a call when its attempt is garbage-collected. OkHttp
+ * handles leaked connections in the same way.
  *
- * <p><em>Concurrency:</em> thread-safe. The garbage collector enqueues leaked responses, and the next attempt of any
- * call completes them.
+ * <p><em>Concurrency:</em> thread-safe. The garbage collector adds leaked responses to a queue. That queue is processed
+ * whenever any call starts an attempt.
  */
 public final class OpenResponses {
     private static final int SWITCHING_PROTOCOLS = 101;
@@ -47,7 +47,9 @@ public final class OpenResponses {
         open.remove(entry);
     }
 
-    /** Returns whether a caller is reading a finite response body. */
+    /**
+     * Returns whether any caller is still reading a response body. Event streams and upgraded connections do not count.
+     */
     boolean isAnyRead() {
         endDropped();
         return open.stream().anyMatch(entry -> entry.read);

@@ -63,8 +63,9 @@ public final class OutgoingCalls {
     }
 
     /**
-     * Returns whether any call is running. This method reads the number of completed calls before the number of started
-     * calls. In that order, equal numbers prove that no call ran between the two reads.
+     * Returns whether any call is running. The order of the two reads matters: first the completed calls, then the
+     * started calls. In the opposite order, a short call between the reads could make the numbers equal while another
+     * call is still running.
      */
     public boolean isAnyRunning() {
         long over = answered.sum();

@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Provides the probes for unreachable instances. A probe uses the settings of the client that most recently failed to
- * connect to the service. That client may have a custom DNS resolver, without which the host cannot be resolved.
- * Thread-safe.
+ * Provides the probes that test whether an unreachable instance accepts connections again. A probe copies the
+ * connection settings of the last client that failed to connect to the service. For example, the host of the instance
+ * may be known only to that client's custom DNS resolver. This class is thread-safe.
  */
 public final class Probes {
     private final AllowedNetworks networks;

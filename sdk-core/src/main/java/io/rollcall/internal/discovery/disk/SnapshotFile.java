@@ -91,8 +91,8 @@ public final class SnapshotFile {
     }
 
     /**
-     * Returns whether the file is still being read. If the read is still running, {@code lookupFailure} is reported
-     * again when the read completes.
+     * Returns whether the file is still being read. If so, {@code lookupFailure} is passed to the {@code onLateFailure}
+     * callback when the read completes.
      */
     public synchronized boolean isPending(RegistryException lookupFailure) {
         failure = lookupFailure;

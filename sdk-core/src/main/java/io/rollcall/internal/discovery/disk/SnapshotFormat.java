@@ -16,7 +16,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Reads and writes snapshot files. A file contains the format version, the registry, the wall-clock write time and the
- * view. A file with any invalid instance is rejected, because Rollcall cannot have written it.
+ * instance list. Rollcall writes only valid instances, so a file that contains an invalid instance is rejected as a
+ * whole.
  *
  * @param registry the endpoints of the registry. A file is accepted if it names at least one of these endpoints.
  * @param maxAge the age above which files are rejected
@@ -67,7 +68,8 @@ record SnapshotFormat(List<String> registry, Duration maxAge) {
     }
 
     /**
-     * Returns the age of a file. A future timestamp counts as age zero, unless it is more than {@code maxAge} ahead.
+     * Returns the age of a file. If the file's timestamp is in the future, the age is zero. The file is rejected if its
+     * timestamp is more than {@code maxAge} in the past or in the future.
      */
     private Duration age(long writtenMillis, long nowMillis) throws UnreadableException {
         Duration age = Duration.ofMillis(nowMillis - writtenMillis);

@@ -17,41 +17,45 @@ import java.util.stream.Collectors;
  * Chooses which registry entry to use when several entries have the same address.
  *
  * <p>Normally the newest entry is used, because older entries may be left over from a crashed process. When an entry is
- * drained or removed, Rollcall also drains or ignores all entries of the same age or older.
+ * drained, Rollcall also drains all entries for that address that are not newer. When an entry is removed, Rollcall
+ * ignores those entries.
  *
- * <p>However, a live replica behind the same router looks exactly like a leftover entry. Draining the older entries
- * could therefore disable a working address. If the address still has an UP entry with a valid lease, there are three
- * cases:
+ * <p>However, an older entry is not always a leftover. Several live replicas may register the address of the same
+ * router. Draining their entries would disable a working address. If the address still has an UP entry with a valid
+ * lease, Rollcall therefore distinguishes three cases:
  *
  * <ol>
- *   <li>If one process is registered twice, the address gets no traffic.
- *   <li>If two processes have been listed together for more than five minutes, neither entry is a leftover, and the
- *       address is <em>shared</em>. A shared address keeps getting traffic, and stays shared until only one entry
- *       remains.
+ *   <li>If the entries belong to one process that is registered twice, the address gets no traffic.
+ *   <li>If two processes have been listed together for more than five minutes, both must be alive, and the address is
+ *       <em>shared</em>. A shared address keeps getting traffic, and stays shared until only one entry remains.
  *   <li>In all other cases, the address is used only as a last resort.
  * </ol>
  *
  * <p>This class is not thread-safe.
  */
 final class AddressEntries {
-    /** Limits the work per address, because a registry can return any number of entries. */
+    /**
+     * The maximum number of entries that are remembered for one address. A registry can return any number of entries,
+     * and comparing all of them could be slow.
+     */
     private static final int MAX_REMEMBERED = 32;
 
     /**
-     * How long the entries of a stopped process are ignored. The time is limited because another process may reuse the
-     * address.
+     * After a process has deregistered, the remaining entries for its address are ignored for this long. They are not
+     * ignored forever, because another process may reuse the address.
      */
     private static final long ENDED_NANOS = Duration.ofMinutes(2).toNanos();
 
     /**
-     * Two entries that coexist for this long belong to live processes. With its defaults, Eureka lists a crashed
-     * process for up to four minutes.
+     * If two entries for one address are both listed for this long, neither is left over from a crashed process. By
+     * default, Eureka keeps listing a crashed process for up to four minutes.
      */
     private static final long SHARED_AFTER_NANOS = Duration.ofMinutes(5).toNanos();
 
     /**
-     * Orders entries by precedence. Third-party entries have generation 0. Timestamps are compared only within one
-     * registry.
+     * Orders the entries for one address so that the preferred entry is the greatest. Entries that another tool
+     * registered have generation 0, so they rank below Rollcall's entries. Registration times are compared only between
+     * entries of the same registry.
      */
     private static final Comparator<Entry> PRECEDENCE = Comparator.comparing((Entry entry) -> !entry.isOverdue())
             .thenComparing(entry -> entry.instance().generation())
@@ -59,14 +63,20 @@ final class AddressEntries {
             .thenComparing(entry -> entry.instance().registeredAt())
             .thenComparing(entry -> entry.instance().status() != InstanceStatus.DOWN);
 
-    /** The entries that are ignored because a duplicate entry was removed. An entry is used again when it changes. */
+    /**
+     * The entries that are ignored because another entry for the same address was deregistered. If an ignored entry
+     * changes in the registry, Rollcall uses it again.
+     */
     private final Map<Entry, Ended> ended = new HashMap<>();
 
     private List<Entry> previous = List.of();
     private Map<Registrant, Long> listedSince = Map.of();
     private boolean isShared;
 
-    /** The entry that was chosen for an address. A last-resort entry always has the status UP. */
+    /**
+     * The entry that was chosen for an address. If {@code isLastResort} is true, the entry has the status UP but should
+     * be used only if no other address accepts traffic.
+     */
     record Choice(Entry entry, boolean isLastResort) {}
 
     /**
@@ -77,8 +87,8 @@ final class AddressEntries {
     private record Ended(long nanos, boolean isSameProcess) {}
 
     /**
-     * Identifies a process. A process that Rollcall registered is identified by its generation, and a third-party entry
-     * by its id.
+     * Identifies the process behind an entry. If Rollcall registered the entry, its generation number identifies the
+     * process. If another tool registered the entry, its id identifies the process.
      */
     private record Registrant(long generation, String foreignId) {
         static Registrant of(Entry entry) {
@@ -107,14 +117,17 @@ final class AddressEntries {
         return choice;
     }
 
-    /** Returns whether the address has at most one entry, and no history that affects the choice. */
+    /**
+     * Returns whether this object can be discarded. That is the case if the address has at most one entry, and no entry
+     * is being ignored.
+     */
     boolean isSettled() {
         return previous.size() < 2 && ended.isEmpty();
     }
 
     /**
-     * Returns whether several live processes share the address. One Rollcall entry plus one third-party entry does not
-     * count as sharing, because both usually describe the same process.
+     * Returns whether several live processes share the address. Two entries do not count as two processes if one was
+     * registered by Rollcall and the other by another tool. Such a pair usually describes the same process.
      */
     private boolean haveOutlivedLeftovers(long nowNanos, List<Entry> entries) {
         Map<Registrant, Long> before = listedSince;
@@ -132,7 +145,8 @@ final class AddressEntries {
     private void endWithDeparted(Set<Entry> listed, Predicate<Entry> hasLeft, long nowNanos) {
         Ended end = new Ended(nowNanos, isOneProcess(previous));
         for (Entry left : previous) {
-            // Removing an entry of unknown age does not affect other entries, because it may be the oldest entry.
+            // If the removed entry has no known registration time, keep using the other entries. They may belong to a
+            // newer process.
             boolean hasAge = !left.isForeign() || left.instance().registeredAt() > 0;
             if (hasAge && !listed.contains(left) && hasLeft.test(left)) {
                 previous.stream()
@@ -165,9 +179,9 @@ final class AddressEntries {
     }
 
     /**
-     * Returns whether the entries all describe one process that is registered more than once. Entries with the same
-     * generation describe one process. A Rollcall entry and a single third-party entry without a timestamp are also
-     * assumed to be one process. Nomad creates such entries in Consul.
+     * Returns whether all entries describe a single process that is registered more than once. Entries with the same
+     * generation number describe the same process. One additional entry from another tool is also attributed to that
+     * process, if the entry has no registration time. For example, Nomad creates such entries in Consul.
      */
     private static boolean isOneProcess(List<Entry> entries) {
         List<Entry> heard = entries.stream().filter(entry -> !entry.isOverdue()).toList();
@@ -185,8 +199,9 @@ final class AddressEntries {
     }
 
     /**
-     * Returns whether {@code other} must be treated as DRAINING because {@code entry} is DRAINING. A draining
-     * third-party entry means that an operator disabled the address, so Rollcall's entries are drained too.
+     * Returns whether {@code other} must be treated as DRAINING because {@code entry} is DRAINING. If another tool
+     * registered {@code entry}, an operator has disabled the whole address. Rollcall's own entries for that address are
+     * then drained too, even if they are newer.
      */
     private static boolean drains(Entry entry, Entry other) {
         return entry.instance().status() == InstanceStatus.DRAINING

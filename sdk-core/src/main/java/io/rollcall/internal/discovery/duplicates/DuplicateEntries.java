@@ -36,7 +36,7 @@ public final class DuplicateEntries {
     /** The maximum number of metadata entries that {@link ServiceInstance} allows. */
     private static final int MAX_METADATA = 64;
 
-    /** The history of each address whose earlier entries still affect the choice. */
+    /** Remembers the earlier entries of each address that has or recently had duplicates. */
     private final Map<String, AddressEntries> remembered = new HashMap<>();
 
     /**
@@ -52,8 +52,9 @@ public final class DuplicateEntries {
         }
 
         /**
-         * Returns a DRAINING copy of this entry. A metadata flag tells the relay and users that the status was set by
-         * Rollcall rather than by an operator.
+         * Returns a copy of this entry with the status DRAINING. The copy has a metadata flag, which shows the relay
+         * and users that Rollcall set this status. Without the flag, the entry would look as if an operator had drained
+         * it.
          */
         Entry asLastResort() {
             ServiceInstance.Builder marked = instance.toBuilder().status(InstanceStatus.DRAINING);
@@ -74,8 +75,8 @@ public final class DuplicateEntries {
     }
 
     /**
-     * Returns whether {@code served} can be used unchanged, because no address has or recently had duplicate entries.
-     * {@code before} is the previous instance list of the same registry.
+     * Returns whether {@code served} can be used without removing duplicates. The result is false if any address has
+     * duplicate entries now, or had them recently. {@code before} is the previous instance list of the same registry.
      */
     public boolean areNone(List<ServiceInstance> served, List<ServiceInstance> before) {
         Set<String> addresses = new HashSet<>();
