@@ -19,7 +19,10 @@ final class CallMeters {
     static final String NO_ZONE = "none";
 
     private static final Outcome[] OUTCOMES = Outcome.values();
-    /** Limits tag cardinality, because instances can report arbitrary zone names. */
+    /**
+     * The maximum number of distinct zone tags. Instances can report arbitrary zone names, and each name would create
+     * new meters.
+     */
     private static final int MAX_ZONES = 20;
 
     private final MeterGroup meters;
@@ -42,7 +45,7 @@ final class CallMeters {
             this.strategy = strategy;
             this.callerZone = callerZone;
             zones.clear();
-            to(NO_ZONE); // Create the counters at 0, because Prometheus misses the first increment of a counter that starts at 1.
+            to(NO_ZONE); // Create the counters now, with the value 0. If Prometheus first sees a counter at 1, it misses that first increment.
         }
     }
 
@@ -95,7 +98,10 @@ final class CallMeters {
         known.increment();
     }
 
-    /** Returns the outcome tag. A client error is tagged as a success, so that error-rate queries do not count it. */
+    /**
+     * Returns the value of the outcome tag. Client errors, such as 404, are tagged as successes, so that they do not
+     * raise the service's error rate.
+     */
     private static String tag(Outcome outcome) {
         return RollcallMetrics.lower(outcome.isSuccess() ? Outcome.SUCCESS : outcome);
     }

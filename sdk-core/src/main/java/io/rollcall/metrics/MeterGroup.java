@@ -21,7 +21,10 @@ import java.util.function.ToDoubleFunction;
  * created after {@link #remove} is removed immediately, so late events cannot leak meters.
  */
 final class MeterGroup {
-    /** The histogram buckets range from the latency within a rack to the longest time that a user would wait. */
+    /**
+     * The upper bounds of the histogram buckets. The smallest bound is a typical latency within one rack. The largest
+     * bound is about the longest time that a user would wait.
+     */
     private static final Duration[] BOUNDS = {
         Duration.ofMillis(1), Duration.ofMillis(2), Duration.ofMillis(5),
         Duration.ofMillis(10), Duration.ofMillis(25), Duration.ofMillis(50),

@@ -138,7 +138,7 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
             boolean own = known != null && known.isOf(registration);
             boolean over = registration.state().isOver();
             if (own != over) {
-                return known; // The meters are up to date, or belong to a newer registration with the same id.
+                return known; // Change nothing. Either the meters are already correct, or they belong to a newer registration with the same id.
             }
             if (known != null) {
                 known.remove();
@@ -211,7 +211,10 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
         return named(service, ownNames);
     }
 
-    /** Returns the tag value for a service. Once {@code names} is full, any new service is tagged as {@code other}. */
+    /**
+     * Returns the value of the {@code service} tag. {@code names} holds the service names that are already used as
+     * tags. If that set has reached its maximum size, any further service is tagged as {@code other}.
+     */
     static String named(@Nullable String service, Set<String> names) {
         return service != null && (names.contains(service) || names.size() < MAX_SERVICES && names.add(service))
                 ? service

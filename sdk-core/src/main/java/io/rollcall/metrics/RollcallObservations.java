@@ -76,7 +76,7 @@ public final class RollcallObservations implements CallObserver {
         String method = sent == null ? KeyValue.NONE_VALUE : METHODS.contains(sent) ? sent : OTHER_METHOD;
         String name = RollcallMetrics.named(service, services);
         String port =
-                sent == null ? KeyValue.NONE_VALUE : request.isSecure() ? "443" : "80"; // Service URLs have no port.
+                sent == null ? KeyValue.NONE_VALUE : request.isSecure() ? "443" : "80"; // A service URL has no port, so report the default port of its scheme.
         Observation observation = observation(NAME, Observation.Context::new, parent, name, method)
                 .highCardinalityKeyValue("server.address", service)
                 .highCardinalityKeyValue("server.port", port)
@@ -119,7 +119,10 @@ public final class RollcallObservations implements CallObserver {
                 .highCardinalityKeyValue("network.peer.port", Integer.toString(instance.port()));
     }
 
-    /** Stops the observation. To limit cardinality, a nonstandard status code is recorded as its class, such as 5xx. */
+    /**
+     * Stops the observation and tags it with the status code. A nonstandard code is recorded only as a range, such as
+     * 5xx, to limit the number of tag values.
+     */
     private static void end(Observation observation, int status) {
         boolean known = status < 600 && status % 100 <= 51;
         end(observation, known ? Integer.toString(status) : status / 100 + "xx");

@@ -27,15 +27,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceMeters {
     /**
-     * The maximum number of ejected-instance gauges for one service. The same limit applies to degraded-instance
-     * gauges.
+     * At most this many ejected instances of a service get their own gauge. The same limit applies to degraded
+     * instances.
      */
     private static final int MAX_INSTANCE_GAUGES = 100;
 
     private final MeterGroup meters;
     private final boolean named;
     final CallMeters calls;
-    /** Counters are created eagerly, because Prometheus misses the first increment of a counter that starts at 1. */
+    /**
+     * The counters are created up front, with the value 0. If Prometheus first sees a counter at 1, it misses that
+     * first increment.
+     */
     private final Counter changes;
 
     private final Counter refusals;
@@ -242,8 +245,8 @@ final class ServiceMeters {
     }
 
     /**
-     * Records that the balancer has recomputed its routing, and applies the panic state that {@link #panicked} reported
-     * just before. The balancer calls both methods under its lock.
+     * Records that the load balancer has recomputed its routing. The balancer is now in panic mode only if it called
+     * {@link #panicked} during that recomputation. The balancer calls both methods under its lock.
      */
     void planned(PlanCompiledEvent event, String ownZone) {
         if (panickingInNextPlan && !panicking) {

@@ -11,14 +11,15 @@ import org.jspecify.annotations.Nullable;
  * <p>High latency alone does not prove an overload, because slow requests look the same as queued requests. When
  * latency is high, this class therefore lowers the concurrency limit as an experiment. An overloaded server keeps its
  * throughput under the lower limit, because the excess requests were only queueing. If throughput drops, the server was
- * not overloaded, so the limit is raised again.
+ * not overloaded, so the limit is raised again. The algorithm has three phases:
  *
  * <ol>
- *   <li>{@code OPEN}: no adaptive limit applies. This phase ends when the latency is twice the baseline for two
- *       consecutive windows.
- *   <li>{@code FULL}: measures the throughput at the current limit, which starts above the observed concurrency.
- *   <li>{@code REDUCED}: measures the throughput at a reduced limit. If the reduced limit costs more throughput, the
- *       next limit is set higher. A larger loss of throughput is accepted if the latency is far above the baseline.
+ *   <li>In the {@code OPEN} phase, no adaptive limit applies. This phase ends when the mean latency is more than twice
+ *       the normal latency in two consecutive measurements.
+ *   <li>The {@code FULL} phase measures the throughput at the current limit. The first limit is higher than the
+ *       observed number of concurrent requests.
+ *   <li>The {@code REDUCED} phase measures the throughput at a lower limit. The more the throughput drops, the higher
+ *       the next limit is set. If the latency is far above normal, a larger drop in throughput is accepted.
  * </ol>
  *
  * <p>Throughput-based control follows Heiss and Wagner, "Adaptive Load Control in Transaction Processing Systems", VLDB
@@ -58,14 +59,16 @@ final class AdaptiveLimit {
     /** The baseline latency, which is the mean latency without queueing. */
     private double baseline;
 
-    // The start time of the current phase. The following fields hold its counts and its total latency.
+    // The time at which the current phase started. The fields below count the requests of this phase and sum up their
+    // latencies.
     private double began;
     private int refused;
     private double countFrom;
     private int ended;
     private double busy;
 
-    // The duration of the last FULL measurement. The following fields hold its throughput and mean latency.
+    // How long the last FULL phase measured, in seconds. The two fields below hold the throughput and the mean latency
+    // that it measured.
     private double counted;
     private double throughput;
     private double latency;
@@ -86,7 +89,7 @@ final class AdaptiveLimit {
         if (phase == Phase.REDUCED
                 ? admitted && countFrom == NEVER
                 : phase == Phase.FULL && !admitted && refused == 0) {
-            count(now + 2 * expectedLatency()); // Skip requests admitted under the previous limit.
+            count(now + 2 * expectedLatency()); // Start measuring only after the requests that were admitted under the previous limit have had time to complete.
         }
         if (!admitted) {
             refused++;
@@ -125,8 +128,9 @@ final class AdaptiveLimit {
     }
 
     /**
-     * Returns the reduced limit, which is normally 2/3 of the current limit. If the latency is very high, the limit is
-     * cut further, aiming at 1.5 times the baseline latency (Little's law).
+     * Returns the concurrency limit for the REDUCED phase, which is normally 2/3 of the current limit. If the latency
+     * is very high, the result is lower. It is then the limit at which the latency should fall to 1.5 times the normal
+     * latency, according to Little's law.
      */
     private double reducedLimit() {
         double share = Math.min(1 / 1.5, 1.5 * baseline / latency);
@@ -139,8 +143,8 @@ final class AdaptiveLimit {
     }
 
     /**
-     * Stops counting unusually slow requests as in progress, because they are not waiting in the same queue as the
-     * other requests.
+     * Stops counting a request as in progress once it has run far longer than expected. Such a request is not waiting
+     * in the same queue as the other requests, so it should not use up the concurrency limit.
      */
     private void evictOld(double now) {
         double oldest = now - (phase == Phase.OPEN ? MAX_AGE_SECONDS : 4 * expectedLatency());
@@ -162,7 +166,7 @@ final class AdaptiveLimit {
             if (counting >= counted) {
                 decide(now, 1 - ended / (throughput * counting));
             } else if (countFrom == NEVER && passed > WINDOW / 2 + 4 * expectedLatency()) {
-                decide(now, 1); // No request completes under the reduced limit, so queueing is not the cause of the high latency.
+                decide(now, 1); // The running requests have not completed although no new request was admitted. Their high latency is therefore not caused by queueing.
             }
         } else if (counting >= (refused == 0 ? 2 : 1) * Math.max(WINDOW, expectedLatency())
                 && (ended >= THROUGHPUT_SAMPLES
@@ -184,7 +188,7 @@ final class AdaptiveLimit {
     }
 
     private void measured(double now, double counting) {
-        boolean others = 3 * ended / counting < throughput; // The workload has changed.
+        boolean others = 3 * ended / counting < throughput; // If the throughput has fallen to less than a third, assume that the server now gets a different kind of request.
         throughput = ended / counting;
         counted = counting;
         latency = ended == 0 ? latency : busy / ended;

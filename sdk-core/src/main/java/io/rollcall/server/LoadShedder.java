@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LoadShedder {
     private static final int INITIAL = 20;
-    /** Effectively unlimited, because no server handles this many concurrent requests. */
+    /** The default upper limit. No server handles this many concurrent requests, so the value means "no limit". */
     private static final int UNLIMITED = 1_000_000;
 
     private static final int FIRST_ERROR = 500;

@@ -22,7 +22,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
  * no version number.
  */
 public enum Library {
-    /** Okio is checked before OkHttp, because OkHttp cannot load without okio. */
+    /** Check okio before OkHttp, because OkHttp cannot load without okio. */
     OKIO(
             "com.squareup.okio:okio-jvm 3.13 or newer",
             () -> Socket.class,
@@ -32,7 +32,7 @@ public enum Library {
             "com.squareup.okhttp3:okhttp-jvm 5.4 or newer, before any older okhttp",
             () -> (BiConsumer<Call, EventListener>) Call::addEventListener,
             List.of("okhttp3.OkHttpClient"),
-            // Since OkHttp 5, the okhttp artifact is empty.
+            // List both artifacts. Since OkHttp 5, the okhttp artifact is empty and the classes are in okhttp-jvm.
             "com.squareup.okhttp3:okhttp:5.5.1",
             "com.squareup.okhttp3:okhttp-jvm:5.5.1"),
     RESILIENCE4J(
@@ -51,7 +51,10 @@ public enum Library {
 
     private final String expected;
     private final Supplier<?> use;
-    /** One class name per jar, chosen so that the class exists in every version. */
+    /**
+     * The name of one class in each jar of this library, used to locate the jar. Each class exists in every version of
+     * its jar.
+     */
     private final List<String> jars;
 
     /** The dependency management entries that fix the version, each as {@code group:artifact:version}. */
@@ -65,9 +68,9 @@ public enum Library {
     }
 
     /**
-     * Returns the libraries that must be compatible at startup. An old OkHttp version does not prevent startup, because
-     * only the load-balancing clients need a version newer than 4.12. If OkHttp is too old, the result omits OkHttp and
-     * okio.
+     * Returns the libraries whose versions are checked at startup. If OkHttp is too old, the result omits OkHttp and
+     * okio, so that Rollcall still starts. Registration and discovery work with OkHttp 4.12. Only the load-balancing
+     * clients need a newer version.
      */
     public static Set<Library> toStart() {
         return OKHTTP.incompatibility().isPresent() ? EnumSet.of(RESILIENCE4J, JACKSON) : EnumSet.allOf(Library.class);

@@ -45,8 +45,8 @@ public final class BalancedClients implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
     /**
-     * A dispatcher whose limits are both at least this high is kept, because the user must have configured it
-     * deliberately.
+     * If both limits of a client's dispatcher are at least this high, the user must have raised them on purpose.
+     * Rollcall then keeps that dispatcher.
      */
     private static final int LARGE_DISPATCHER = 1_024;
 
@@ -194,7 +194,10 @@ public final class BalancedClients implements AutoCloseable {
         }
     }
 
-    /** Replaces OkHttp's default limits, which would treat a whole service as one host. */
+    /**
+     * Returns a dispatcher without OkHttp's default limits. OkHttp sees a whole service as one host, so its per-host
+     * limit would apply to all instances together.
+     */
     private Dispatcher withoutDefaultLimits(Dispatcher base) {
         if (Math.min(base.getMaxRequests(), base.getMaxRequestsPerHost()) >= LARGE_DISPATCHER) {
             return base;

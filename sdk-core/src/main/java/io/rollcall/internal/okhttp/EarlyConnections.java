@@ -24,9 +24,10 @@ import okhttp3.EventListener;
 import okhttp3.Request;
 
 /**
- * Opens connections to new instances in advance, so that calls do not have to wait for a connection. The first call
- * after the instance list changes triggers the connections. Only the instances that match that call's route are
- * connected. A random delay keeps many callers from connecting simultaneously.
+ * Opens connections to new instances in advance, so that calls do not have to wait for a connection. This happens when
+ * the first call is made after the instance list has changed. Only the new instances that could receive that call get a
+ * connection. Each connection starts after a random delay, so that the callers of a service do not all connect at the
+ * same moment.
  *
  * <p><em>Concurrency:</em> thread-safe. If two calls detect the same change, the second call reuses the connection that
  * the first call opened.
@@ -35,8 +36,8 @@ final class EarlyConnections {
     private static final int MAX_CONNECTIONS = 50;
     private static final long MAX_DELAY_NANOS = Duration.ofSeconds(5).toNanos();
     /**
-     * Limits the random delay to the time in which this process makes this many calls. A new instance receives only a
-     * few of those calls.
+     * The random delay is at most the time that this process needs to make this many calls to the service. Only a few
+     * calls then reach a new instance before its connection is open.
      */
     private static final double CALLS = 200;
 
@@ -48,7 +49,7 @@ final class EarlyConnections {
     }
 
     /** Checks for new instances at the start of each call. */
-    @SuppressWarnings("ReferenceEquality") // The list is usually the same object.
+    @SuppressWarnings("ReferenceEquality") // Comparing by identity is a fast check, because the list is usually the same object as before.
     void begun(HttpCall call) {
         LoadBalancer balancer = call.state().balancer();
         String service = balancer.service();
@@ -129,7 +130,10 @@ final class EarlyConnections {
         }
     }
 
-    /** Aborts the call. The exception is unchecked because OkHttp would try another address after an IOException. */
+    /**
+     * Aborts a call once it has a connection. This exception must be unchecked. After an IOException, OkHttp would try
+     * to connect to another address.
+     */
     private static final class Connected extends RuntimeException {
         Connected() {
             super("connected", null, false, false);

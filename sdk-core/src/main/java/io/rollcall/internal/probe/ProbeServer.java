@@ -65,7 +65,10 @@ public final class ProbeServer implements AutoCloseable {
         listen();
     }
 
-    /** Starts the server from a daemon thread, so that the server's own thread is a daemon too. */
+    /**
+     * Starts the server from a daemon thread. The JDK's server creates its own thread, which inherits the daemon flag
+     * and therefore does not keep the JVM alive.
+     */
     private void listen() {
         try {
             threads.submit(server::start).get();

@@ -16,8 +16,8 @@ final class SchedulerLiveness implements AutoCloseable {
     private static final long EVERY_NANOS = Duration.ofSeconds(1).toNanos();
 
     /**
-     * The scheduler counts as stopped after this time. The value equals the typical lease TTL, after which callers no
-     * longer see the instance.
+     * If the scheduler has run no task for this long, it counts as stopped. The value is the typical lease TTL. After
+     * that long without a heartbeat, callers no longer see the instance.
      */
     private static final long MAX_SILENCE_NANOS = Duration.ofSeconds(30).toNanos();
 

@@ -65,7 +65,7 @@ public final class LocalCaller implements AutoCloseable {
     public static void refreshAll(Set<String> registryUrls, Function<String, byte @Nullable []> lists, boolean reset)
             throws UnreadableException {
         if (Listeners.holdsBalancerLock()) {
-            return; // Refreshing could deadlock, and the watch delivers the same change anyway.
+            return; // This thread holds a load balancer's lock, so a refresh could deadlock. The change still arrives later through the watch.
         }
         for (LocalCaller caller : OPEN) {
             for (int registry = 0; registry < caller.urls.size(); registry++) {

@@ -87,8 +87,8 @@ public final class Backends {
     }
 
     /**
-     * Returns the provider for a scheme, or null. Rollcall's own providers are also loaded by class name, because fat
-     * jars often lose service files.
+     * Returns the provider for a scheme, or null. If {@code ServiceLoader} did not find one of Rollcall's own
+     * providers, this method loads it by class name. Fat jars often lose the files in {@code META-INF/services}.
      */
     private static @Nullable RegistryBackendProvider provider(
             String scheme, Map<String, RegistryBackendProvider> loaded) {
@@ -148,7 +148,8 @@ public final class Backends {
         if (query < 0) {
             return at < 0 ? text : "…" + text.substring(at);
         }
-        // If the ? precedes the @, either character could be part of a secret, so hide everything.
+        // If the ? comes before the @, it is unclear where the password ends and the query starts. Hide the whole URL
+        // in that case.
         return at > query ? "…" : (at < 0 ? "" : "…") + text.substring(Math.max(at, 0), query) + "?…";
     }
 

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Blocking every caller keeps the JVM from exiting while another thread is still closing.
  *
  * <p><b>Concurrency.</b> The action runs on a separate non-daemon thread that is never interrupted. Callers wait with a
- * timeout, because the action may in turn be waiting for the caller. For example, such a deadlock occurs if a listener
- * calls {@code System.exit}.
+ * timeout to avoid a deadlock, because the action may itself be waiting for the calling thread. For example, this can
+ * happen if a listener calls {@code System.exit}.
  */
 public final class Closing {
     private final AtomicReference<@Nullable Thread> closer = new AtomicReference<>();

@@ -36,9 +36,15 @@ public final class SdkThreads implements AutoCloseable {
     private static final int IO_THREADS = 2;
 
     private static final int CALLBACK_THREADS = 2;
-    /** The number of health checks that can hang before other checks are delayed. */
+    /**
+     * The number of threads for health checks. If this many checks hang at the same time, all other checks have to
+     * wait.
+     */
     private static final int HEALTH_THREADS = 32;
-    /** Probing an unreachable host blocks a thread for two seconds. */
+    /**
+     * The number of threads for connection probes. Several threads are needed, because probing an unreachable host
+     * blocks a thread for two seconds.
+     */
     private static final int PROBE_THREADS = 8;
 
     private static final Duration IDLE = Duration.ofSeconds(3);
@@ -58,7 +64,7 @@ public final class SdkThreads implements AutoCloseable {
         scheduler.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         io = pool(IO_THREADS, "rollcall-io");
         health = pool(HEALTH_THREADS, "rollcall-health");
-        health.setKeepAliveTime(1, TimeUnit.SECONDS); // Let idle threads exit quickly, because the pool starts a new thread for each run until it is full.
+        health.setKeepAliveTime(1, TimeUnit.SECONDS); // Let idle threads exit quickly. Until the pool is full, it starts a new thread for every health check run, even if other threads are idle.
         disk = pool(1, "rollcall-disk");
         callbacks = pool(CALLBACK_THREADS, "rollcall-listeners");
         callbacks.setRejectedExecutionHandler(SdkThreads::rejectedAfterShutdown);
@@ -148,8 +154,9 @@ public final class SdkThreads implements AutoCloseable {
     }
 
     /**
-     * Handles a task that was rejected after shutdown. Tasks that complete a {@code CompletableFuture} still run,
-     * because registrations and calls can finish during shutdown.
+     * Handles a task that was submitted after shutdown. Most tasks are rejected, but a task that completes a {@code
+     * CompletableFuture} still runs. Registrations and calls can finish during shutdown, and the application may be
+     * waiting for their futures.
      */
     public static void rejectedAfterShutdown(Runnable task, ThreadPoolExecutor closed) {
         if (!(task instanceof CompletableFuture.AsynchronousCompletionTask)) {

@@ -18,8 +18,8 @@ public record ShutdownHook(Thread thread) {
     }
 
     /**
-     * Removes the shutdown hook. Call this method only after closing has finished, because the JVM could exit during
-     * the close without the hook.
+     * Removes the shutdown hook. Call this method only after closing has finished. Until then, the hook keeps the JVM
+     * from exiting in the middle of the close.
      */
     public void remove() {
         try {

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * The retry loop of one OkHttp call to a service. The loop makes attempts until {@link RetryDecision} allows no further
  * retry. Before each retry, the loop closes the previous response.
  *
- * <p>The first attempt normally runs inside the caller's OkHttp call, which avoids overhead. Retries are {@linkplain
- * SeparateCall separate OkHttp calls}, because OkHttp would otherwise reuse the connection to the previous instance.
+ * <p>To avoid overhead, the first attempt normally runs inside the caller's OkHttp call. Each retry is a {@linkplain
+ * SeparateCall separate OkHttp call}. Within a single call, OkHttp would reuse the connection to the previous instance.
  * With hedging or an attempt timeout, the first attempt is a separate call too, so that it can be cancelled
- * individually. A second request that an interceptor sends within one call is also a separate call.
+ * individually. If an interceptor sends a second request within one call, that request also becomes a separate call.
  *
  * <p><em>Concurrency:</em> runs on the call's thread. Hedges start on other threads.
  */
@@ -160,7 +160,7 @@ public final class BalancedCall {
             attempt.failed(e);
             return attempt;
         } catch (Throwable e) {
-            attempt.abandoned(); // An interceptor's exception does not count against the instance.
+            attempt.abandoned(); // An interceptor threw this exception, so do not count it as a failure of the instance.
             throw e;
         }
         if (StaleConnections.isStale(attempt, response, call)) {

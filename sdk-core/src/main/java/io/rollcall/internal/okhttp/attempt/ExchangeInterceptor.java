@@ -17,14 +17,15 @@ import okhttp3.Request;
 import okhttp3.Response;
 
 /**
- * The network interceptor of balanced clients. The interceptor rejects stale connections and hides the response headers
- * that OkHttp would act on. One interceptor does both jobs, because each additional interceptor makes OkHttp copy the
- * chain on every call. Immutable.
+ * The network interceptor of balanced clients. The interceptor has two jobs. It rejects connections that the server has
+ * already closed, and it hides the response headers that OkHttp would act on. Two separate interceptors would be
+ * slower, because OkHttp copies the chain for each interceptor on every call. This class is immutable.
  *
- * <p>OkHttp checks an HTTP/1.1 connection only after ten idle seconds, but servers may close connections sooner.
- * OkHttp's check also takes a millisecond. HTTP/2 connections have a reader thread that detects a closed connection
- * after a short delay. If a request's body may not be replayable, the request first waits until the reader thread has
- * processed pending data.
+ * <p>OkHttp's own check for closed HTTP/1.1 connections is not enough. That check runs only after ten idle seconds, but
+ * servers may close connections sooner. The check also takes a millisecond.
+ *
+ * <p>On an HTTP/2 connection, OkHttp's reader thread detects the close after a short delay. If a request's body may not
+ * be replayable, the request first waits until the reader thread has processed all received data.
  */
 public record ExchangeInterceptor(ServiceHosts hosts) implements Interceptor {
     @Override
@@ -34,7 +35,8 @@ public record ExchangeInterceptor(ServiceHosts hosts) implements Interceptor {
         if (connection != null) {
             refuseStale(connection, request);
         }
-        // Tomcat rejects a Host header with an underscore.
+        // If the service name contains an underscore, send the instance's address as the Host header. Tomcat rejects a
+        // Host header with an underscore.
         Response response = request.url().host().indexOf('_') < 0
                 ? chain.proceed(request)
                 : HostHeaderInterceptor.proceed(chain, request);
@@ -53,8 +55,9 @@ public record ExchangeInterceptor(ServiceHosts hosts) implements Interceptor {
     }
 
     /**
-     * Throws an exception if the server has closed the connection. The check is skipped for requests that are certainly
-     * safe to retry. An interceptor may have replaced the body, so the body is inspected again here.
+     * Throws an exception if the server has closed the connection. If the request is certainly safe to retry, the check
+     * is skipped. This method inspects the request body itself, because an interceptor may have replaced the original
+     * body.
      */
     private static void refuseStale(Connection connection, Request request) throws IOException {
         boolean shared = InstanceSocketFactory.isShared(connection);

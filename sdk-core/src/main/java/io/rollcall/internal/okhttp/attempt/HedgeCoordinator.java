@@ -114,8 +114,8 @@ final class HedgeCoordinator {
     }
 
     /**
-     * Returns whether the call may be hedged. Upgrade requests such as WebSockets are not hedged, because the losing
-     * attempt would establish a session and then drop it.
+     * Returns whether the call may be hedged. Upgrade requests such as WebSockets are not hedged. Both attempts would
+     * open a session on their instance, and one session would then be dropped.
      */
     static boolean isHedged(HttpCall call) {
         return call.request().header("Upgrade") == null
@@ -124,8 +124,8 @@ final class HedgeCoordinator {
     }
 
     /**
-     * Starts the hedged attempt on one of Rollcall's threads. The attempt bypasses OkHttp's dispatcher, where it could
-     * be queued behind the call that is waiting for it.
+     * Starts the hedged attempt on one of Rollcall's threads. The attempt does not go through OkHttp's dispatcher. In
+     * the dispatcher's queue, the attempt could have to wait until its own call has finished.
      */
     private void hedge(Selection first, HedgedRequest request) {
         SeparateCall hedge = beginHedge(first, request);
@@ -171,8 +171,9 @@ final class HedgeCoordinator {
             running--;
             wins = !won
                     && attempt.hasResponse()
-                    // A 401 or 403 response to the hedged attempt is not final. The server may have rejected it as a
-                    // replay, for example because of a nonce.
+                    // If the hedged attempt gets a 401 or 403 response, keep waiting for the first attempt. The server
+                    // may have rejected the hedged request as a replay, for example because both requests carry the
+                    // same nonce.
                     && !(ended != calls.get(0) && UNAUTHORIZED.contains(attempt.status()))
                     && !RetryDecision.isRetryable(attempt, call.state().policy().retry());
             loser = won ? attempt : worse(attempt);
@@ -186,8 +187,9 @@ final class HedgeCoordinator {
     }
 
     /**
-     * Stores the better of the two attempts and returns the worse attempt. An attempt with a response is better than a
-     * failed attempt. In a tie, the attempt that finished later is stored.
+     * Compares {@code attempt} with the best attempt so far. This method stores the better attempt and returns the
+     * other one. An attempt with a response is better than a failed attempt. In a tie, the attempt that finished later
+     * is better.
      */
     private @Nullable OkHttpAttempt worse(OkHttpAttempt attempt) {
         OkHttpAttempt before = best;

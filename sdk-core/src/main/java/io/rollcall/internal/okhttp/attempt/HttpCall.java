@@ -75,8 +75,9 @@ public record HttpCall(
     }
 
     /**
-     * Returns the socket factory for {@code instance}. For an instance without TLS, the client's configured protocol
-     * determines whether the sockets are multiplexed.
+     * Returns the socket factory for {@code instance}. Multiplexed (HTTP/2) connections need a different kind of socket
+     * than HTTP/1.1 connections. For an instance without TLS, the protocol that is configured on the client determines
+     * the kind.
      *
      * @param shared whether the instance's TLS connections are multiplexed
      */

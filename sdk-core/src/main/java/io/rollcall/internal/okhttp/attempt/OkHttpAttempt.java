@@ -37,7 +37,10 @@ final class OkHttpAttempt implements AttemptResult {
     private final Request request;
     private final int repeats;
 
-    /** Whether the request was already sent on a stale connection. The server may have read that earlier request. */
+    /**
+     * True if this request was already sent once, on a connection that turned out to be closed. The server may still
+     * have read that first copy.
+     */
     private final boolean sentBefore;
 
     private final ProgressListener events;
@@ -220,8 +223,9 @@ final class OkHttpAttempt implements AttemptResult {
     }
 
     /**
-     * Reports a failure without a response. If the caller's call was cancelled, the report waits until OkHttp reveals
-     * whether a timeout was the cause.
+     * Reports that the attempt failed without a response. OkHttp reports both a call timeout and a cancellation by the
+     * caller as a cancelled call. For a cancelled call, this method therefore delays the report until the real cause is
+     * known.
      */
     void failed(IOException e) {
         failure = e;

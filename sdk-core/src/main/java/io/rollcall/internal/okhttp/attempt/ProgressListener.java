@@ -91,8 +91,9 @@ final class ProgressListener extends EventListener {
     }
 
     /**
-     * Returns whether {@code e} came from the caller's code, such as a request body or a network interceptor. Network
-     * failures are recognizable because OkHttp emits an event for each of them.
+     * Returns whether {@code e} came from the caller's code, such as a request body or a network interceptor. OkHttp
+     * emits an event for every network failure. An exception without such an event therefore did not come from the
+     * network.
      */
     boolean isCallersOwn(IOException e) {
         return !(networkFailed
@@ -103,7 +104,8 @@ final class ProgressListener extends EventListener {
     }
 
     /**
-     * Records that no response arrived, so that other calls avoid the connection if it stays unresponsive.
+     * Records on the socket that a request got no response. If the connection stays unresponsive, other calls then stop
+     * using it.
      *
      * @param late whether the caller's time limit expired
      */
@@ -257,8 +259,8 @@ final class ProgressListener extends EventListener {
     }
 
     /**
-     * Completes the attempt when the call is cancelled. No later event would complete the attempt, because the rest of
-     * the response is never read. An upgraded connection emits no further events either.
+     * Completes the attempt when the call is cancelled. Nobody reads the rest of a cancelled response, so OkHttp would
+     * emit no later event that completes the attempt. The same is true for an upgraded connection, such as a WebSocket.
      */
     @Override
     public void canceled(Call call) {
@@ -267,7 +269,7 @@ final class ProgressListener extends EventListener {
         if (socket != null && socket.isWriting()) {
             new ResponseTimer(
                     () -> {
-                        if (!ended) { // If this call has already ended, the write in progress belongs to another call and must not be aborted.
+                        if (!ended) { // Abort the blocked write only if this call is still running. After this call has ended, the write belongs to another call on the same connection.
                             socket.endWrite();
                         }
                     },

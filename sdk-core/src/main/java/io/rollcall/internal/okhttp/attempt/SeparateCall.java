@@ -80,7 +80,7 @@ final class SeparateCall {
             failed(e);
             return;
         } catch (Throwable e) {
-            abandon(); // An interceptor's exception does not count against the instance.
+            abandon(); // An interceptor threw this exception, so do not count it as a failure of the instance.
             throw e;
         }
         if (timer == null || timer.met()) {
@@ -129,7 +129,7 @@ final class SeparateCall {
         } else if (OkHttpFailures.isCallTimeout(e)) {
             attempt.timedOut(e);
         } else if (call.isCanceled() && !caller.isCancelled()) {
-            attempt.cancelled(e); // All calls of the client were cancelled.
+            attempt.cancelled(e); // Neither the caller nor a timeout cancelled this attempt, so something must have cancelled all calls of the client.
         } else {
             attempt.failed(e);
         }

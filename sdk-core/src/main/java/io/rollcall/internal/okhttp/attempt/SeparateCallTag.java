@@ -37,8 +37,9 @@ public record SeparateCallTag(
     }
 
     /**
-     * Wraps {@code interceptor} so that it runs only once per call, not for each attempt. The interceptor comes before
-     * the balancing interceptor, so it has already run when an attempt starts.
+     * Wraps {@code interceptor} so that it runs for the application's call, but not again for the separate call of each
+     * attempt. Use this method for interceptors that come before the balancing interceptor. Those interceptors have
+     * already modified the request when an attempt starts.
      */
     public static Interceptor oncePerCall(Interceptor interceptor) {
         return interceptor instanceof OncePerCall ? interceptor : new OncePerCall(interceptor);

@@ -6,13 +6,16 @@ import java.io.IOException;
 import okhttp3.Response;
 
 /**
- * Detects attempts that failed only because a pooled connection was stale. Such a failure does not count against the
- * instance, and the request is immediately sent on another connection. The request is resent only if it is safe to
- * retry or was certainly not processed.
+ * Detects attempts that failed only because the server had already closed a pooled connection. Such a connection is
+ * called <em>stale</em>. The failure does not count against the instance, and the request is immediately sent on
+ * another connection. The request is resent only if it is safe to retry or was certainly not processed.
  */
 final class StaleConnections {
     private static final int REQUEST_TIMEOUT = 408;
-    /** The maximum number of stale connections to try. A pool usually holds fewer connections to one instance. */
+    /**
+     * The maximum number of stale connections that one attempt tries before it gives up. A pool rarely holds this many
+     * connections to one instance.
+     */
     private static final int MAX_STALE = 100;
 
     private StaleConnections() {}
@@ -29,7 +32,7 @@ final class StaleConnections {
         }
         boolean untouched = !events.isSent() && OkHttpFailures.isLostConnection(e);
         if (!events.hasReusedConnection()) {
-            return untouched && attempt.repeats() == 0; // Even a new connection can be stale, because a server that is shutting down may accept it and then close it.
+            return untouched && attempt.repeats() == 0; // A new connection can be stale too. A server that is shutting down may accept a connection and close it immediately.
         }
         if (untouched) {
             return true;
@@ -41,9 +44,10 @@ final class StaleConnections {
     }
 
     /**
-     * Returns whether {@code response} is probably just the server's notice that it is closing an idle connection. Some
-     * servers send 408 (Request Timeout) before they close a connection, and that response can race with a new request.
-     * The result is true only for requests that are safe to retry, because the server may still have read the request.
+     * Returns whether {@code response} probably only means that the server is closing an idle connection. Some servers
+     * send 408 (Request Timeout) before they close a connection. If a request is sent at that moment, the 408 looks
+     * like its response. The server may still have read the request, so the result is true only for requests that are
+     * safe to retry.
      */
     static boolean isStale(OkHttpAttempt attempt, Response response, HttpCall call) {
         return response.code() == REQUEST_TIMEOUT

@@ -56,8 +56,8 @@ public final class CallTimeouts extends EventListener {
     }
 
     /**
-     * Reports to {@code late} whether the cancelled {@code call} timed out. The report may be deferred until the call
-     * ends.
+     * Tells {@code late} whether {@code call} was cancelled by a timeout. If the cause is not known yet, {@code late}
+     * is invoked when the call ends.
      */
     public static void whenKnown(Call call, Consumer<Boolean> late) {
         if (call.tag(TimedOut.class) != null) {

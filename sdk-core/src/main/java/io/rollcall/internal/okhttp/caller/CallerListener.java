@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * captured on the caller's thread, because OkHttp runs asynchronous calls on other threads. Thread-safe.
  */
 public final class CallerListener extends EventListener {
-    /** Passes the event listener to the listener factory while the current thread clones a call for an attempt. */
+    /**
+     * Holds the event listener for an attempt while this thread clones the caller's call. OkHttp invokes the listener
+     * factory during the clone, and the factory takes the listener from here.
+     */
     private static final ThreadLocal<@Nullable EventListener> OF_ATTEMPT = new ThreadLocal<>();
 
     private final @Nullable CallObserver observer;
@@ -42,9 +45,9 @@ public final class CallerListener extends EventListener {
     }
 
     /**
-     * Clones {@code caller} for an attempt, and forwards the clone's events to {@code listener} as events of the
-     * original call. If the application has copied the client and replaced its listener factory, the new listener sees
-     * the clone as a separate call.
+     * Clones the call {@code caller} for one attempt. {@code listener} receives the events of the clone as if they came
+     * from the original call. This works only with Rollcall's listener factory. If the application has replaced that
+     * factory, its listener sees the clone as a separate call.
      */
     public static Call copy(Call caller, EventListener listener) {
         OF_ATTEMPT.set(listener == EventListener.NONE ? listener : new ForwardingEventListener(caller, listener));

@@ -35,7 +35,10 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Concurrency:</em> thread-safe.
  */
 public final class DispatcherExecutor extends AbstractExecutorService {
-    /** The call that the current thread has just started. OkHttp's tasks do not expose their calls. */
+    /**
+     * The call that the current thread has just started. OkHttp passes only a Runnable to this executor, so this field
+     * is needed to find the call that belongs to the Runnable.
+     */
     private static final ThreadLocal<@Nullable Call> STARTING = new ThreadLocal<>();
 
     /**
@@ -54,8 +57,8 @@ public final class DispatcherExecutor extends AbstractExecutorService {
     public record Target(String name, boolean isService, ServicePolicy policy) {}
 
     /**
-     * The tag of a request whose caller blocks while waiting for the response. By default, no bulkhead limits such
-     * calls.
+     * The tag of an asynchronous request whose caller blocks until the response arrives. Such a request counts as a
+     * blocking call, so by default no bulkhead limit applies to it.
      */
     public enum Blocking {
         CALLER
@@ -117,8 +120,9 @@ public final class DispatcherExecutor extends AbstractExecutorService {
             caller.enqueued(target.name());
         }
         Runnable closed = () -> abort(task, caller, Reason.CLOSED);
-        // Two kinds of calls skip the bulkhead here. Blocking calls enter the bulkhead later. Requests that poll a
-        // single instance must not compete with the application's calls.
+        // Two kinds of calls do not take a bulkhead permit here. A blocking call takes its permit later, in the
+        // interceptor. A request that polls a single instance takes no permit, so that it does not delay the
+        // application's calls.
         if (call.request().tag(Blocking.class) != null || call.request().tag(OnlyInstance.class) != null) {
             run(task, calls.bulkheads().unlimited(), closed);
             return;
@@ -144,7 +148,8 @@ public final class DispatcherExecutor extends AbstractExecutorService {
         if (result.isDone()) {
             return result;
         }
-        // If the application cancelled the call, the interceptor ignores this reason and reports the cancellation.
+        // Stop waiting if the call is cancelled. The reason CLOSED is reported only if Rollcall is really closed. For
+        // any other cancellation, the interceptor throws OkHttp's usual exception.
         Cancellation.of(call).then(() -> result.complete(Reason.CLOSED));
         TimeLimit limit = TimeLimit.of(timeout, deadline);
         Duration bound = limit.bound();
@@ -167,7 +172,7 @@ public final class DispatcherExecutor extends AbstractExecutorService {
             });
         } catch (RejectedExecutionException | OutOfMemoryError e) { // The JVM cannot create a thread.
             withoutThread.run();
-            failures.execute(ticket::close); // Close the ticket on another thread, because starting the queued calls on this thread would be recursive.
+            failures.execute(ticket::close); // Close the ticket on another thread. Closing starts the next queued call, which may fail here too, so doing it on this thread could overflow the stack.
         }
     }
 

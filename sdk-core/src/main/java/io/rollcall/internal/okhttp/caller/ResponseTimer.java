@@ -34,7 +34,7 @@ public final class ResponseTimer {
         try {
             return scheduler.schedule(this::miss, after.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            return null; // Rollcall is closed. OkHttp's own timeouts still apply.
+            return null; // Rollcall is closed, so no timer can be scheduled. OkHttp's own timeouts still apply.
         }
     }
 

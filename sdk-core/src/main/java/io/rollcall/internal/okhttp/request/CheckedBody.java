@@ -30,12 +30,12 @@ import org.jspecify.annotations.Nullable;
  * <p>After the first write, {@link #isOneShot()} writes the body again, without sending it, and compares the checksums
  * of both writes. This check runs before a retry, so the caller can still get the previous response if the check fails.
  *
- * <p>If the first write was incomplete, the replay must start with the same bytes and have the declared length. A
- * partly written body without a declared length is never replayed. The unread rest of its stream could match the bytes
- * already sent and pass the check.
+ * <p>If the first write was incomplete, the second write must start with the same bytes and have the declared length.
+ * If a partly written body has no declared length, it is never replayed. The checksum alone cannot prove that its
+ * stream restarted, because the rest of the stream could begin with the same bytes.
  *
- * <p><em>Concurrency:</em> one thread writes at a time, because only bodies that are {@linkplain #isKnownReplayable
- * known to be replayable} are hedged.
+ * <p><em>Concurrency:</em> one thread writes at a time. Calls with a wrapped body are never hedged, because hedging
+ * requires a body that is {@linkplain #isKnownReplayable known to be replayable}.
  */
 public final class CheckedBody extends RequestBody {
 
@@ -150,8 +150,8 @@ public final class CheckedBody extends RequestBody {
 
         @Override
         public void write(Buffer source, long byteCount) throws IOException {
-            // Consume the bytes from the source before anything can fail. If they stayed in the source, a body that
-            // ignores exceptions would write them again.
+            // Remove the bytes from the source buffer before anything can throw. If the body catches the exception and
+            // keeps writing, any bytes left in that buffer would be written twice.
             Buffer chunk = new Buffer();
             chunk.write(source, byteCount);
             chunk.copyTo(sum, 0, Math.max(0, Math.min(byteCount, maxSummed - count)));
@@ -159,10 +159,10 @@ public final class CheckedBody extends RequestBody {
             boolean isWhole = count >= maxSummed;
             if (known != null
                     && (call.isCanceled() || (isWhole && sum.getChecksum().getValue() != known.checksum))) {
-                throw new IOException(NOT_REPLAYABLE); // Stop early, because the rest may be large or slow.
+                throw new IOException(NOT_REPLAYABLE); // Fail now instead of at the end, because the rest of the body may be large or slow to produce.
             }
             if (!broken) {
-                broken = true; // If the write fails, skip later writes, so that a second failure on close cannot hide the first.
+                broken = true; // The flag stays set if this write throws, and later writes are then skipped. A second exception during close() would hide the first one.
                 super.write(chunk, byteCount);
                 broken = false;
             }

@@ -29,7 +29,10 @@ public final class HedgedRequest extends EventListener {
     private static final Logger LOG = LoggerFactory.getLogger(HedgedRequest.class);
     private static final AtomicBoolean WARNED = new AtomicBoolean();
 
-    /** The headers that network interceptors may set differently for each attempt, namely Host and tracing headers. */
+    /**
+     * Matches the headers that a network interceptor may change without preventing hedging. The Host header and the
+     * tracing headers are expected to differ between attempts.
+     */
     private static final Pattern PER_ATTEMPT = Pattern.compile(
             "host|traceparent|tracestate|baggage|b3|x-b3-.*|uber-trace-id|x-datadog-.*|x-amzn-trace-id",
             Pattern.CASE_INSENSITIVE);
@@ -47,8 +50,8 @@ public final class HedgedRequest extends EventListener {
     }
 
     /**
-     * The tag that rewrites the first request of an attempt's call. An authenticator's follow-up requests are not
-     * rewritten.
+     * A call tag that holds a function to rewrite the request of an attempt. Only the first request is rewritten, not
+     * the follow-up requests that an authenticator sends.
      */
     private record Rewriter(UnaryOperator<Request> rewrite, AtomicBoolean used) {}
 
@@ -83,7 +86,7 @@ public final class HedgedRequest extends EventListener {
         reproducible.thenRun(hedge);
     }
 
-    /** Prepares the call of the first attempt. */
+    /** Adds hooks to the call of the first attempt, to record the request that the attempt sends. */
     public void observe(Call call) {
         call.addEventListener(this);
         rewrite(call, request -> {
@@ -92,7 +95,10 @@ public final class HedgedRequest extends EventListener {
         });
     }
 
-    /** Prepares the call of the hedge. {@code own} is the hedge's request before interceptors modify it. */
+    /**
+     * Makes the call of the hedged attempt send the same path, query and headers as the first attempt. {@code own} is
+     * the hedged attempt's request before interceptors modify it.
+     */
     public void reproduce(Call call, Request own) {
         Request model = intercepted;
         if (model == null) {

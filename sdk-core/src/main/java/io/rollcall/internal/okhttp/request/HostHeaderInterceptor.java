@@ -41,8 +41,9 @@ public final class HostHeaderInterceptor implements Interceptor {
     }
 
     /**
-     * Rewrites a redirect to the instance's own address so that it points to the service. Without the rewrite, the
-     * redirect would look like a change of host and lose the caller's credentials.
+     * Replaces the instance's address with the service name in the {@code Location} header of a redirect. A redirect to
+     * the address would look like a redirect to another host, and the caller's credentials would be removed from the
+     * request.
      */
     private static Response redirected(Response response, String location) {
         return response.newBuilder()

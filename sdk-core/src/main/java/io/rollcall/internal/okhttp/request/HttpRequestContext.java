@@ -144,7 +144,7 @@ public record HttpRequestContext(
         try {
             return body == null || body.contentLength() < 0 ? null : Long.toString(body.contentLength());
         } catch (IOException e) {
-            return null; // The call will fail with the same exception.
+            return null; // Ignore the exception here. OkHttp gets the same exception when it sends the request, and fails the call.
         }
     }
 

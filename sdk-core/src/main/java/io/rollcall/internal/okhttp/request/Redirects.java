@@ -27,8 +27,9 @@ public final class Redirects {
         if (!response.isRedirect()) {
             return null;
         }
-        // For a service, resolve the redirect against the caller's request, because the instance may use another
-        // scheme. For other hosts, use the response's request, because OkHttp may already have followed redirects.
+        // Choose the request that a relative Location is resolved against. For a service, use the caller's request,
+        // because the request to the instance may have a different scheme. For other hosts, use the response's request,
+        // because OkHttp may already have followed other redirects.
         return next(hosts.serviceOf(request.url()) == null ? response.request() : request, response, chain);
     }
 

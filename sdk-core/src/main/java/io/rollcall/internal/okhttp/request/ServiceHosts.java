@@ -118,7 +118,7 @@ public final class ServiceHosts {
             Thread.currentThread().interrupt();
             return List.of();
         } catch (ExecutionException | CompletionException | RejectedExecutionException e) {
-            return List.of(); // The call then fails with its original exception.
+            return List.of(); // Treat the host as unknown. The call then fails with its original exception.
         }
     }
 

@@ -76,8 +76,8 @@ public final class InstanceRoute {
             return named;
         }
 
-        // This method is written by hand, because a record's generated methods are slow on first use and would delay
-        // the first request.
+        // This method is written by hand. The equals() that Java generates for a record is slow on its first call and
+        // would delay the first request.
 
         @Override
         public boolean equals(@Nullable Object other) {
@@ -96,8 +96,9 @@ public final class InstanceRoute {
     }
 
     /**
-     * Verifies the certificate against the {@code certified} name. Verifiers for the same names are equal, which lets
-     * OkHttp reuse connections.
+     * Verifies the certificate against the name {@code certified} instead of the service name. OkHttp reuses a
+     * connection only for calls with equal verifiers. As a record, this verifier equals any other verifier with the
+     * same components.
      */
     private record CertifiedName(String service, String certified, HostnameVerifier usual) implements HostnameVerifier {
         @Override

@@ -41,23 +41,28 @@ import org.jspecify.annotations.Nullable;
  */
 public final class InstanceSocket extends DelegatingSocket {
     /**
-     * A connection counts as unresponsive if a request stays unanswered and no data arrives for this long. If a call
-     * times out sooner, the connection counts as unresponsive immediately. OkHttp uses the same timeout for pings.
+     * If a request gets no response and no other data arrives for this long, the connection counts as unresponsive. If
+     * a call times out earlier, the connection counts as unresponsive from that moment. OkHttp waits just as long for
+     * the response to a ping.
      */
     public static final Duration UNRESPONSIVE_TIMEOUT = Duration.ofSeconds(1);
 
     /**
-     * A connection that was idle for less than this time is not checked for staleness. The check would slow
-     * back-to-back requests by 10%, and could not reliably detect such a recent close.
+     * If a connection has been idle for less than this time, Rollcall does not check whether the server has closed it.
+     * The check would slow back-to-back requests by 10%, and could not reliably detect such a recent close.
      */
     private static final long MIN_IDLE_NANOS = 50_000;
 
-    /** The maximum number of times that a request polls the reader thread. All polls together take about 100 ms. */
+    /**
+     * The maximum number of times that a request checks whether the HTTP/2 reader thread has processed all received
+     * data. Together, these checks take about 100 ms.
+     */
     private static final int MAX_POLLS = 1_000;
 
     /**
-     * A request stops waiting once the reader thread has been reading for this long. By then, the reader has consumed
-     * the earlier data and is busy with other responses.
+     * A request waits for the HTTP/2 reader thread to process the data that has already arrived. If the thread is still
+     * reading after this time, the request stops waiting. By then, the thread must be reading newer data for other
+     * responses.
      */
     private static final long BUSY_NANOS = Duration.ofMillis(1).toNanos();
 
@@ -136,7 +141,8 @@ public final class InstanceSocket extends DelegatingSocket {
 
     /**
      * Sets whether part of an HTTP/1.1 response is still unread. While data is unread, the socket reports itself as
-     * closed, so that OkHttp cannot reuse the connection of a leaked response.
+     * closed. If the application never closes the response, OkHttp therefore cannot give the connection to another
+     * call.
      */
     public void unread(boolean now) {
         unread = now;
@@ -156,7 +162,7 @@ public final class InstanceSocket extends DelegatingSocket {
             try {
                 close();
             } catch (IOException e) {
-                // The blocked write fails anyway.
+                // Ignore the exception. The blocked write fails even if close() throws.
             }
         }
     }
@@ -197,7 +203,10 @@ public final class InstanceSocket extends DelegatingSocket {
         return idle;
     }
 
-    /** Marks a connection that was opened ahead of time as idle. */
+    /**
+     * Marks a connection that was opened in advance as idle. Its first request then checks whether the server has
+     * closed the connection.
+     */
     public void markIdle() {
         served = true;
     }

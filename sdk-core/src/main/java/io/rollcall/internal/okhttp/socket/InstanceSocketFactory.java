@@ -14,8 +14,9 @@ import okhttp3.Connection;
 import okhttp3.Protocol;
 
 /**
- * Creates sockets that connect to the instance's port instead of the URL's port. The port is encoded in the host name
- * of the resolved address, so one factory can serve all instances and other hosts. Immutable.
+ * Creates sockets that connect to the instance's port instead of the URL's port. Rollcall's DNS resolver appends the
+ * port to the host name of each resolved address, and the socket reads the port from there. A single factory therefore
+ * works for all instances and for other hosts. This class is immutable.
  */
 public final class InstanceSocketFactory extends UnconnectedSockets {
     /**

@@ -97,7 +97,10 @@ public final class LazyTls implements X509TrustManager {
         trust().checkServerTrusted(chain, type);
     }
 
-    /** Returns no issuers while the first client is being built, to avoid loading the certificates. */
+    /**
+     * Returns the accepted issuers. OkHttp calls this method while it builds the first client. At that time, the method
+     * returns an empty array, so that the certificates are not loaded yet.
+     */
     @Override
     public X509Certificate[] getAcceptedIssuers() {
         return settings == null ? new X509Certificate[0] : trust().getAcceptedIssuers();

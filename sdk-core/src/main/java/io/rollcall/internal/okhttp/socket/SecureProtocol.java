@@ -4,10 +4,10 @@ import io.rollcall.loadbalancer.Selection;
 import okhttp3.Connection;
 
 /**
- * Remembers whether an instance uses HTTP/2 over TLS. The protocol is negotiated only after the socket is created. The
- * first connection therefore assumes HTTP/2. Each later connection assumes the protocol that the previous connection
- * negotiated. This object is stored in the {@linkplain Selection#memory load balancer's state} for the instance.
- * Thread-safe.
+ * Remembers whether an instance uses HTTP/2 over TLS. HTTP/2 needs a different kind of socket, but the protocol is
+ * negotiated only after the socket is created. Rollcall therefore has to guess. The first connection assumes HTTP/2.
+ * Each later connection assumes the protocol that the previous connection negotiated. This object is stored in the
+ * {@linkplain Selection#memory load balancer's state} for the instance. This class is thread-safe.
  */
 public final class SecureProtocol {
     private volatile boolean shared = true;

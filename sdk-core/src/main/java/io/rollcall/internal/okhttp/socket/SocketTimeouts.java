@@ -8,15 +8,15 @@ import okhttp3.OkHttpClient;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps OkHttp's default read and write timeouts from cutting short a longer timeout that the user configured. Timeouts
- * that the user set on the client are never changed.
+ * Raises OkHttp's default read and write timeouts if the user has configured a longer timeout in Rollcall. The defaults
+ * would otherwise end the call too early. Timeouts that the user set on the client are never changed.
  */
 public final class SocketTimeouts {
     private static final int OKHTTP_DEFAULT_MILLIS = 10_000;
 
     /**
-     * Marks a timeout as left at its default. The value is OkHttp's default plus one millisecond, so that it differs
-     * from an explicit 10 s timeout.
+     * A marker value for a timeout that the user did not set. The marker is OkHttp's default plus one millisecond. If
+     * the user later sets a timeout of exactly 10 s, Rollcall can tell it apart from the default.
      */
     private static final int DEFAULT_MILLIS = OKHTTP_DEFAULT_MILLIS + 1;
 

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * breaker permits a trial call after 1 s, and the delay doubles up to 8 s while trials fail. Jitter shortens each delay
  * by up to 50%, so that clients do not all retry at the same time.
  *
- * <p>Only {@linkplain RegistryException.Kind#isTransient() transient} failures count, because an endpoint that rejects
- * a request is still healthy. An unreadable response for a single service does not count as a failure. If consecutive
- * responses for two different services are unreadable, the endpoint counts as failed.
+ * <p>Only {@linkplain RegistryException.Kind#isTransient() transient} failures count. If an endpoint rejects a request,
+ * it has responded and is therefore healthy. An unreadable response for a single service does not count as a failure
+ * either. If consecutive responses for two different services are unreadable, the endpoint counts as failed.
  *
  * <p>This class is thread-safe. Its monitor guards {@code unreadable} and the creation of the breaker.
  */
@@ -85,7 +85,8 @@ final class GuardedEndpoint {
     }
 
     /**
-     * Returns whether a watch may start now. A watch holds no breaker permit, because it may close without a result.
+     * Returns whether the circuit breaker allows a watch to start now. The watch does not keep a permit of the breaker.
+     * A watch may close without reporting a result, and its permit would then leak.
      */
     boolean permitsWatch() {
         boolean permitted = acquire();
@@ -128,7 +129,10 @@ final class GuardedEndpoint {
         unreadable = "";
     }
 
-    /** Returns whether the unreadable responses are limited to {@code service}. */
+    /**
+     * Records an unreadable response for {@code service}. Returns false if the previous response was unreadable too and
+     * was for another service.
+     */
     private synchronized boolean concernsOnly(String service) {
         boolean only = !service.isEmpty() && (unreadable.isEmpty() || unreadable.equals(service));
         unreadable = service;

@@ -16,7 +16,8 @@ public final class MonotonicClock {
     private MonotonicClock() {}
 
     /**
-     * Configures a breaker to use {@code time}. With resilience4j 2.2, the open state is still timed by the wall clock.
+     * Configures a circuit breaker to use {@code time}. Version 2.2 of resilience4j does not accept a custom clock, so
+     * it still uses the wall clock to decide how long a breaker stays open.
      */
     public static CircuitBreakerConfig.Builder applyTo(CircuitBreakerConfig.Builder config, TimeSource time) {
         config.currentTimestampFunction(clock -> time.nanoTime(), TimeUnit.NANOSECONDS);

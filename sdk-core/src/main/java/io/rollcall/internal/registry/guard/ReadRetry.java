@@ -29,7 +29,7 @@ public final class ReadRetry implements AutoCloseable {
         if (registry == null) {
             this.retry = Retry.of(NAME, transientOnly);
         } else {
-            registry.remove(NAME); // Replace an existing Retry of this name, because it may use the application's default configuration.
+            registry.remove(NAME); // Remove any existing Retry with this name. The registry would otherwise return that Retry, which may have a different configuration.
             this.retry = registry.retry(NAME, transientOnly);
         }
     }

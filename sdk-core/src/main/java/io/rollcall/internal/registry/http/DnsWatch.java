@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects when the registry's host name no longer resolves to the addresses that a watch is connected to. Without this
- * check, a stream would stay on the old address for as long as a server responds there.
+ * Detects when the registry has moved, which means that its host name no longer resolves to the address that a watch is
+ * connected to. Without this check, the watch would stay connected to the old address for as long as a server responds
+ * there.
  *
  * <p>The name is resolved every 30 s while the registry responds. If a connected address is missing from two
  * consecutive DNS results, the registry counts as moved. A single DNS result is not enough, because a DNS server may

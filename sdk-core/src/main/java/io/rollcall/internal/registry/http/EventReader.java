@@ -102,7 +102,7 @@ final class EventReader {
     private boolean receive() throws IOException {
         events.caughtUp();
         boolean isEmpty = received.exhausted();
-        if (isEmpty) { // Keep a dummy byte in the buffer, because okio would allocate a new segment whenever the buffer becomes empty.
+        if (isEmpty) { // Put a dummy byte into the empty buffer before reading. When a buffer is empty, okio allocates a new segment for the next read.
             received.writeByte(0);
         }
         boolean more;

@@ -49,8 +49,8 @@ final class HttpRegistry implements RegistryBackend {
     private final JointHeartbeats heartbeats;
     private @Nullable Transport transport;
     /**
-     * The id of the heartbeat group that the registry last accepted. The lock of {@link JointHeartbeats} guards this
-     * field.
+     * The hash that identifies the list of instances in the last batched heartbeat that the registry accepted. The lock
+     * of {@link JointHeartbeats} guards this field.
      */
     private String lastGroup = "";
 

@@ -23,8 +23,8 @@ import tools.jackson.databind.JsonNode;
  */
 final class ListChanges {
     /**
-     * The maximum number of removed instances to remember. A full list reports up to 32 removed instances, but
-     * incremental updates accumulate more.
+     * Limits how many removed instances are remembered together with the reason for their removal. A full instance list
+     * reports at most 32 removed instances, but each incremental update can add more.
      */
     private static final int MAX_DEPARTURES = 512;
 
@@ -57,7 +57,8 @@ final class ListChanges {
                 before.service(), changed, entry -> InstanceJson.read(before.service(), entry), ListChanges::id);
         read.legal().forEach(this::put);
         refused.addAll(read.refused());
-        // If an entry has become invalid, remove its previous version too, because that version is outdated.
+        // If an update makes an entry invalid, remove the instance. Its previous valid version is out of date and must
+        // not be used.
         read.refused().forEach(entry -> remove(entry.id()));
         for (JsonNode entry : changed) {
             if (entry.path("suspect").booleanValue(false)) {

@@ -32,8 +32,8 @@ final class ListReader {
             "ended", Departure.DEREGISTERED);
 
     /**
-     * The maximum number of instance lists to remember. The limit is needed because a registry may send lists that were
-     * not requested.
+     * The maximum number of services whose last instance list is remembered. Without a limit, a registry could fill the
+     * memory by sending lists for services that Rollcall never requested.
      */
     private static final int MAX_REMEMBERED_LISTS = SnapshotStreams.SERVICES_PER_STREAM;
 

@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotStreams implements Watch {
     static final int SERVICES_PER_STREAM = 200;
-    /** The registry sends a keep-alive every 5 s, and a connection that misses three keep-alives counts as dead. */
+    /**
+     * The registry sends a keep-alive every 5 s. If three consecutive keep-alives fail to arrive, the connection counts
+     * as dead.
+     */
     static final Duration MAX_SILENCE = Duration.ofSeconds(15);
 
     private static final String OPERATION = "watching";
@@ -40,8 +43,9 @@ final class SnapshotStreams implements Watch {
     private final Transport transport;
     private final WatchListener listener;
     /**
-     * Each watch has its own connection pool, so a new watch never reuses a connection to an old address. The pool
-     * keeps no idle connections. The keep-alive argument only sets how often the pool is cleaned up.
+     * Each watch has its own connection pool, so that a new watch never reuses a connection to the registry's old
+     * address. The pool keeps no idle connections. The five minutes therefore only determine how often OkHttp cleans up
+     * the pool.
      */
     private final ConnectionPool connections = new ConnectionPool(0, 5, TimeUnit.MINUTES);
 

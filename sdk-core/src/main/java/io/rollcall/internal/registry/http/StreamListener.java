@@ -18,8 +18,8 @@ import okio.BufferedSource;
 
 /**
  * Reads one event stream of a watch, and handles its {@code snapshot} and {@code changes} events. The first event after
- * an idle period is applied immediately. Events that arrive in a burst are coalesced per service, so rapid changes
- * cannot build up a queue. Only the thread that reads the stream uses this class.
+ * an idle period is applied immediately. If more events arrive in a burst, only the resulting state of each service is
+ * reported. Rapid changes therefore cannot build up a backlog. Only the thread that reads the stream uses this class.
  */
 final class StreamListener implements Callback, EventReader.Events {
     private final SnapshotStreams watch;
@@ -51,8 +51,8 @@ final class StreamListener implements Callback, EventReader.Events {
     }
 
     /**
-     * Reads the stream until it ends. Any exception or error closes the watch, because a watch that stayed open without
-     * a reader would never be replaced.
+     * Reads the stream until it ends. Any exception or error closes the watch, so that Rollcall opens a new one. If the
+     * watch stayed open, nothing would read its events any more.
      */
     @Override
     public void onResponse(Call call, Response response) {

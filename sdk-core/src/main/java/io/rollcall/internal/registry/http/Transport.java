@@ -40,7 +40,10 @@ import okhttp3.Response;
 final class Transport implements AutoCloseable {
     private static final MediaType JSON = MediaType.get("application/json");
     private static final int MAX_STREAMS = 1_024;
-    /** Connections are replaced after this time, which forces a new DNS lookup of the registry. */
+    /**
+     * Connections to the registry are replaced after this time. Opening a new connection resolves the registry's host
+     * name again.
+     */
     private static final Duration MAX_CONNECTION_AGE = Duration.ofMinutes(5);
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
@@ -82,7 +85,7 @@ final class Transport implements AutoCloseable {
                 .dispatcher(streams)
                 .dns(dns)
                 .authenticator(authorizer)
-                .followRedirects(true) // SameOrigin rejects redirects to other origins.
+                .followRedirects(true) // Only redirects within the registry's origin are followed. The SameOrigin interceptor rejects all other redirects.
                 .addNetworkInterceptor(new SameOrigin(endpoint))
                 .build();
         this.streamClient = client.newBuilder()
@@ -103,7 +106,10 @@ final class Transport implements AutoCloseable {
         });
     }
 
-    /** A thread that reads an event stream. OkHttp renames running threads, so the endpoint is stored in a field. */
+    /**
+     * A thread that reads an event stream. A field identifies the registry endpoint. The thread name cannot be used for
+     * that, because OkHttp renames a thread while it runs a call.
+     */
     static final class PushThread extends Thread {
         final RegistryEndpoint endpoint;
 
@@ -173,8 +179,9 @@ final class Transport implements AutoCloseable {
     }
 
     /**
-     * Replaces the connection pool, so that later requests resolve the registry's name again. Without a new pool,
-     * heartbeats would keep a connection to an old address alive indefinitely. Requests in flight complete normally.
+     * Replaces the connection pool, so that later requests resolve the registry's host name again. Regular heartbeats
+     * never let a pooled connection expire, so the old pool could stay connected to an outdated address forever.
+     * Requests in flight complete normally.
      */
     private synchronized void renewConnections() {
         renewedNanos = time.nanoTime();

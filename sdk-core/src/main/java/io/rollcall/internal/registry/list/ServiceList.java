@@ -64,7 +64,8 @@ record ServiceList(long revision, List<String> services, Map<String, ServiceView
         if (before.instances().equals(instances) && before.refused().equals(refused)) {
             return before;
         }
-        // An instance that is no longer listed was removed on purpose.
+        // A person maintains this list, so report each missing instance as deregistered. Rollcall then does not treat
+        // the instance as lost.
         Map<String, Departure> departures = new HashMap<>();
         before.instances().forEach(instance -> departures.put(instance.id(), Departure.DEREGISTERED));
         instances.forEach(instance -> departures.remove(instance.id()));

@@ -36,7 +36,7 @@ final class StaticList {
                         + " instances, as in static:user-service=10.0.0.1:8080,10.0.0.2:8080;order-service=…)");
             }
         }
-        // Fail at startup on invalid entries, because a URL cannot be corrected at runtime.
+        // Throw at startup if an entry is invalid. Unlike a file, a URL cannot be corrected while the process runs.
         written.properties()
                 .forEach(service -> service.getValue().forEach(entry -> InstanceParser.read(service.getKey(), entry)));
         ServiceList list = ServiceList.NOTHING.next(written, new RefusedEntries("static:", context.refusedEntries()));
