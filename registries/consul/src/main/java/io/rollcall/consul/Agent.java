@@ -135,7 +135,9 @@ final class Agent extends EndpointClient {
         try {
             queryThreads.execute(task);
         } catch (RejectedExecutionException | OutOfMemoryError e) {
-            task.run(); // No query thread is available, because the client is closed or the JVM cannot create a thread. Run the task on this thread, so that the task can report the failure.
+            // No query thread is available, because the client is closed or the JVM cannot create a thread. Run the
+            // task on this thread, so that the task can report the failure.
+            task.run();
         }
     }
 

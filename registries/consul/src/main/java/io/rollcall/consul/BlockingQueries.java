@@ -86,12 +86,14 @@ final class BlockingQueries implements Watch {
         int limit = agent.queryLimit.get();
         boolean allFit = services.size() <= limit;
         List<String> watched = new ArrayList<>(services);
-        watched.sort(Comparator.comparing(service -> !hasBlockingQuery(service))); // Sort services that already have a blocking query first, so that they keep their query.
+        // Sort services that already have a blocking query first, so that they keep their query.
+        watched.sort(Comparator.comparing(service -> !hasBlockingQuery(service)));
         if (!allFit) {
             String first = watched.get(0);
             watched.removeIf(service -> !events.isInUse(service));
             if (watched.isEmpty()) {
-                watched.add(first); // No service is in use. Watch one service anyway, to detect whether the agent is up.
+                // No service is in use. Watch one service anyway, to detect whether the agent is up.
+                watched.add(first);
             }
         }
         blockingQueries = Math.min(watched.size(), limit);
@@ -184,7 +186,9 @@ final class BlockingQueries implements Watch {
     void answered(String service) {
         refusals.answered(service);
         events.alive();
-        checkLimit(); // Check the query limit again. The limit drops whenever the agent rejects a connection, even the connection of a fetch or heartbeat.
+        // Check the query limit again. The limit drops whenever the agent rejects a connection, even the connection of
+        // a fetch or heartbeat.
+        checkLimit();
     }
 
     void failed(Throwable cause) {

@@ -107,7 +107,8 @@ final class EventStream extends HttpStream {
             }
         }
         if (listed.isEmpty() && !services.isEmpty()) {
-            listTogether(services.subList(0, 1)); // No service could be read. Repeat the request for the first service, so that its exception ends the watch.
+            // No service could be read. Repeat the request for the first service, so that its exception ends the watch.
+            listTogether(services.subList(0, 1));
         }
         return listed;
     }
@@ -165,7 +166,9 @@ final class EventStream extends HttpStream {
         try (Response response = gateway.stream(OPERATION, "watch", requests.toByteArray(), this::opened)) {
             return read(ranges, response.body().source());
         } catch (InterruptedIOException e) {
-            return false; // Opening the stream timed out. The caller fetches the instance lists again, which shows whether etcd is reachable.
+            // Opening the stream timed out. The caller fetches the instance lists again, which shows whether etcd is
+            // reachable.
+            return false;
         }
     }
 
@@ -191,11 +194,13 @@ final class EventStream extends HttpStream {
             throw gateway.unreadable(OPERATION, "the response has no header");
         }
         if (Ranges.number(result, "compact_revision") > 0) {
-            return false; // etcd no longer has the events since the requested revision, because it has compacted its history.
+            // etcd no longer has the events since the requested revision, because it has compacted its history.
+            return false;
         }
         if (result.path("canceled").booleanValue(false)) {
             if (!isAfterList) {
-                return false; // The token may have expired. The caller fetches the instance lists again, which logs in if necessary.
+                // The token may have expired. The caller fetches the instance lists again, which logs in if necessary.
+                return false;
             }
             // The token was valid, so either etcd has no leader or the user lacks permission. If this watch ends, the
             // next watch starts by fetching the instance lists.

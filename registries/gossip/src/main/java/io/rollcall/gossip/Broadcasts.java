@@ -26,7 +26,8 @@ final class Broadcasts {
     private final Map<String, Update> bySubject = new HashMap<>();
     private long numbers;
 
-    @SuppressWarnings("ArrayRecordComponent") // Records compare arrays by identity, which is harmless here because the array is never compared.
+    // Records compare arrays by identity, which is harmless here because the array is never compared.
+    @SuppressWarnings("ArrayRecordComponent")
     private record Update(String subject, byte[] message, int sent, long number) {}
 
     /** Queues {@code message}, replacing any queued update about {@code subject}. */

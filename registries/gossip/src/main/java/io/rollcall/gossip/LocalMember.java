@@ -58,7 +58,8 @@ final class LocalMember {
     private LocalMember(GossipUrl url, BackendContext context) throws IOException {
         InetAddress address = address(url);
         InetAddress bound = NetworkInterface.getByInetAddress(address) == null
-                ? new InetSocketAddress(0).getAddress() // The advertised address belongs to no local interface, for example behind NAT. Bind all interfaces.
+                // The advertised address belongs to no local interface, for example behind NAT. Bind all interfaces.
+                ? new InetSocketAddress(0).getAddress()
                 : address;
         KeyFile file = url.keys();
         Keyring keys = file == null ? new Keyring(List.of()) : file.keys();

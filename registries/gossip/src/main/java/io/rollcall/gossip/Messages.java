@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /** The messages of memberlist's protocol version 5. The arrays in the messages must not be modified. */
-@SuppressWarnings("ArrayRecordComponent") // Records compare arrays by identity. That is harmless here, because only Alive messages are compared, and hasSameContent compares their bytes.
+@SuppressWarnings("ArrayRecordComponent") // Only Alive messages are compared, and hasSameContent compares their bytes.
 final class Messages {
     static final int PING = 0;
     static final int INDIRECT_PING = 1;

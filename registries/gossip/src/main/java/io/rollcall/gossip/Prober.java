@@ -140,7 +140,8 @@ final class Prober {
         List<Member> helpers = members.others(
                 timing.indirectProbes(),
                 member -> !member.name().equals(target.name()) && member.status() == Status.ALIVE);
-        probe.missingNacks = Math.max(1, helpers.size()); // If no other member can ping the target, count that as one missing response.
+        // If no other member can ping the target, count that as one missing response.
+        probe.missingNacks = Math.max(1, helpers.size());
         IndirectPing request =
                 new IndirectPing(number, target.address(), target.name(), true, self().address(), self().name());
         helpers.forEach(helper -> sender.accept(helper.address(), List.of(request)));

@@ -155,7 +155,8 @@ final class Sockets implements Wire, AutoCloseable {
                 receiver.accept(from, packet);
             }
         } catch (IOException e) {
-            LOG.debug("gossip: failed to receive a packet", e); // The exception may only mean that an earlier outgoing packet was undeliverable.
+            // The exception may only mean that an earlier outgoing packet was undeliverable.
+            LOG.debug("gossip: failed to receive a packet", e);
         }
     }
 
@@ -194,7 +195,8 @@ final class Sockets implements Wire, AutoCloseable {
     public void send(InetSocketAddress to, byte[] packet) {
         try {
             packets.send(ByteBuffer.wrap(packet), to);
-        } catch (IOException | RuntimeException e) { // Sending to an IPv6 address throws a RuntimeException if this host has no IPv6 support.
+        } catch (IOException | RuntimeException e) {
+            // Sending to an IPv6 address throws a RuntimeException if this host has no IPv6 support.
             LOG.debug("gossip: {} cannot be reached", to, e); // Treat this as packet loss.
         }
     }

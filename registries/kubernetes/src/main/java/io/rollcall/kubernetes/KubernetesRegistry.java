@@ -117,7 +117,8 @@ final class KubernetesRegistry implements RegistryBackend {
         WatchEvents events = new WatchEvents(listener);
         Map<String, NamespaceSlices> namespaces = new HashMap<>();
         List<NamespaceServices> selections = NamespaceServices.of(services);
-        boolean isOnly = selections.size() == 2; // Each namespace needs two label selectors, so two selections mean that only one namespace is watched.
+        // Each namespace needs two label selectors, so two selections mean that only one namespace is watched.
+        boolean isOnly = selections.size() == 2;
         List<Watch> started = new ArrayList<>();
         for (NamespaceServices one : selections) {
             NamespaceSlices followed = namespaces.computeIfAbsent(

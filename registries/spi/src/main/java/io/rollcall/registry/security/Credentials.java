@@ -99,7 +99,8 @@ public final class Credentials {
     public static Credentials basic(String user, String password) {
         Credentials credentials = basic(() -> user, () -> password);
         try {
-            credentials.authorization(); // Validate the values. This call also records the password, so that it is redacted from messages.
+            // Validate the values. This call also records the password, so that it is redacted from messages.
+            credentials.authorization();
         } catch (CredentialsException e) {
             throw new IllegalArgumentException(e.getMessage());
         }

@@ -123,7 +123,8 @@ public final class Json {
         while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
             String name = parser.currentName();
             parser.nextToken();
-            if (object.replace(name, tree(parser)) != null) { // Reject duplicate fields, because JSON parsers disagree on which value to use.
+            if (object.replace(name, tree(parser)) != null) {
+                // Reject duplicate fields, because JSON parsers disagree on which value to use.
                 throw new StreamReadException(parser, "duplicate field");
             }
         }
