@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The benchmark cases of one run. Each case runs directly after its baselines, so that all of them see a similar
- * background load.
+ * The benchmark cases of one run. Each case runs directly after its baselines. A case and its baselines are therefore
+ * measured under a similar background load.
  *
  * @param cases the cases, in execution order
  */
@@ -48,8 +48,8 @@ record Catalogue(Collection<Case> cases) {
     }
 
     /**
-     * Returns the cases whose names contain one of {@code parts}, and their baselines. Returns all cases if
-     * {@code parts} is empty.
+     * Returns the cases whose names contain one of the strings in {@code parts}. The result also includes the baselines
+     * of those cases. Returns all cases if {@code parts} is empty.
      */
     Catalogue named(List<String> parts) {
         if (parts.isEmpty()) {

@@ -57,8 +57,8 @@ final class PickCases {
                     .with("strategy", "wasm:" + Checkout.folder().resolve("loadbalancer/wasm/samples/p2c.wasm")));
 
     /**
-     * The cases that a quick run skips to save time. Measure {@code select/least-request} in a full run too, because a
-     * quick run may end before the JIT compiler has optimized that case.
+     * The cases that a quick run skips to save time. The result for {@code select/least-request} is reliable only in a
+     * full run. A quick run may end before the JIT compiler has optimized that case.
      */
     private static final Set<String> SLOW = Set.of(
             "choose/random",

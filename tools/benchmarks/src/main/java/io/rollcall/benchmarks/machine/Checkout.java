@@ -9,8 +9,8 @@ public final class Checkout {
     private Checkout() {}
 
     /**
-     * Returns a copy of {@code command} whose paths point to the checkout {@code other}. The benchmarks must already be
-     * built in that checkout.
+     * Returns a copy of {@code command} that runs the code in another checkout. The paths in the command are changed to
+     * point to {@code other}. The benchmarks must already be built in that checkout.
      */
     public static List<String> command(List<String> command, Path other) {
         return command.stream()

@@ -23,7 +23,8 @@ public record ServerProcess(Process process, int port) implements AutoCloseable 
      */
     public static ServerProcess start(Class<?> main, Object... arguments) throws IOException {
         List<String> command = new ArrayList<>(java(main, arguments));
-        // Several processes share the machine. Undertow should only log warnings, and Netty needs native access.
+        // Use the serial garbage collector, because several processes share the machine. The other options
+        // restrict Undertow's logging to warnings and give Netty native access.
         command.addAll(
                 1,
                 List.of(

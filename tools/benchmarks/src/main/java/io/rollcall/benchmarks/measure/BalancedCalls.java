@@ -28,8 +28,8 @@ final class BalancedCalls implements Experiment {
     private static final List<Integer> CALLERS = List.of(1, 8, 64);
     private static final double MAX_CPU_RATIO = 1.03;
     /**
-     * The maximum ratio of a load-balanced POST's latency to a plain OkHttp POST's latency. A POST needs extra checks
-     * because it must not be sent twice.
+     * The target for POST latency, as a multiple of plain OkHttp's latency. A load-balanced POST is slightly slower,
+     * because Rollcall runs extra checks to avoid sending the POST twice.
      */
     private static final double MAX_LATENCY_RATIO = 1.05;
 

@@ -18,8 +18,8 @@ import okhttp3.Response;
 
 /**
  * Generates load with plain and load-balanced calls. Each caller alternates between a block of plain calls and a block
- * of load-balanced calls. Half of the callers start with plain calls, so that background load affects both kinds of
- * call equally. By default, callers do not wait between calls.
+ * of load-balanced calls. Half of the callers start with plain calls, and half start with load-balanced calls.
+ * Background load therefore affects both kinds of call equally. By default, callers do not wait between calls.
  */
 final class CallLoad {
     private static final int BLOCK = 50;

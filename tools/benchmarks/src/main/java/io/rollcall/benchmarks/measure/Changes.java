@@ -16,7 +16,10 @@ import java.util.concurrent.atomic.AtomicLongArray;
 final class Changes {
     static final String SERVICE = "user-service";
     static final int INSTANCES = 10;
-    /** The number of change timestamps to keep. No caller falls this many changes behind. */
+    /**
+     * The number of recent changes whose timestamps are kept. This number is large enough that even the slowest caller
+     * still finds the timestamp of each change it receives.
+     */
     private static final int KEPT = 1 << 14;
 
     private final MockRegistry registry;
@@ -40,8 +43,8 @@ final class Changes {
         long period = TimeUnit.SECONDS.toNanos(1) / perSecond;
         for (int i = 1; i <= perSecond * seconds; i++) {
             Delay.of(Duration.ofNanos(start + i * period - time.nanoTime()));
-            // Store the time before making the change, so that notified callers can read it. The next revision is
-            // predictable, because nothing else changes the registry.
+            // Store the time before making the change, because callers read the time as soon as they are notified. Only
+            // this class changes the registry, so the revision number of the change is known in advance.
             madeAt.set((int) (++revision % KEPT), time.nanoTime());
             registry.register(instance(++count % INSTANCES, count));
         }

@@ -18,7 +18,10 @@ import java.util.stream.Stream;
  */
 final class Deliveries {
     static final int CHANGES_PER_SECOND = 100;
-    /** The measurement stops when a round's CPU time is at least this fraction of the previous round's CPU time. */
+    /**
+     * The threshold for ending the measurement. Rounds are repeated while the CPU time keeps falling. The measurement
+     * ends when a round needs at least this fraction of the previous round's CPU time.
+     */
     private static final double AS_CHEAP = 0.95;
 
     private static final int SECONDS = 5;

@@ -25,8 +25,8 @@ final class HeartbeatingFleet implements Experiment {
     private static final int CONNECTIONS = 5;
     private static final Duration PERIOD = Duration.ofSeconds(10);
     /**
-     * The number of heartbeat periods in a run. The run lasts for two lease durations, which is long enough for lost
-     * heartbeats to expire an instance.
+     * The number of heartbeat periods in a run. A run lasts twice as long as a lease. If the registry loses heartbeats,
+     * an instance therefore expires before the run ends.
      */
     private static final int PERIODS = 6;
 

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 final class Propagation implements Experiment {
     private static final int CLIENTS = 100;
     /**
-     * The JIT compiler optimizes most of the code during this warm-up time. The measurements still improve afterwards,
-     * while the remaining code is compiled.
+     * The duration of the warm-up, during which the JIT compiler optimizes most of the code. The remaining code is
+     * compiled later, so the results still improve after the warm-up.
      */
     private static final int WARM_UP_SECONDS = 25;
 

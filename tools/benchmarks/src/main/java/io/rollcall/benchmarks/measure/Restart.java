@@ -33,8 +33,8 @@ import java.util.function.Consumer;
 final class Restart implements Experiment {
     private static final Duration BEFORE = Duration.ofSeconds(5);
     /**
-     * The time for stale entries to expire from the caches of the Eureka server, the Eureka client and the load
-     * balancer.
+     * How long it takes until a stopped instance has disappeared from all caches. The Eureka server, the Eureka client
+     * and the load balancer each have a cache.
      */
     private static final Duration AFTER = Duration.ofSeconds(95);
 
@@ -97,8 +97,8 @@ final class Restart implements Experiment {
         Set<Long> seconds = new HashSet<>();
         for (; !over; calls++) {
             int method = calls % METHODS.size();
-            // An instance responds to a POST with 405. A status of 500 or above means that the gateway reached no
-            // instance.
+            // The instances respond to every POST with 405, so 405 counts as success. A status of 500 or above means
+            // that the gateway could not reach an instance.
             if (call(gateway, METHODS.get(method)).statusCode() >= 500) {
                 failed[method]++;
                 seconds.add(TimeUnit.NANOSECONDS.toSeconds(time.nanoTime()));

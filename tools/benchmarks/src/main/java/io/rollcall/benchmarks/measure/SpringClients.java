@@ -40,7 +40,8 @@ final class SpringClients implements Experiment {
     private static final int INSTANCES = 3;
     private static final int CALLERS = 8;
     /**
-     * The number of warm-up calls per caller. After 2,000 calls, the JIT compiler still uses a third of the CPU time.
+     * The number of warm-up calls per caller. 2,000 calls would be too few, because the JIT compiler still uses a third
+     * of the CPU time at that point.
      */
     private static final int WARM_UP = 7_000;
     /**

@@ -118,8 +118,8 @@ final class Start implements Experiment {
         CPU("CPU time until started", "ms", started -> started.cpuNanos() / 1e6),
         CLASSES("classes loaded until started", "", StartedApplication::classes),
         /**
-         * The time until callers discover the application. Without a registry client, the time until the server is
-         * listening is used instead.
+         * The time until callers discover the application. If the application has no registry client, this value is the
+         * time until its server is listening.
          */
         FOUND("time until callers find it", "ms", started -> started.foundNanos() / 1e6);
 
@@ -138,8 +138,8 @@ final class Start implements Experiment {
         }
 
         /**
-         * Returns the median difference between the two variants. Only runs from the same round are compared, because
-         * background load changes the CPU time.
+         * Returns the median difference between two variants of the application. Background load changes over time and
+         * affects the CPU time. This method therefore compares only runs from the same round.
          */
         double medianDifference(List<StartedApplication> started, List<StartedApplication> plain) {
             return median(IntStream.range(0, started.size())

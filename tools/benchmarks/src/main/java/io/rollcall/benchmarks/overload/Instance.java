@@ -31,13 +31,13 @@ final class Instance {
     /** On this path, the instance sheds load and reports its load. */
     static final String SHEDDING = "/shedding";
     /**
-     * This path works like {@link #SHEDDING}. An instance that is configured to reject requests also returns 429 for
-     * traffic above 20% of its capacity.
+     * The path on which an instance can simulate a rate limit. An instance that is configured to reject requests
+     * returns 429 for traffic above 20% of its capacity. In all other respects, this path works like {@link #SHEDDING}.
      */
     static final String LIMITED = "/limited";
     /**
-     * This path works like {@link #SHEDDING}. An instance that is configured to reject requests also returns 429 for
-     * every third request.
+     * The path on which an instance can reject every third request with 429, if it is configured to reject requests. In
+     * all other respects, this path works like {@link #SHEDDING}.
      */
     static final String EVERY_THIRD = "/every-third";
     /**

@@ -28,7 +28,10 @@ final class LostZone implements Experiment {
     private static final int INSTANCES = IN_ZONE * ZONES.size();
     private static final int ROUNDS = 3;
     private static final Duration TURN = Duration.ofSeconds(5);
-    /** The time that an overloaded instance needs to finish the calls that have already timed out. */
+    /**
+     * How long an overloaded instance needs to work through its queue. The queue still contains requests whose callers
+     * have already timed out.
+     */
     private static final Duration BACKLOG = Duration.ofSeconds(3);
 
     private static final double PER_SECOND = 0.4 * INSTANCES * Instance.CAPACITY;

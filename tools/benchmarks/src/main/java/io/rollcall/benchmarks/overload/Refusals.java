@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Measures calls to three instances, one of which responds with 429. The results are the number of failed calls, and
- * the rejecting instance's share of the traffic. That instance rejects either all calls above 20% of its capacity, or
- * every third call.
+ * Measures calls to three instances, one of which rejects calls with status 429. The experiment reports the number of
+ * failed calls, and how much of the traffic the rejecting instance receives. In one variant, that instance rejects all
+ * calls above 20% of its capacity. In the other variant, the instance rejects every third call.
  */
 final class Refusals implements Experiment {
     private static final int INSTANCES = 3;

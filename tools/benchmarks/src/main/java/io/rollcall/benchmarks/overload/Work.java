@@ -20,7 +20,7 @@ record Work(int documents) {
     private static final String DOCUMENT = JSON.writeValueAsString(
             IntStream.range(0, 40).mapToObj(i -> "item " + i).toList());
 
-    /** Returns the amount of work that this machine does in {@link #MILLIS}. */
+    /** Calibrates the work for this machine. Returns an amount of work that takes {@link #MILLIS} milliseconds. */
     static Work measured() {
         Work batch = new Work(BATCH);
         long least = Long.MAX_VALUE;

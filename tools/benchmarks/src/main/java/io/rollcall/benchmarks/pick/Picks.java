@@ -56,7 +56,8 @@ public class Picks {
             }
             selection.complete(refusing && i % 3 == 0 ? Outcome.OVERLOADED : Outcome.SUCCESS);
         }
-        balancer.tick(); // Tick only once, so that the recorded rejections do not expire.
+        // Run the periodic update only once. Further updates would make the recorded rejections expire.
+        balancer.tick();
         if (refusals != balancer.explain(RequestContext.empty()).toString().contains("of its share")) {
             throw new IllegalStateException("shares: " + balancer.explain(RequestContext.empty()));
         }

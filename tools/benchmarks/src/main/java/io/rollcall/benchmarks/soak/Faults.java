@@ -70,7 +70,10 @@ final class Faults {
         return kinds.size();
     }
 
-    /** Starts a new round of faults. Within a round, at most one host-specific fault affects each host. */
+    /**
+     * Starts a new round of faults. Within one round, each host is the target of at most one fault that is specific to
+     * a host.
+     */
     void newRound(List<String> hosts) {
         freeHosts.clear();
         freeHosts.addAll(hosts);

@@ -115,8 +115,8 @@ final class Host implements AutoCloseable {
 
     /**
      * Closes the connections that have been idle for longer than the keep-alive time, and returns how many were closed.
-     * While a request is in progress, nothing is closed, because a connection that looks idle may be waiting for the
-     * response.
+     * If any request is in progress, this method closes no connection. A connection that looks idle could be waiting
+     * for the response to that request.
      */
     int closeIdle() {
         return requests.get() == 0 ? front.closeIdle(keepAlive) : 0;

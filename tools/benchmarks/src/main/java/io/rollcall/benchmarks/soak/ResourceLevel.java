@@ -18,8 +18,8 @@ record ResourceLevel(int threads, int heapMegabytes) {
     }
 
     /**
-     * Returns the minimum of several readings. Faults raise individual readings by temporarily enlarging the thread and
-     * connection pools. Only a leak raises the minimum.
+     * Returns the minimum of several readings. A fault temporarily enlarges the thread and connection pools, so a
+     * single high reading does not indicate a leak. The minimum rises only if there is a leak.
      */
     static ResourceLevel lowest(List<ResourceLevel> levels) {
         return new ResourceLevel(

@@ -12,7 +12,7 @@ final class SoakConfig {
             List.of("user-service", "order-service", "stock-service", "price-service", "mail-service");
     static final int HOSTS = 10;
     static final int CALLERS = 20;
-    /** Every nth caller uses the relay, where n is this value. */
+    /** Determines how many callers use the relay. A value of n means that one in n callers uses the relay. */
     static final int IN_SITE = 5;
 
     static final Duration HEARTBEAT = seconds(1);
@@ -27,10 +27,10 @@ final class SoakConfig {
     /** The times after which hosts close idle connections. */
     static final List<Duration> KEEP_ALIVE = List.of(millis(200), millis(500), seconds(1), seconds(2), seconds(5));
 
-    /** On average, one call in this number of calls has a body that throws an exception. */
+    /** Determines how often a request body throws an exception. A value of n means one in n calls, on average. */
     static final int BROKEN_BODIES = 50;
 
-    /** On average, one call in this number of calls is a POST. */
+    /** Determines how often a call is a POST. A value of n means one in n calls, on average. */
     static final int ORDERS = 10;
 
     /** The status that a failing host returns. */
@@ -43,8 +43,8 @@ final class SoakConfig {
     static final int ATTEMPTS = 6;
 
     /**
-     * The timeout of an attempt. The timeout is so long that only half-open connections reach it, even on a busy
-     * machine.
+     * The timeout of an attempt. The timeout is long enough for normal calls, even on a busy machine. Only calls on
+     * half-open connections time out.
      */
     static final Duration ATTEMPT_TIMEOUT = seconds(2);
 
@@ -55,8 +55,8 @@ final class SoakConfig {
     static final Duration CUT = seconds(20);
 
     /**
-     * How long after a host closes an idle connection a request can still fail on that connection. The value allows for
-     * a busy machine.
+     * How long requests may still fail after a host has closed an idle connection. A caller can reuse the connection
+     * until it notices the close. The value includes a margin for a busy machine.
      */
     static final Duration CROSSING = seconds(1);
 

@@ -85,8 +85,9 @@ final class SoakFleet implements AutoCloseable {
     }
 
     /**
-     * Returns whether the connection to {@code authority} may have broken while {@code order} was in flight. An
-     * injected fault can break the connection. The host can also close the connection as idle before reading the order.
+     * Returns whether the connection to {@code authority} may have broken while {@code order} was in flight. There are
+     * two possible causes. An injected fault may have broken the connection, or the host may have closed the idle
+     * connection just before the order arrived.
      */
     boolean wasCut(String order, String authority) {
         return isRecent(cutNanos, authority, SoakConfig.CUT)

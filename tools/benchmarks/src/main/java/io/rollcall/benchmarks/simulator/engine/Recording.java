@@ -70,7 +70,9 @@ public final class Recording {
         return failed;
     }
 
-    /** Returns, for each second, how many of the calls that started in that second succeeded within 1 s. */
+    /**
+     * Returns the number of calls that succeeded within 1 s. The calls are grouped by the second in which they started.
+     */
     public Timeline prompt() {
         return prompt;
     }

@@ -40,8 +40,8 @@ public final class Timeline {
     }
 
     /**
-     * Returns, for each second, this timeline's count divided by the count in {@code whole}. The result has one element
-     * for each second of {@code whole}.
+     * Returns the ratio of this timeline's count to the count in {@code whole}, for each second. The result has as many
+     * elements as {@code whole} has seconds.
      */
     public List<Double> shareOf(Timeline whole) {
         List<Double> shares = new ArrayList<>();

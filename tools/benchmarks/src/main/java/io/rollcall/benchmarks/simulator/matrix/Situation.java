@@ -20,8 +20,9 @@ final class Situation {
         MEAN("mean ms"),
         P99("p99 ms"),
         /**
-         * The percentage of attempts that go to the first server. With zones, this metric counts the attempts that
-         * leave the caller's zone instead. With hash keys, it counts the attempts that miss the key's server.
+         * The percentage of attempts that go to the first server. If the situation uses zones, this metric counts the
+         * attempts that leave the caller's zone instead. If the situation uses hash keys, the metric counts the
+         * attempts that do not go to the server that owns the key.
          */
         SHARE("share %");
 

@@ -86,8 +86,9 @@ final class ComingAndGoing {
         }
 
         /**
-         * Returns the limit for a server's peak share, which is an equal share plus four standard deviations. The
-         * margin is large because the peak is the maximum of hundreds of random samples.
+         * Returns the highest share of the traffic that a server may receive. The limit is an equal share plus four
+         * standard deviations. The scenario checks the maximum of hundreds of random samples, so a smaller margin would
+         * fail by chance.
          */
         Gate gate() {
             double expected = FAIR * seen.began().between(JOINS, JOINS.plus(STEP));

@@ -20,9 +20,9 @@ final class EqualZones {
     private static final Duration LENGTH = Duration.ofSeconds(60);
 
     /**
-     * The maximum ratio of the p99 with zones to the p99 without zones, if each zone has only one instance. The limit
-     * is higher because no second local instance can absorb a burst. With seeds 1 to 6, all strategies have ratios from
-     * 1.16 to 1.24.
+     * The target for zones with only one instance. The p99 latency with zone preference may be at most this multiple of
+     * the p99 without zone preference. This target is less strict than for larger zones, because no second local
+     * instance can take over a burst of calls. With seeds 1 to 6, all strategies have ratios from 1.16 to 1.24.
      */
     private static final double ONE_EACH = 1.25;
 

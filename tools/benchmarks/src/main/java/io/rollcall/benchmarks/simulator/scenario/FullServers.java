@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Scenario Q13, in which one of a few servers rejects calls within 1 ms while the other servers have spare capacity.
- * The scenario has three variants. The server rejects all calls for 20 s, rejects every third call, or accepts only 25%
- * of its share of the traffic. Only very few calls may fail. The server must still get as much traffic as it accepts.
+ * Scenario Q13, in which one of a few servers rejects calls within 1 ms. The other servers have spare capacity. The
+ * scenario has three variants. The server rejects all calls for 20 s, rejects every third call, or accepts only 25% of
+ * its share of the traffic. Only very few calls may fail. The load balancer must still send the rejecting server as
+ * much traffic as that server can accept.
  *
  * <p>In the last part, the caller's quota is exhausted and all servers reject calls. The distribution of traffic must
  * not change, and only very few calls may be retried.

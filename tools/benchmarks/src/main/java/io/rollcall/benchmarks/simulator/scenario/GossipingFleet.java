@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Scenarios that run the real gossip protocol on a virtual network. In these scenarios, the "strategy" name specifies
- * the number of members or the percentage of slow members.
+ * Scenarios that run the real gossip protocol on a virtual network. These scenarios have no load-balancing strategy.
+ * Instead, the "strategy" name specifies the number of members or the percentage of slow members.
  */
 public final class GossipingFleet {
     private static final int SECONDS = 30;
@@ -20,8 +20,8 @@ public final class GossipingFleet {
      */
     private static final double SUSPECTED = 1.7;
     /**
-     * The p99 limit for the time until a killed member is first suspected. The limit is 6 protocol periods plus 20%,
-     * because a p99 from few samples is noisy.
+     * The target for the p99 of the time until another member suspects that a killed member has failed. The target is 6
+     * protocol periods plus a margin of 20%. The margin is needed because the p99 is computed from few samples.
      */
     private static final double LATE = 7.2;
 
@@ -96,7 +96,10 @@ public final class GossipingFleet {
         return sorted[(int) (share * (sorted.length - 1))];
     }
 
-    /** Returns, for each integer from 0 to {@code most}, the fraction of values that do not exceed that integer. */
+    /**
+     * Returns the cumulative distribution of the values. Element i of the result is the fraction of values that are at
+     * most i, for each i from 0 to {@code most}.
+     */
     private static List<Double> shares(double[] sorted, int most) {
         List<Double> shares = new ArrayList<>();
         IntStream.rangeClosed(0, most)

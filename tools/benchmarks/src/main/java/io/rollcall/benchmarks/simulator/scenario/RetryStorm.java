@@ -71,8 +71,9 @@ final class RetryStorm {
     }
 
     /**
-     * Returns the limit for the load during the errors, which is the original load plus the retry budget and a margin.
-     * The margin is needed because a client's budget varies with its number of calls in the last 10 s.
+     * Returns the highest load that is allowed while the servers return errors. This limit is the original load plus
+     * the retry budget, plus a margin. The margin is needed because the retry budget fluctuates. A client's budget
+     * depends on how many calls the client made in the last 10 s.
      */
     private static Gate offeredAtMost() {
         double callsInWindow = LOAD * Fleets.capacity(SERVERS) / CLIENTS * WINDOW;
