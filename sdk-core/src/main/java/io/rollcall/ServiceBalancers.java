@@ -71,7 +71,9 @@ final class ServiceBalancers implements RollcallListener {
         }
         balancer.setCallers(fleet);
         ServicePolicy now = policyOf(service, policies);
-        if (now != policy && !now.equals(policy)) { // Check identity before calling equals(). The first call of a record's equals() is slow and would delay startup.
+        if (now != policy && !now.equals(policy)) {
+            // Check identity before calling equals(). The first call of a record's equals() is slow and would delay
+            // startup.
             balancer.setPolicy(now);
         }
         return balancer;

@@ -45,7 +45,9 @@ final class CallMeters {
             this.strategy = strategy;
             this.callerZone = callerZone;
             zones.clear();
-            to(NO_ZONE); // Create the counters now, with the value 0. If Prometheus first sees a counter at 1, it misses that first increment.
+            // Create the counters now, with the value 0. If Prometheus first sees a counter at 1, it misses that first
+            // increment.
+            to(NO_ZONE);
         }
     }
 

@@ -138,7 +138,9 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
             boolean own = known != null && known.isOf(registration);
             boolean over = registration.state().isOver();
             if (own != over) {
-                return known; // Change nothing. Either the meters are already correct, or they belong to a newer registration with the same id.
+                // Change nothing. Either the meters are already correct, or they belong to a newer registration with
+                // the same id.
+                return known;
             }
             if (known != null) {
                 known.remove();

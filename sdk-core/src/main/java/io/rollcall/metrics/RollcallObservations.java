@@ -76,7 +76,8 @@ public final class RollcallObservations implements CallObserver {
         String method = sent == null ? KeyValue.NONE_VALUE : METHODS.contains(sent) ? sent : OTHER_METHOD;
         String name = RollcallMetrics.named(service, services);
         String port =
-                sent == null ? KeyValue.NONE_VALUE : request.isSecure() ? "443" : "80"; // A service URL has no port, so report the default port of its scheme.
+                // A service URL has no port, so report the default port of its scheme.
+                sent == null ? KeyValue.NONE_VALUE : request.isSecure() ? "443" : "80";
         Observation observation = observation(NAME, Observation.Context::new, parent, name, method)
                 .highCardinalityKeyValue("server.address", service)
                 .highCardinalityKeyValue("server.port", port)

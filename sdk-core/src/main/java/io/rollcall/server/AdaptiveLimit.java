@@ -89,7 +89,9 @@ final class AdaptiveLimit {
         if (phase == Phase.REDUCED
                 ? admitted && countFrom == NEVER
                 : phase == Phase.FULL && !admitted && refused == 0) {
-            count(now + 2 * expectedLatency()); // Start measuring only after the requests that were admitted under the previous limit have had time to complete.
+            // Start measuring only after the requests that were admitted under the previous limit have had time to
+            // complete.
+            count(now + 2 * expectedLatency());
         }
         if (!admitted) {
             refused++;
@@ -166,7 +168,9 @@ final class AdaptiveLimit {
             if (counting >= counted) {
                 decide(now, 1 - ended / (throughput * counting));
             } else if (countFrom == NEVER && passed > WINDOW / 2 + 4 * expectedLatency()) {
-                decide(now, 1); // The running requests have not completed although no new request was admitted. Their high latency is therefore not caused by queueing.
+                // The running requests have not completed although no new request was admitted. Their high latency is
+                // therefore not caused by queueing.
+                decide(now, 1);
             }
         } else if (counting >= (refused == 0 ? 2 : 1) * Math.max(WINDOW, expectedLatency())
                 && (ended >= THROUGHPUT_SAMPLES
@@ -188,7 +192,9 @@ final class AdaptiveLimit {
     }
 
     private void measured(double now, double counting) {
-        boolean others = 3 * ended / counting < throughput; // If the throughput has fallen to less than a third, assume that the server now gets a different kind of request.
+        // If the throughput has fallen to less than a third, assume that the server now gets a different kind of
+        // request.
+        boolean others = 3 * ended / counting < throughput;
         throughput = ended / counting;
         counted = counting;
         latency = ended == 0 ? latency : busy / ended;

@@ -119,7 +119,9 @@ public final class CachedService {
         try {
             first.await(config.lookupTimeout(), end);
         } catch (RegistryException e) {
-            if (!end.isDone()) { // The lookup has failed, so fall back to the snapshot files. Do not fall back if only this caller has run out of time, because the registry may still respond.
+            if (!end.isDone()) {
+                // The lookup has failed, so fall back to the snapshot files. Do not fall back if only this caller has
+                // run out of time, because the registry may still respond.
                 views.forEach(this::restore);
             }
             if (!known) {
@@ -220,7 +222,9 @@ public final class CachedService {
 
     private void noteActivity() {
         if (activity.used()) {
-            balancer.tick(); // The balancer was not ticked while the service was idle. Tick it now, so that the idle time does not distort the statistics of the next calls.
+            // The balancer was not ticked while the service was idle. Tick it now, so that the idle time does not
+            // distort the statistics of the next calls.
+            balancer.tick();
         }
     }
 

@@ -282,7 +282,8 @@ final class WatchFeed implements AutoCloseable {
             opening = lost ? opening : null;
             boolean steady = lost && connection.isSteady();
             failures = steady ? 1 : failures + 1;
-            isFirstFailure = failures == 1; // Log only the first failure. Some servers, such as WireMock, close every watch immediately.
+            // Log only the first failure. Some servers, such as WireMock, close every watch immediately.
+            isFirstFailure = failures == 1;
             schedule(REOPENING.fullJitterNanos(failures, runtime.randomness()));
         }
         if (isFirstFailure) {

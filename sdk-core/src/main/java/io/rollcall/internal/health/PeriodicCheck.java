@@ -114,7 +114,9 @@ final class PeriodicCheck {
             return result;
         }
         if (returned
-                instanceof CompletionStage<?> stage) { // Convert the stage first, because some stages throw an exception from get(). CompletableFuture.minimalCompletionStage() is an example.
+                instanceof CompletionStage<?> stage) {
+            // Convert the stage first, because some stages throw an exception from get().
+            // CompletableFuture.minimalCompletionStage() is an example.
             return awaited(stage.toCompletableFuture());
         }
         if (returned instanceof Future<?> later) {
@@ -128,7 +130,9 @@ final class PeriodicCheck {
 
     private static Result awaited(Future<?> later) throws Exception {
         Object value = later.get();
-        return value == null ? Result.up() : result(value); // A future that completes with null counts as a success, because many futures, such as {@code Future<Void>}, have no value.
+        // A future that completes with null counts as a success, because many futures, such as Future<Void>,
+        // have no value.
+        return value == null ? Result.up() : result(value);
     }
 
     /** A single run of the check. The monitor of the enclosing object guards its fields. */

@@ -71,7 +71,9 @@ public final class Registrars implements AutoCloseable {
         }
         List<LeaseLoop> parts = new ArrayList<>();
         try {
-            for (int i = registrars.size() - 1; i >= 0; i--) { // Register in the primary registry last. With fail-fast, that call blocks and would delay the other registries.
+            for (int i = registrars.size() - 1; i >= 0; i--) {
+                // Register in the primary registry last. With fail-fast, that call blocks and would delay the other
+                // registries.
                 parts.add(0, registrars.get(i).register(instance, health));
             }
         } catch (RuntimeException e) {
@@ -119,7 +121,9 @@ public final class Registrars implements AutoCloseable {
     private final class PartListener implements RollcallListener {
         private void with(Registration part, Consumer<JointRegistration> action) {
             JointRegistration joint = joints.get(part);
-            if (joint != null) { // The joint registration is null while it is still being created. Skipping the event is then safe, because a new joint registration reads the current state of all its parts.
+            if (joint != null) {
+                // The joint registration is null while it is still being created. Skipping the event is then safe,
+                // because a new joint registration reads the current state of all its parts.
                 action.accept(joint);
             }
         }

@@ -49,7 +49,8 @@ final class EarlyConnections {
     }
 
     /** Checks for new instances at the start of each call. */
-    @SuppressWarnings("ReferenceEquality") // Comparing by identity is a fast check, because the list is usually the same object as before.
+    // Comparing by identity is a fast check, because the list is usually the same object as before.
+    @SuppressWarnings("ReferenceEquality")
     void begun(HttpCall call) {
         LoadBalancer balancer = call.state().balancer();
         String service = balancer.service();

@@ -65,7 +65,9 @@ public final class LocalCaller implements AutoCloseable {
     public static void refreshAll(Set<String> registryUrls, Function<String, byte @Nullable []> lists, boolean reset)
             throws UnreadableException {
         if (Listeners.holdsBalancerLock()) {
-            return; // This thread holds a load balancer's lock, so a refresh could deadlock. The change still arrives later through the watch.
+            // This thread holds a load balancer's lock, so a refresh could deadlock. The change still arrives later
+            // through the watch.
+            return;
         }
         for (LocalCaller caller : OPEN) {
             for (int registry = 0; registry < caller.urls.size(); registry++) {

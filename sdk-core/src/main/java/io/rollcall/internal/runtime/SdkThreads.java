@@ -64,7 +64,9 @@ public final class SdkThreads implements AutoCloseable {
         scheduler.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         io = pool(IO_THREADS, "rollcall-io");
         health = pool(HEALTH_THREADS, "rollcall-health");
-        health.setKeepAliveTime(1, TimeUnit.SECONDS); // Let idle threads exit quickly. Until the pool is full, it starts a new thread for every health check run, even if other threads are idle.
+        // Let idle threads exit quickly. Until the pool is full, it starts a new thread for every health check run,
+        // even if other threads are idle.
+        health.setKeepAliveTime(1, TimeUnit.SECONDS);
         disk = pool(1, "rollcall-disk");
         callbacks = pool(CALLBACK_THREADS, "rollcall-listeners");
         callbacks.setRejectedExecutionHandler(SdkThreads::rejectedAfterShutdown);

@@ -78,7 +78,9 @@ public final class DelegatedCall {
                 try {
                     await(attempt.threw(e));
                 } finally {
-                    attempt.failedAfterSending(e); // If the wait for the probe ended early, the attempt has no result yet. Assume that the request was sent.
+                    // If the wait for the probe ended early, the attempt has no result yet. Assume that the request was
+                    // sent.
+                    attempt.failedAfterSending(e);
                 }
             }
             RetryDecision decision = next(attempt);
@@ -261,7 +263,8 @@ public final class DelegatedCall {
                     .scheduler()
                     .schedule(() -> background(task), delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException closed) {
-            return CompletableFuture.completedFuture(null); // Rollcall is closed. PendingCall checks for this case and aborts the call.
+            // Rollcall is closed. PendingCall checks for this case and aborts the call.
+            return CompletableFuture.completedFuture(null);
         }
     }
 

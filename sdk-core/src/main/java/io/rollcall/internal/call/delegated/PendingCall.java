@@ -119,7 +119,9 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
     }
 
     private void send(DelegatedAttempt attempt) {
-        if (aborted) { // The call was aborted, and the caller may believe that nothing was sent. Sending the request now would contradict that.
+        if (aborted) {
+            // The call was aborted, and the caller may believe that nothing was sent. Sending the request now would
+            // contradict that.
             attempt.close();
             return;
         }
@@ -146,7 +148,8 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
             return;
         }
         await(classified.copy(), call.timeLeft(), (probed, cutShort) -> {
-            attempt.failedAfterSending(thrown); // If the wait for the probe ended early, the attempt has no result yet. Assume that the request was sent.
+            // If the wait for the probe ended early, the attempt has no result yet. Assume that the request was sent.
+            attempt.failedAfterSending(thrown);
             ended(attempt, noReply, immediate);
         });
     }

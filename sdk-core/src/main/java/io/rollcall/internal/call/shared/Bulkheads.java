@@ -161,7 +161,8 @@ public final class Bulkheads {
                 start(next);
                 started.add(next);
                 queueMovedNanos = time.nanoTime();
-                waitingForThread.remove(this); // Move this service to the end of the waiting list, so that another service gets the next free thread.
+                // Move this service to the end of the waiting list, so that another service gets the next free thread.
+                waitingForThread.remove(this);
             }
             if (!queue.isEmpty() && running < next().limit) {
                 waitingForThread.add(this);

@@ -160,7 +160,8 @@ public final class BalancedCall {
             attempt.failed(e);
             return attempt;
         } catch (Throwable e) {
-            attempt.abandoned(); // An interceptor threw this exception, so do not count it as a failure of the instance.
+            // An interceptor threw this exception, so do not count it as a failure of the instance.
+            attempt.abandoned();
             throw e;
         }
         if (StaleConnections.isStale(attempt, response, call)) {

@@ -269,7 +269,9 @@ final class ProgressListener extends EventListener {
         if (socket != null && socket.isWriting()) {
             new ResponseTimer(
                     () -> {
-                        if (!ended) { // Abort the blocked write only if this call is still running. After this call has ended, the write belongs to another call on the same connection.
+                        if (!ended) {
+                            // Abort the blocked write only if this call is still running. After this call has ended,
+                            // the write belongs to another call on the same connection.
                             socket.endWrite();
                         }
                     },

@@ -129,7 +129,9 @@ final class SeparateCall {
         } else if (OkHttpFailures.isCallTimeout(e)) {
             attempt.timedOut(e);
         } else if (call.isCanceled() && !caller.isCancelled()) {
-            attempt.cancelled(e); // Neither the caller nor a timeout cancelled this attempt, so something must have cancelled all calls of the client.
+            // Neither the caller nor a timeout cancelled this attempt, so something must have cancelled all calls of
+            // the client.
+            attempt.cancelled(e);
         } else {
             attempt.failed(e);
         }

@@ -32,7 +32,9 @@ final class StaleConnections {
         }
         boolean untouched = !events.isSent() && OkHttpFailures.isLostConnection(e);
         if (!events.hasReusedConnection()) {
-            return untouched && attempt.repeats() == 0; // A new connection can be stale too. A server that is shutting down may accept a connection and close it immediately.
+            // A new connection can be stale too. A server that is shutting down may accept a connection and close it
+            // immediately.
+            return untouched && attempt.repeats() == 0;
         }
         if (untouched) {
             return true;

@@ -172,7 +172,9 @@ public final class DispatcherExecutor extends AbstractExecutorService {
             });
         } catch (RejectedExecutionException | OutOfMemoryError e) { // The JVM cannot create a thread.
             withoutThread.run();
-            failures.execute(ticket::close); // Close the ticket on another thread. Closing starts the next queued call, which may fail here too, so doing it on this thread could overflow the stack.
+            // Close the ticket on another thread. Closing starts the next queued call, which may fail here too, so
+            // doing it on this thread could overflow the stack.
+            failures.execute(ticket::close);
         }
     }
 

@@ -159,10 +159,13 @@ public final class CheckedBody extends RequestBody {
             boolean isWhole = count >= maxSummed;
             if (known != null
                     && (call.isCanceled() || (isWhole && sum.getChecksum().getValue() != known.checksum))) {
-                throw new IOException(NOT_REPLAYABLE); // Fail now instead of at the end, because the rest of the body may be large or slow to produce.
+                // Fail now instead of at the end, because the rest of the body may be large or slow to produce.
+                throw new IOException(NOT_REPLAYABLE);
             }
             if (!broken) {
-                broken = true; // The flag stays set if this write throws, and later writes are then skipped. A second exception during close() would hide the first one.
+                // The flag stays set if this write throws, and later writes are then skipped. A second exception during
+                // close() would hide the first one.
+                broken = true;
                 super.write(chunk, byteCount);
                 broken = false;
             }

@@ -144,7 +144,8 @@ public record HttpRequestContext(
         try {
             return body == null || body.contentLength() < 0 ? null : Long.toString(body.contentLength());
         } catch (IOException e) {
-            return null; // Ignore the exception here. OkHttp gets the same exception when it sends the request, and fails the call.
+            // Ignore the exception here. OkHttp gets the same exception when it sends the request, and fails the call.
+            return null;
         }
     }
 

@@ -29,7 +29,9 @@ public final class ReadRetry implements AutoCloseable {
         if (registry == null) {
             this.retry = Retry.of(NAME, transientOnly);
         } else {
-            registry.remove(NAME); // Remove any existing Retry with this name. The registry would otherwise return that Retry, which may have a different configuration.
+            // Remove any existing Retry with this name. The registry would otherwise return that Retry, which may have
+            // a different configuration.
+            registry.remove(NAME);
             this.retry = registry.retry(NAME, transientOnly);
         }
     }

@@ -102,7 +102,9 @@ final class EventReader {
     private boolean receive() throws IOException {
         events.caughtUp();
         boolean isEmpty = received.exhausted();
-        if (isEmpty) { // Put a dummy byte into the empty buffer before reading. When a buffer is empty, okio allocates a new segment for the next read.
+        if (isEmpty) {
+            // Put a dummy byte into the empty buffer before reading. When a buffer is empty, okio allocates a new
+            // segment for the next read.
             received.writeByte(0);
         }
         boolean more;

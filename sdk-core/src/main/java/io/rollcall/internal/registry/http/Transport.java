@@ -85,7 +85,9 @@ final class Transport implements AutoCloseable {
                 .dispatcher(streams)
                 .dns(dns)
                 .authenticator(authorizer)
-                .followRedirects(true) // Only redirects within the registry's origin are followed. The SameOrigin interceptor rejects all other redirects.
+                // Only redirects within the registry's origin are followed. The SameOrigin interceptor rejects all
+                // other redirects.
+                .followRedirects(true)
                 .addNetworkInterceptor(new SameOrigin(endpoint))
                 .build();
         this.streamClient = client.newBuilder()
