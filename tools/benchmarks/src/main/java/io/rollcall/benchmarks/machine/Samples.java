@@ -47,7 +47,7 @@ public final class Samples {
         if (count == 0) {
             throw new IllegalStateException("samples: none (expected: at least one)");
         }
-        Arrays.sort(nanos, 0, count); // This method sorts the samples on every call. Sorting is cheap, because an earlier call has usually sorted them already.
+        Arrays.sort(nanos, 0, count); // Sorting on every call is cheap, because the samples are usually sorted already.
         return nanos[Math.max(0, (int) Math.ceil(share * count) - 1)];
     }
 

@@ -39,7 +39,7 @@ final class FullFleet implements Experiment {
             values.add(atMost(1, "rejected with mixed work and no overload", 100 * mixed.refused(), "%"));
             new Traffic(
                             2 * capacity,
-                            TURN.multipliedBy(2)) // Keep sending calls until the load shedders of the instances have adjusted their concurrency limits.
+                            TURN.multipliedBy(2)) // Give the instances time to adjust their concurrency limits.
                     .run(() -> plain.call(Instance.SHEDDING), new Traffic.Outcome());
             for (int round = 1; round <= ROUNDS; round++) {
                 for (Seen seen : all) {
