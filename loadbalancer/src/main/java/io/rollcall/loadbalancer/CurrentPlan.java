@@ -21,12 +21,13 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the active routing plan, and recompiles the plan when its inputs change.
+ * Holds the active routing plan, and recompiles the plan when the instances or the policy change. A plan is the
+ * precomputed set of instances for each route.
  *
  * <p><em>Concurrency:</em> the plan is immutable and is published through a volatile field. Changes are computed under
- * this object's monitor, which is known as "the balancer's lock". While a new plan is being compiled, picks use the
- * previous plan. A pick takes the lock only if it repeatedly selects {@linkplain CandidateStats#isLeaving leaving}
- * instances, which the next plan will exclude.
+ * this object's monitor, which other classes call "the balancer's lock". While a new plan is being compiled, picks use
+ * the previous plan. A pick normally takes no lock. It takes the lock only after repeatedly selecting {@linkplain
+ * CandidateStats#isLeaving leaving} instances, which are still in the plan but must no longer be used.
  */
 final class CurrentPlan {
     private static final Logger LOG = System.getLogger(CurrentPlan.class.getName());
@@ -69,10 +70,11 @@ final class CurrentPlan {
     }
 
     /**
-     * Applies {@code change} to the inputs, and recompiles the plan if the result is a different object.
+     * Applies {@code change} to the plan's inputs. If {@code change} returns a different object, the plan is
+     * recompiled.
      *
-     * @param immediately if false, a service with many instances may defer compilation until the next tick or until a
-     *     pick needs the new plan
+     * @param immediately whether to recompile now. If false, a service with many instances may recompile later, at the
+     *     next tick or when a pick needs the new plan.
      */
     synchronized void change(boolean immediately, UnaryOperator<PlanInputs> change) {
         PlanInputs now = plan.inputs();
@@ -116,7 +118,10 @@ final class CurrentPlan {
         return compiled;
     }
 
-    /** Reports a strategy failure once. The next report comes when the strategy recovers or fails differently. */
+    /**
+     * Reports that the strategy failed to compile. The same failure is reported only once. A recovery or a different
+     * failure is reported again.
+     */
     private void noteFailure(Plan now) {
         String failure = now.strategyFailure();
         if (Objects.equals(failure, knownFailure)) {

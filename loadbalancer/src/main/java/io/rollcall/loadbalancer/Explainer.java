@@ -85,7 +85,7 @@ final class Explainer {
             if (pool != null) {
                 noteDestinationsThatGaveWay(decided.number(), scopes, decided);
             }
-            // If there is no pool, the destination of a strict route has no usable instance.
+            // A null pool means that the request matched a strict route whose destination has no usable instance.
             Destination first = scopes.destinations().get(0);
             narrowing = pipeline.narrow(
                     pool == null ? PoolKey.destination(decided.number(), first.subset()) : pool.key(),

@@ -123,14 +123,20 @@ final class Feedback {
         listener.onFinished(candidate.instance(), outcome);
     }
 
-    /** Records the outcome of a call that stays in flight until {@link #ended} is called. */
+    /**
+     * Records the outcome of a call whose response has arrived. The call still counts as in flight until {@link #ended}
+     * is called.
+     */
     void responded(Selection selection, Outcome outcome) {
         note(plan.get(), selection, outcome);
         selection.candidate().stats().responded(outcome);
         noteRequest(selection, outcome);
     }
 
-    /** Completes a call whose response was already recorded. Only a failure can override the earlier outcome. */
+    /**
+     * Completes a call whose response was already recorded. If the response was a success but the call failed
+     * afterwards, the failure becomes the call's outcome.
+     */
     void ended(Selection selection, Outcome response, Outcome end) {
         Outcome last = response.isSuccess() && end.isFailure() ? end : response;
         if (last != response) {
@@ -140,7 +146,10 @@ final class Feedback {
         listener.onFinished(selection.instance(), last);
     }
 
-    /** Updates the health score. Applying scores visits every instance, so a large service waits for the next tick. */
+    /**
+     * Updates the instance's health score. In a small service, the traffic shares are adjusted immediately. A large
+     * service adjusts them at the next tick, because the adjustment visits every instance.
+     */
     private void score(Plan now, Selection selection, Outcome outcome) {
         if (now.detection().isOn()
                 && scores.note(now, selection.candidate(), selection.request(), outcome)
@@ -164,7 +173,7 @@ final class Feedback {
             failing.failed(selection.request(), outcome, clock.nanoTime());
         }
         if (outcome.isFailure()) {
-            tickIfOverdue(clock.nanoTime()); // The failure rates of the instances are compared during a tick.
+            tickIfOverdue(clock.nanoTime()); // A tick compares the instances' failure rates, so do not let it be late.
         }
         if (outcome == Outcome.OVERLOADED
                 && !isFailingEverywhere(selection.request())

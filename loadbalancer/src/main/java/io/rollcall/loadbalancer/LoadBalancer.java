@@ -68,7 +68,10 @@ public final class LoadBalancer {
 
     private final CurrentPlan plan;
     private final Feedback feedback;
-    /** Whether {@code choose} was called recently. To avoid contention, this flag is set at most once per second. */
+    /**
+     * Whether {@code choose} was called recently. Slow start reads and clears this flag once per second. Callers write
+     * the flag only if it is clear, which avoids contention.
+     */
     private final AtomicBoolean chosen = new AtomicBoolean();
 
     private LoadBalancer(Builder from) {
@@ -108,7 +111,7 @@ public final class LoadBalancer {
      */
     public void update(ServiceSnapshot snapshot) {
         if (!snapshot.instances().equals(snapshot().instances())) {
-            feedback.tickIfOverdue(clock.nanoTime()); // Slow start needs a current call rate.
+            feedback.tickIfOverdue(clock.nanoTime()); // Slow start uses the call rate, which a tick updates.
         }
         plan.update(snapshot);
     }
@@ -119,8 +122,8 @@ public final class LoadBalancer {
     }
 
     /**
-     * Sets the policy for new calls. If the new policy does not allow an existing ejection or traffic reduction, the
-     * balancer undoes it.
+     * Sets the policy for new calls. Existing ejections and traffic reductions are undone if the new policy does not
+     * allow them.
      */
     public void setPolicy(ServicePolicy policy) {
         plan.change(true, now -> feedback.reconsider(now.with(policy)));
@@ -140,13 +143,17 @@ public final class LoadBalancer {
         return plan.get().policy();
     }
 
-    /** Returns the budget for retries and hedged requests to this service. The client must record each call there. */
+    /**
+     * Returns the budget for retries and hedged requests to this service. The client must record each of its calls in
+     * this budget.
+     */
     public RetryBudget retryBudget() {
         return retryBudget;
     }
 
     /**
-     * Returns the histogram of recent call latencies, which hedging uses. The client must record each latency there.
+     * Returns the histogram of recent call latencies, which hedging uses. The client must record the latency of each
+     * call in this histogram.
      */
     public RecentLatencies latencies() {
         if (latencies.get() == null) {
@@ -267,9 +274,9 @@ public final class LoadBalancer {
     }
 
     /**
-     * Returns whether no call is in flight and no instance is ejected, degraded or new. While the balancer is idle, you
-     * may stop calling {@link #tick()} until the next update. If you stop, call {@code tick()} once before the next
-     * pick.
+     * Returns whether the balancer is idle. The balancer is idle if no call is in flight and no instance is ejected,
+     * degraded or new. While the balancer is idle, you may stop calling {@link #tick()} until the next update. If you
+     * stop, call {@code tick()} once before the next pick.
      */
     public boolean isIdle() {
         return plan.isAtRest()
@@ -306,13 +313,16 @@ public final class LoadBalancer {
         return plan.isAtRest() ? picked : avoidLeaving(now, picked, request);
     }
 
-    /** Picks again if the picked instance is leaving. First runs any overdue tick, so that ejections can end. */
+    /**
+     * Picks again if the picked instance was just ejected or removed, but is still in the routing plan. This method
+     * also runs an overdue tick, because only ticks end ejections.
+     */
     private TrackedCandidate avoidLeaving(Plan now, TrackedCandidate picked, RequestContext request) {
         feedback.tickIfOverdue(clock.nanoTime());
         TrackedCandidate other = picked.stats().isLeaving() ? now.pick(request) : picked;
         if (other != null
                 && other.stats()
-                        .isLeaving()) { // Many instances are leaving, or the hash key maps to a leaving instance.
+                        .isLeaving()) { // The second pick is also unusable, so rebuild the plan without such instances.
             plan.change(true, inputs -> inputs);
             other = plan.get().pick(request);
         }

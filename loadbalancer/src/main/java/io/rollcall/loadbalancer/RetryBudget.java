@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 
 /**
  * Limits retries and hedged requests to a fraction of the calls in the last 10 seconds, like Finagle's retry budget.
- * Even if all calls fail, retries add only that fraction of extra load. The limit is also enforced per second. A burst
- * of failures from an overloaded or crashed instance is exempt from the per-second limit.
+ * Even if all calls fail, retries add only that fraction of extra load. A second limit applies to each single second.
+ * That limit is waived if many calls fail together because an instance is overloaded or has crashed.
  *
  * <p><em>Concurrency:</em> this class is thread-safe. Only the first call in each second takes a lock. Retries are
  * granted one at a time, so the budget is never exceeded.
@@ -18,7 +18,10 @@ import java.util.function.Supplier;
 public final class RetryBudget {
     private static final int SECONDS = 10;
     private static final long SECOND = 1_000_000_000L;
-    /** Even light traffic fails in bursts, so a single second may use this multiple of {@code minPerSecond} retries. */
+    /**
+     * Within one second, the budget allows this many times {@code minPerSecond} retries. Failures come in bursts even
+     * when traffic is light.
+     */
     private static final int BURST = 3;
 
     private final TimeSource time;

@@ -49,7 +49,10 @@ public sealed class Selection implements AutoCloseable {
     private final RequestContext request;
     private final @Nullable Selection before;
 
-    /** Null until the response arrives, then the outcome while the body is being read, and finally ENDED. */
+    /**
+     * The progress of the call. The value is null until the response arrives. While the body is being read, the value
+     * is the reported outcome. After that, the value is ENDED.
+     */
     @SuppressWarnings("unused") // written through the STATE handle
     private volatile @Nullable Object state;
 
@@ -84,10 +87,12 @@ public sealed class Selection implements AutoCloseable {
     }
 
     /**
-     * Reports the outcome and completes the call. If a successful {@linkplain #responded response} was already
-     * reported, only a failure such as a truncated body changes the outcome. If the call is already complete, only
-     * {@link Outcome#UNREACHABLE} has an effect. That outcome still ejects the instance, so you can report a connection
-     * probe that finishes after the call.
+     * Reports the outcome and completes the call. If you already reported a successful {@linkplain #responded
+     * response}, you can still change the outcome to a failure, for example for a truncated body.
+     *
+     * <p>If the call is already complete, this method ignores every outcome except {@link Outcome#UNREACHABLE}. That
+     * outcome still ejects the instance. You can therefore report a failed connection probe even after the call has
+     * completed.
      */
     public void complete(Outcome outcome) {
         if (outcome == Outcome.UNREACHABLE) {
@@ -125,8 +130,8 @@ public sealed class Selection implements AutoCloseable {
     }
 
     /**
-     * Records the instance's own count of in-flight requests from all its clients. Strategies that compare loads use
-     * this count for one second.
+     * Records how many requests the instance says it is processing, across all its clients. Strategies that compare
+     * loads use this number for one second.
      *
      * @throws IllegalArgumentException if {@code requestsInFlight} is negative
      */
@@ -144,8 +149,8 @@ public sealed class Selection implements AutoCloseable {
 
     /**
      * Records the {@code Retry-After} delay that the instance sent. Call this method before you report {@link
-     * Outcome#OVERLOADED}. If this instance rejects nearly all calls and other instances accept them, the balancer
-     * skips this instance during the delay. The delay is capped at five minutes.
+     * Outcome#OVERLOADED}. The balancer may then send no calls to the instance during the delay. This happens only if
+     * the instance rejects nearly all calls while other instances accept calls. The delay is capped at five minutes.
      *
      * @throws IllegalArgumentException if {@code wait} is negative
      */
@@ -166,9 +171,9 @@ public sealed class Selection implements AutoCloseable {
     }
 
     /**
-     * Selects an untried instance for a retry of the same request. The balancer tries instances of the same route
-     * destination first, then the route's fallbacks, and finally ejected instances. You must still report the outcome
-     * of the current attempt.
+     * Selects an untried instance for a retry of the same request. The balancer first looks in the same route
+     * destination as the current attempt, and then in the route's fallbacks. Ejected instances are tried last. You must
+     * still report the outcome of the current attempt.
      *
      * @return the new selection, or empty if all eligible instances were tried
      */
@@ -187,8 +192,8 @@ public sealed class Selection implements AutoCloseable {
     }
 
     /**
-     * Returns client-defined state for the instance, such as a circuit breaker. If no state of this type exists,
-     * {@code initial} creates it. The state is discarded when the instance leaves.
+     * Returns an object that the client keeps for this instance, such as a circuit breaker. If the instance has no
+     * object of this type yet, {@code initial} creates the object. The object is discarded when the instance leaves.
      */
     public <T> T memory(Class<T> type, Supplier<T> initial) {
         return candidate.stats().ofClient(type, initial);
@@ -228,7 +233,8 @@ public sealed class Selection implements AutoCloseable {
     }
 
     /**
-     * A selection that measures its latency. It also serves as the {@link FinishedCall}, to save an allocation.
+     * A selection that measures the latency of its call. This class also implements {@link FinishedCall}, so that no
+     * second object is allocated per call.
      *
      * <p><em>Concurrency:</em> only the thread that reports the first outcome writes and reads the outcome.
      */

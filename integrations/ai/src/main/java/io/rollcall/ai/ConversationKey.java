@@ -32,16 +32,16 @@ final class ConversationKey extends OutputStream {
     private static final Set<String> CONSTANT = Set.of("model", "system", "instructions", "tools");
     private static final Set<String> MESSAGES = Set.of("messages", "input", "prompt");
     /**
-     * The JSON fields that are not hashed. These fields occur in {@code cache_control}, which clients move to the
-     * newest message on each turn.
+     * The JSON fields that are not hashed. These fields occur in {@code cache_control}. Clients move {@code
+     * cache_control} to the newest message on each turn, so hashing these fields would change the key.
      */
     private static final Set<String> LABELS = Set.of("type", "ttl");
 
     private final HashingSink hash = HashingSink.sha256(Okio.blackhole());
     private final BufferedSink texts = Okio.buffer(hash);
-    /** The start of the current string. */
+    /** The first bytes of the JSON string that is being read. */
     private final Buffer word = new Buffer();
-    /** For each nesting depth, whether the enclosing JSON value is an object (set) or an array (clear). */
+    /** Has one bit per nesting depth. The bit is set inside a JSON object, and clear inside a JSON array. */
     private final BitSet objects = new BitSet();
 
     private int depth;

@@ -11,8 +11,8 @@ import okhttp3.OkHttpClient;
 import okhttp3.Response;
 
 /**
- * Sends calls to services through the balanced client. Cancelling the original call also cancels the balanced call.
- * Thread-safe.
+ * Intercepts each call whose host is a service name, and sends the request through Rollcall's client instead.
+ * Cancelling the original call also cancels the call on Rollcall's client. Thread-safe.
  */
 record DelegatingInterceptor(Rollcall rollcall, OkHttpClient client) implements Interceptor {
 

@@ -24,14 +24,15 @@ import okio.BufferedSink;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prepares inference requests for load balancing. Each request gets the hash key of its conversation. Each request is
- * also marked as idempotent, because running an inference twice has no side effects. Other requests, such as uploads,
- * are not changed.
+ * Prepares inference requests for load balancing. Each request gets a hash key that identifies its conversation. Each
+ * request is also marked as idempotent, because running an inference twice has no side effects. Other requests, such as
+ * uploads, are not changed.
  *
- * <p>The vendors' SDKs also retry, so each of their attempts could cause several attempts by Rollcall. To limit the
- * total, a request that an SDK retries is not marked as idempotent. After a 502 or 504 response, a header tells the SDK
- * not to retry. After a 429 or 503 response, the SDK may retry, unless a long {@code Retry-After} indicates an
- * exhausted quota.
+ * <p>The OpenAI and Anthropic SDKs have their own retries, and Rollcall could retry each of those attempts again. To
+ * keep the number of attempts low, this interceptor marks only the SDK's first attempt as idempotent.
+ *
+ * <p>After a 502 or 504 response, the interceptor adds a header that tells the SDK not to retry. After a 429 or 503
+ * response, the header is added only if {@code Retry-After} is long. A long delay indicates an exhausted quota.
  */
 record InferenceInterceptor(Rollcall rollcall, Map<ServiceInstance, LoadPoller> loads) implements Interceptor {
     /** The header in which the OpenAI and Anthropic SDKs send their retry count. */
@@ -40,8 +41,8 @@ record InferenceInterceptor(Rollcall rollcall, Map<ServiceInstance, LoadPoller> 
     private static final String SHOULD_RETRY = "X-Should-Retry";
 
     /**
-     * The longest {@code Retry-After} for which an SDK may retry. With a longer delay, openai-java retries too early,
-     * and anthropic-java may sleep for hours.
+     * If {@code Retry-After} exceeds this value, the AI SDK is told not to retry. With such a delay, openai-java would
+     * retry too early, and anthropic-java might sleep for hours.
      */
     private static final int MAX_RETRY_AFTER_SECONDS = 8;
 
@@ -85,8 +86,9 @@ record InferenceInterceptor(Rollcall rollcall, Map<ServiceInstance, LoadPoller> 
     }
 
     /**
-     * Waits until the servers have reported their load. The load is unknown at startup and after a long idle period.
-     * The wait ends at most 300 ms after the first report, because an overloaded server may never respond.
+     * Waits until the model servers have reported their load. The load is unknown at startup and after a long idle
+     * period. An overloaded server may never report. After the first server has reported, this method therefore waits
+     * at most 300 ms more.
      *
      * @param end completes when this caller should stop waiting
      */
@@ -112,8 +114,8 @@ record InferenceInterceptor(Rollcall rollcall, Map<ServiceInstance, LoadPoller> 
     }
 
     /**
-     * Marks a 503 response to an inference request as a rejection. Model servers send 503 when they are overloaded or
-     * still loading the model.
+     * Adds a header to a 503 response, which tells Rollcall that the server did not process the inference request.
+     * Model servers send 503 when they are overloaded or still loading the model.
      */
     static Response markRejection(Chain attempt) throws IOException {
         Response response = attempt.proceed(attempt.request());

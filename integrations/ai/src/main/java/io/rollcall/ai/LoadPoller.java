@@ -19,21 +19,24 @@ import okhttp3.Request;
 import okhttp3.Response;
 
 /**
- * Polls the load of one model server and reports it to the load balancer. Polling runs in the background until one
- * minute after the last inference request. vLLM and llama.cpp report their load at {@code /metrics}, and llama.cpp also
- * at {@code /slots}. Servers with neither endpoint are polled rarely. A server with no queued requests is reported as
- * idle, so that it gets its usual conversations back.
+ * Polls the load of one model server and reports that load to the load balancer. Polling runs in the background, and
+ * stops one minute after the last inference request. vLLM and llama.cpp report their load at {@code /metrics}, and
+ * llama.cpp also at {@code /slots}. Servers with neither endpoint are polled rarely.
  *
- * <p>A poll carries the credentials of the latest inference request. To protect the credentials, the poller follows no
- * redirects and only polls a server that could receive that request.
+ * <p>If a server has no queued requests, the poller reports a load of 0. The load balancer then stops diverting that
+ * server's conversations to other servers.
  *
- * <p><em>Concurrency:</em> thread-safe. Polling rounds run one at a time, but their HTTP requests may overlap.
- * Overlapping polls help with llama.cpp, which starts processing a waiting request when the next request arrives.
+ * <p>Each poll sends the credentials of the latest inference request. To protect the credentials, the poller follows no
+ * redirects. A server is polled only if the inference request itself could be sent to that server.
+ *
+ * <p><em>Concurrency:</em> thread-safe. The polling task never runs concurrently with itself, but its HTTP requests may
+ * overlap. Overlapping polls help with llama.cpp, which starts processing a waiting request only when the next request
+ * arrives.
  */
 final class LoadPoller implements Runnable, Callback {
     /**
-     * The interval between reports to the load balancer. The load is reported more often than it is polled, because the
-     * load balancer discards a report after one second.
+     * The interval at which the last polled load is passed to the load balancer. The load balancer discards a load
+     * after one second, so the same value is repeated between polls.
      */
     private static final long ROUND_MILLIS = 250;
 
@@ -44,7 +47,9 @@ final class LoadPoller implements Runnable, Callback {
     private static final int MAX_RESPONSE_BYTES = 1 << 20;
     private static final int MAX_LOAD = 1_000_000;
     private static final int UNKNOWN = -1;
-    /** The maximum load to report if the queue length can only be estimated. */
+    /**
+     * Some servers do not expose their queue length, so their load is estimated. The estimate never exceeds this value.
+     */
     private static final int MAX_ESTIMATED_LOAD = 100;
 
     private static final Pattern SLOT = Pattern.compile("\"is_processing\":(true|false)");
@@ -114,7 +119,7 @@ final class LoadPoller implements Runnable, Callback {
         CompletableFuture.delayedExecutor(
                         ROUND_MILLIS, TimeUnit.MILLISECONDS, client.dispatcher().executorService())
                 .execute(this);
-        if (load != UNKNOWN) { // Do not overwrite a load that response headers may have reported.
+        if (load != UNKNOWN) { // Reporting an unknown load would overwrite any load from response headers.
             report();
         }
         if (roundsUntilPoll.decrementAndGet() == 0) {
@@ -186,9 +191,11 @@ final class LoadPoller implements Runnable, Callback {
     /**
      * Parses the load from a {@code /metrics} or {@code /slots} response. The load is 0 if no requests are queued.
      *
-     * <p>Running requests are counted twice. The higher load makes bounded-load hashing skip a full server if another
-     * server has capacity. The {@code /slots} endpoint does not report the queue length. The load is then an estimate,
-     * which grows with each poll that finds all slots busy.
+     * <p>If requests are queued, each running request counts twice. This raises the load of a full server far enough
+     * that bounded-load hashing prefers a server with free capacity.
+     *
+     * <p>The {@code /slots} endpoint does not report the queue length, so the load is estimated. The estimate grows
+     * with each poll that finds all slots busy.
      */
     static int load(String page, int before) {
         List<String> slots =

@@ -38,7 +38,7 @@ public final class Models {
     /** The request header that identifies a conversation for {@link #policy()}. */
     public static final String SESSION = "x-session-id";
 
-    /** The default read and write timeout. The vendors' SDKs have the same default. */
+    /** The default read and write timeout. The OpenAI and Anthropic SDKs use the same default. */
     private static final Duration SOCKET_TIMEOUT = Duration.ofMinutes(10);
 
     private static final double MAX_LOAD_FACTOR = 1.25;
@@ -61,8 +61,8 @@ public final class Models {
     }
 
     /**
-     * Returns a copy of {@code stated} with the strategy, hash key and retry settings of {@link #policy()}. If {@code
-     * stated} already has a non-default value for one of these settings, that value is kept.
+     * Adds the strategy, hash key and retry settings of {@link #policy()} to a copy of {@code stated}, and returns the
+     * copy. A setting that {@code stated} has already changed from its default is not overwritten.
      */
     public static ServicePolicy policy(ServicePolicy stated) {
         ServicePolicy defaults = ServicePolicy.defaults();

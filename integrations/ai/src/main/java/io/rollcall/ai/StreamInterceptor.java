@@ -15,14 +15,15 @@ import okio.ForwardingSource;
 import okio.Okio;
 
 /**
- * Delays a streaming response until the first byte of its body arrives. Servers such as vLLM send the headers before
- * they start computing. If such a server dies before the first byte, the request can still be retried on another
- * instance.
+ * Withholds a streaming response from the caller until the first byte of the body arrives. Servers such as vLLM send
+ * the headers before they start computing. If such a server dies before the first byte, the request can still be
+ * retried on another instance.
  *
- * <p>An idle stream is cancelled if its server has left the registry, because llama.cpp often stops without closing its
- * streams. While the server is registered, an idle stream stays open, because a model can take a long time to respond.
+ * <p>llama.cpp often stops without closing its streams. This interceptor therefore cancels an idle stream if its server
+ * has left the registry. While the server is registered, an idle stream stays open, because a model can take a long
+ * time to respond.
  *
- * @param checkInterval the interval at which an idle stream checks whether its server is still registered
+ * @param checkInterval how often to check whether the server of an idle stream is still registered
  */
 record StreamInterceptor(Rollcall rollcall, Duration checkInterval) implements Interceptor {
 
@@ -51,7 +52,8 @@ record StreamInterceptor(Rollcall rollcall, Duration checkInterval) implements I
             return response.newBuilder().body(watched).build();
         } catch (IOException e) {
             response.close();
-            // OkHttp reports a truncated body as a ProtocolException, which would not be retried.
+            // OkHttp reports a truncated body as a ProtocolException, which is never retried. Wrap the exception to
+            // allow a retry.
             throw e instanceof ProtocolException
                     ? new IOException("The stream was closed before its first byte.", e)
                     : e;

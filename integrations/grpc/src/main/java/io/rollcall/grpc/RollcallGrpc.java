@@ -71,12 +71,12 @@ public final class RollcallGrpc {
      * RollcallGrpc.balance(Grpc.newChannelBuilder("rollcall:///greeter", credentials), rollcall).build();
      * }</pre>
      *
-     * <p>The builder's default service config is kept, including its retries. A load balancing policy in that config
-     * takes precedence over Rollcall's policy.
+     * <p>The builder's default service config is kept, including its retries. If that service config names a load
+     * balancing policy, gRPC uses the named policy instead of Rollcall's policy.
      *
-     * <p>If an interceptor sets a default deadline, add it after calling this method, so that gRPC runs it before
-     * Rollcall's interceptor. Otherwise your interceptor would see the deadline of the incoming request already set on
-     * the call.
+     * <p>If you have an interceptor that sets a default deadline, add that interceptor after calling this method. gRPC
+     * then runs your interceptor before Rollcall's interceptor. In the opposite order, Rollcall would copy the incoming
+     * request's deadline to the call before your interceptor runs.
      *
      * @param builder a builder whose target is {@code rollcall:///NAME}
      * @return {@code builder}
@@ -91,17 +91,18 @@ public final class RollcallGrpc {
     }
 
     /**
-     * Returns a server interceptor that propagates the deadline of each incoming call. The interceptor binds the
-     * deadline as {@link io.rollcall.call.Deadline#current()}, so it limits the handler's outgoing HTTP and gRPC calls.
+     * Returns a server interceptor that propagates the deadline of each incoming call. While the handler runs, {@link
+     * io.rollcall.call.Deadline#current()} returns that deadline. The deadline then also applies to the handler's
+     * outgoing HTTP and gRPC calls.
      */
     public static ServerInterceptor deadlines() {
         return DeadlineInterceptor.INSTANCE;
     }
 
     /**
-     * Returns a server interceptor that copies the named metadata from each incoming call to the handler's outgoing
-     * balanced gRPC calls. The values are stored in gRPC's {@link io.grpc.Context}, so they reach other threads that
-     * run in the same context.
+     * Returns a server interceptor that propagates the named metadata. The values are copied from each incoming call to
+     * the gRPC calls that the handler makes through Rollcall. The values are stored in gRPC's {@link io.grpc.Context},
+     * so they are also available on other threads that run in the same context.
      *
      * @param names the metadata keys, such as {@code x-lane}
      * @throws IllegalArgumentException if a name is not a valid key for ASCII metadata

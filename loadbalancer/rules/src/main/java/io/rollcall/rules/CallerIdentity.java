@@ -4,8 +4,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the application that loads a rule document. The identity supplies the caller's zone and id, so that many
- * callers can share one document. This record is immutable and thread-safe.
+ * The zone and id of the application that loads a rule document. Rules take these values from the identity, so
+ * applications in different zones can share one document. This record is immutable and thread-safe.
  *
  * @param zone the caller's zone, or null if unknown
  * @param id a unique name for the caller, preferably its instance id, or null if unknown
@@ -15,7 +15,10 @@ public record CallerIdentity(
         @Nullable String zone, @Nullable String id) {
     private static final CallerIdentity UNKNOWN = new CallerIdentity(null, null);
 
-    /** Returns an identity without a zone or id. A rule that needs the zone or id must then specify it explicitly. */
+    /**
+     * Returns an identity without a zone or id. With this identity, the rule document itself must specify any zone or
+     * id that its rules need.
+     */
     public static CallerIdentity unknown() {
         return UNKNOWN;
     }

@@ -24,7 +24,10 @@ final class IstioStrategy {
                 .read("consistentHash", value -> value.fields(hash -> consistentHash(hash, to)));
     }
 
-    /** Reads a simple strategy. Envoy's round-robin is weighted, so it maps to smooth weighted round-robin. */
+    /**
+     * Reads Istio's {@code simple} setting. {@code ROUND_ROBIN} becomes smooth weighted round-robin, because Envoy's
+     * round-robin also uses weights.
+     */
     private static void simple(Value value, String name, ServicePolicy.Builder to) {
         switch (name) {
             case "LEAST_REQUEST", "LEAST_CONN", "UNSPECIFIED" -> to.strategy(Strategies.leastRequest());

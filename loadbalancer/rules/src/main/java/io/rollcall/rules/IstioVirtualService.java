@@ -18,13 +18,19 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the HTTP routes of an Istio VirtualService to strict routes within one service. */
+/**
+ * Converts the HTTP routes of an Istio VirtualService to Rollcall routes. Each route stays within one service and never
+ * falls back to other instances.
+ */
 record IstioVirtualService(IstioHosts hosts, BiFunction<String, Value, IstioService> services) {
     private static final int MAX_ROUTES = 200;
     private static final int MAX_DESTINATIONS = 100;
     private static final int MAX_RETRIES = 100;
     private static final String UNSUPPORTED_RETRIES = "use only attempts, perTryTimeout and backoff";
-    /** A catch-all route that fails requests that match no other route. Istio would respond to them with 404. */
+    /**
+     * A final route that selects no instance. A request that matches no other route therefore fails, just as it would
+     * fail with 404 in Istio.
+     */
     private static final Route NO_INSTANCE =
             Route.to(Subset.metadata("route").in()).strict();
 
@@ -164,7 +170,8 @@ record IstioVirtualService(IstioHosts hosts, BiFunction<String, Value, IstioServ
     private record Retries(RetryPolicy policy, @Nullable Duration perTryTimeout) {}
 
     /**
-     * Reads the retry settings. Istio's {@code attempts} excludes the first attempt, whereas Rollcall's includes it.
+     * Reads the retry settings. In Istio, {@code attempts} counts only the retries. In Rollcall, {@code attempts} also
+     * counts the first attempt.
      */
     private static Retries retries(Fields http) {
         ServicePolicy.Builder checked = ServicePolicy.builder();

@@ -4,7 +4,10 @@ package io.rollcall.rules;
 final class JsonTabs {
     private JsonTabs() {}
 
-    /** If {@code text} looks like JSON, replaces each unquoted tab with one space, which preserves error positions. */
+    /**
+     * If {@code text} looks like JSON, replaces each tab outside of quotes with one space. Using exactly one space
+     * keeps the column numbers in error messages correct.
+     */
     static String toBlanks(String text) {
         if (!text.stripLeading().startsWith("{") || text.indexOf('\t') < 0) {
             return text;

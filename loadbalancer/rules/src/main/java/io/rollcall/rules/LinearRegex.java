@@ -16,7 +16,10 @@ final class LinearRegex {
     /** The maximum size of an expression after its repetitions are expanded. This limits compile time and memory. */
     private static final int MAX_COPIES = 50_000;
 
-    /** Matches a repetition such as {@code {2,5}}. Group 1 is a preceding ")", if any. Group 2 is the maximum count. */
+    /**
+     * Matches a repetition such as {@code {2,5}}. Group 1 captures a closing parenthesis directly before the
+     * repetition. Group 2 captures the maximum count.
+     */
     private static final java.util.regex.Pattern REPETITION =
             java.util.regex.Pattern.compile("(\\)?)\\{(?:\\d+,)?(\\d{1,4})");
     /** Inputs longer than this never match. */

@@ -31,7 +31,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RuleWatcher implements AutoCloseable {
     private static final Logger LOG = System.getLogger(RuleWatcher.class.getName());
-    /** The placeholder content of an unreadable file. A valid document never consists of a single NUL byte. */
+    /**
+     * Stands in for the content of a file that cannot be read. No valid document equals this value, which is a single
+     * NUL byte.
+     */
     private static final byte[] UNREADABLE = {0};
     /** The number of identical reads that are required if the file looks incomplete. */
     private static final int MAX_INCOMPLETE_READS = 10;

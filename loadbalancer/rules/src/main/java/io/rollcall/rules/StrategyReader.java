@@ -38,7 +38,10 @@ final class StrategyReader {
         }
     }
 
-    /** Reads only the options of the named strategy, so that other options are reported as unknown. */
+    /**
+     * Reads the options that the named strategy supports. Any other option stays unread and is later reported as an
+     * unknown key.
+     */
     private static void withOptions(Fields fields, String name, Consumer<Strategy> consumer) {
         switch (name) {
             case "least-request" ->

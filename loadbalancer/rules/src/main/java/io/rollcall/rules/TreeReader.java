@@ -129,7 +129,10 @@ final class TreeReader {
         return new Mapping(List.copyOf(entries), place);
     }
 
-    /** Resolves an alias. An anchor is registered only after its value is complete, so cycles are impossible. */
+    /**
+     * Resolves a YAML alias. An alias cannot create a cycle, because an anchor is registered only after its whole value
+     * has been read.
+     */
     private Tree aliased(AliasEvent alias, Place place) {
         Anchored anchored = anchors.get(alias.getAlias());
         if (anchored == null) {

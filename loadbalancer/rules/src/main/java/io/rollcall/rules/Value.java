@@ -213,7 +213,10 @@ record Value(Tree tree, String path, Problems problems) {
         }
     }
 
-    /** Returns the value if it is a percentage such as {@code 10%}, or null. Quotes are allowed, as JSON needs them. */
+    /**
+     * Returns the value if it is a percentage such as {@code 10%}, or null otherwise. The percentage may be quoted,
+     * because JSON requires the quotes.
+     */
     private @Nullable String percent() {
         return tree instanceof Scalar scalar && PERCENT.matcher(scalar.text()).matches() ? scalar.text() : null;
     }

@@ -75,9 +75,9 @@ public record OutlierDetection(boolean isOn, boolean slowness, Duration maxEject
         }
 
         /**
-         * Sets the maximum duration of an ejection. A shorter duration makes all health scores decay faster, so more
-         * calls go to instances that are still failing. Default: 75 seconds. If each instance receives 5 or more calls
-         * per second, ejections end within 24 seconds.
+         * Sets the maximum duration of an ejection. A shorter duration makes the balancer forget failures sooner, so
+         * more calls go to instances that are still failing. Default: 75 seconds. Under steady traffic of 5 or more
+         * calls per second per instance, an ejection lasts at most 24 seconds.
          *
          * @throws IllegalArgumentException if {@code time} is not positive
          */

@@ -26,7 +26,10 @@ import java.time.Duration;
 public record SlowStart(boolean isEarned, Duration window, double aggression, double minShare) {
     private static final SlowStart OFF = builder().build();
     private static final SlowStart EARNED = new Builder(true).build();
-    /** The weight rises in this many steps, to avoid needless recompilation of the plan. */
+    /**
+     * A new instance's weight rises in this many steps instead of continuously, because every change recompiles the
+     * routing plan.
+     */
     private static final int STEPS = 20;
 
     /** Returns settings that give new instances their full weight immediately. */
@@ -36,11 +39,15 @@ public record SlowStart(boolean isEarned, Duration window, double aggression, do
 
     /**
      * Returns adaptive slow start, which is the default. A new instance initially receives 1 in 400 calls, but at least
-     * one call every two seconds. A response counts as fast if it takes less than twice the typical latency of the
-     * other instances. Each second, the instance's traffic quadruples if most of its responses were fast, and halves if
-     * most were slow. If most responses since the instance started were slow, a fast second only doubles its traffic.
-     * Such a slow instance still gets at least one call every ten seconds. After five minutes, the instance's traffic
-     * grows regardless of latency.
+     * one call every two seconds.
+     *
+     * <p>A response counts as fast if it takes less than twice the typical latency of the other instances. After each
+     * second with mostly fast responses, the instance's traffic quadruples. After each second with mostly slow
+     * responses, the traffic is halved.
+     *
+     * <p>An instance is treated more cautiously if most of its responses since startup were slow. Its traffic then
+     * doubles instead of quadrupling, and its minimum is one call every ten seconds. After five minutes, an instance's
+     * traffic grows regardless of latency.
      *
      * <p>A client that has just started skips slow start. A client also skips slow start if it calls each instance less
      * than once every two seconds. If the client {@linkplain io.rollcall.loadbalancer.LoadBalancer#choose() chooses}

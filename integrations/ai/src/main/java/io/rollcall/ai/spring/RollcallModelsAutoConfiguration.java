@@ -49,7 +49,7 @@ final class RollcallModelsAutoConfiguration {
     @ConditionalOnBean(Rollcall.class)
     static class OpenAi {
 
-        /** Runs after the application's customizers, so that their interceptors come first. */
+        /** Adds Rollcall's interceptor after the application's interceptors, which would otherwise be bypassed. */
         @Bean
         @Order
         OpenAiHttpClientBuilderCustomizer rollcallOpenAiCustomizer(Rollcall rollcall) {
@@ -62,7 +62,7 @@ final class RollcallModelsAutoConfiguration {
     @ConditionalOnBean(Rollcall.class)
     static class Anthropic {
 
-        /** Runs after the application's customizers, so that their interceptors come first. */
+        /** Adds Rollcall's interceptor after the application's interceptors, which would otherwise be bypassed. */
         @Bean
         @Order
         AnthropicHttpClientBuilderCustomizer rollcallAnthropicCustomizer(Rollcall rollcall) {

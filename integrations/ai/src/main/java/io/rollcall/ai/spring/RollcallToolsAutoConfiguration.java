@@ -76,8 +76,8 @@ record RollcallToolsAutoConfiguration(Rollcall rollcall, Environment environment
     }
 
     /**
-     * Replaces Spring AI's tool provider, which fails if any one server fails. Also disables eager client
-     * initialization, which would wait for every server at startup.
+     * Replaces Spring AI's tool provider, which fails completely if a single MCP server fails. Also stops Spring AI
+     * from initializing the MCP clients at startup, because startup would then wait for every server.
      */
     @Bean
     static BeanPostProcessor rollcallToolProvider(BeanFactory beans) {

@@ -34,8 +34,8 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
     private static final Logger LOG = LoggerFactory.getLogger(ServiceTools.class);
 
     /**
-     * A stopping server drains for one second, and its session must be closed within that time. The refresh interval
-     * must therefore be shorter.
+     * How often each MCP server is checked for changes. A stopping server keeps running for only one more second. This
+     * interval must be shorter, so that the client can close its session in time.
      */
     private static final long REFRESH_INTERVAL_MILLIS = 500;
     /**
@@ -60,7 +60,7 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
      *     service
      * @param models converts a server's MCP tools to Spring AI tool callbacks
      */
-    @SuppressWarnings("deprecation") // The builder cannot create a subclass.
+    @SuppressWarnings("deprecation") // The constructor is deprecated, but its replacement is a builder that cannot create a subclass.
     ServiceTools(
             List<McpSyncClient> clients,
             Function<McpSyncClient, List<ServiceInstance>> instances,
@@ -127,7 +127,7 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
                     failures = 0;
                     first.completeOnTimeout(null, 1, TimeUnit.SECONDS);
                 }
-            } catch (RuntimeException | Error e) { // A malformed response can overflow the stack.
+            } catch (RuntimeException | Error e) { // Catch Error too, because a malformed response can cause a StackOverflowError.
                 seen = null;
                 failed(e);
             }
@@ -135,7 +135,7 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
         }
 
         private void failed(Throwable e) {
-            if (++failures == 2) { // A single failure may just be an expired session.
+            if (++failures == 2) { // Ignore the first failure, which may only mean that the session expired.
                 tools = List.of();
                 String cause = NestedExceptionUtils.getMostSpecificCause(e).toString();
                 LOG.warn(
@@ -146,7 +146,7 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
         }
 
         private List<ToolCallback> listed() {
-            Map<String, ToolCallback> listed = new LinkedHashMap<>(); // Duplicate tool names fail a request.
+            Map<String, ToolCallback> listed = new LinkedHashMap<>(); // Keyed by name, because a request fails if two tools have the same name.
             int characters = 0;
             String next = null;
             for (int pages = 0; pages == 0 || (next != null && !next.isEmpty()); pages++) {

@@ -25,11 +25,11 @@ import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pins the requests of an MCP session to the instance that created the session. A rejected request is never retried on
- * another instance, because that instance would not know the session.
+ * Sends all requests of an MCP session to the instance that created the session. A rejected request is never retried on
+ * another instance, because other instances do not know the session.
  *
- * <p>If the instance drains or deregisters, the session moves to another instance, and running calls finish on the old
- * instance. If the instance dies, the MCP client receives a 404 response and starts a new session.
+ * <p>If the instance drains or deregisters, this class opens a replacement session on another instance. Running calls
+ * finish on the old instance. If the instance dies, the MCP client receives a 404 response and starts a new session.
  *
  * <p>This class is thread-safe.
  *
@@ -111,15 +111,15 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
             }
             Response response = timed.proceed(session.at(request.newBuilder()));
             if (response.code() != NOT_FOUND) {
-                return response.newBuilder().removeHeader(ID).build(); // Clients keep their original session ID.
+                return response.newBuilder().removeHeader(ID).build(); // The client must keep using its original session ID.
             }
-            response.close(); // If the instance has left, another instance sent the 404. Move the session and retry.
+            response.close(); // If the session's instance has left, the 404 came from a different instance. Open a replacement session there, and retry.
             return ends || !leaves(session.instance()) ? unknown(name, session, request) : intercept(chain);
         } catch (IOException e) {
             if (e instanceof InterruptedIOException || chain.call().isCanceled()) {
                 throw e;
             }
-            return unknown(name, session, request); // Drop the session, or the next call would fail too.
+            return unknown(name, session, request); // Discard the session, because its next call would fail too.
         }
     }
 
@@ -138,7 +138,7 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
             if (next != last) {
                 return next;
             }
-            end(last, chain.request()); // Close first: the open notification stream would delay the shutdown.
+            end(last, chain.request()); // Close the old session first, because its notification stream delays the server's shutdown.
             Request.Builder begin = last.begin().newBuilder();
             chain.request().headers("Authorization").forEach(latest -> begin.header("Authorization", latest));
             try (Response response = chain.proceed(begin.build())) {
@@ -178,9 +178,9 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
     }
 
     /**
-     * Reports a lost session to the MCP client. On every 404 response, the client starts a new session and aborts the
-     * calls of the old session. To avoid repeated restarts, only the first POST of a lost session gets a 404. The
-     * notification stream gets a 405, which the client tolerates.
+     * Builds the response that tells the MCP client that its session is lost. Each 404 response makes the client abort
+     * its running calls and start a new session. Only the first POST of a lost session therefore gets a 404, so that
+     * the client restarts only once. The request for the notification stream gets a 405, which the client tolerates.
      */
     private Response unknown(String name, @Nullable Session session, Request request) throws IOException {
         if (request.method().equals("POST")) {

@@ -29,8 +29,8 @@ public final class CallInterceptor implements ClientInterceptor {
             NameResolver.Args.Key.create("rollcall-interceptor");
 
     /**
-     * If a call's propagated deadline is shorter than this value, a timeout is not counted as a failure of the
-     * instance. HTTP calls use the same rule.
+     * A call can inherit its deadline from the incoming request. If the inherited deadline is shorter than this value,
+     * a timeout does not count as a failure of the instance. HTTP calls use the same rule.
      */
     private static final long MIN_DEADLINE_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -67,7 +67,7 @@ public final class CallInterceptor implements ClientInterceptor {
             timeout =
                     service == null ? null : rollcall.service(service).policy().timeout();
         } catch (IllegalStateException closed) {
-            return options; // The channel fails the call with an error status.
+            return options; // Rollcall is closed. The channel will fail the call with an error status.
         }
         if (timeout == null) {
             return options;

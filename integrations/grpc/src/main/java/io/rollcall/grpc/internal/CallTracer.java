@@ -116,8 +116,8 @@ final class CallTracer extends ClientStreamTracer {
     }
 
     /**
-     * Returns the outcome for an expired deadline. If the instance has already responded, the expiry is not a failure,
-     * because a stream may run until its deadline.
+     * Returns the outcome of a call whose deadline has expired. A stream may normally run until its deadline. The
+     * expiry is therefore not a failure if the instance has already responded.
      */
     private Outcome tooLate() {
         return responded || call.hasShortDeadline() ? Outcome.CANCELLED : Outcome.TIMEOUT;

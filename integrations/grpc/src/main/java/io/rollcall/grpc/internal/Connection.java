@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A channel's connection to one instance. The connection is opened when a call first needs it. After a failure, this
- * class creates a new gRPC subchannel. The old subchannel would wait up to two minutes before reconnecting, whereas
- * Rollcall detects a recovered instance within seconds.
+ * class replaces the gRPC subchannel with a new subchannel. The old subchannel would wait up to two minutes before
+ * reconnecting, which is too slow for an instance that recovers within seconds.
  *
  * <p><em>Concurrency:</em> the state changes only in the channel's synchronization context. Any thread may read the
  * volatile fields.
@@ -38,19 +38,20 @@ final class Connection extends ClientStreamTracer.Factory {
      */
     private static final long RECONNECT_DELAY_MILLIS = 1_000;
     /**
-     * When a call opens a connection, the call waits up to this long before it picks another instance. Without the
-     * wait, a new instance that is rarely chosen would lose that call. The call uses its route's fallbacks only after
-     * one second.
+     * How long a call waits for the connection that it opened, before the call picks another instance. Without this
+     * wait, the first call to a new instance would always go elsewhere. The fallback instances of a route are used only
+     * after one second.
      */
     private static final long CONNECT_WAIT_MILLIS = 100;
     /**
-     * A connection is considered unresponsive if it receives no data for this long after a call was sent. A call that
-     * exceeds its deadline ends this wait early.
+     * A connection is considered unresponsive if it receives no data for this long after a call was sent. If the call
+     * exceeds its deadline earlier, the connection is considered unresponsive at that point.
      */
     private static final long UNRESPONSIVE_NANOS = TimeUnit.SECONDS.toNanos(1);
     /**
-     * For this long after a reconnect, a single timeout does not cause another reconnect, because the server may just
-     * be slow. If the new connection has received data before, two consecutive timeouts still cause a reconnect.
+     * The minimum time between two reconnects that are each caused by a single timeout. The limit exists because the
+     * server may just be slow. Two consecutive timeouts cause an earlier reconnect, but only if the current connection
+     * has ever received data.
      */
     private static final long MIN_RECONNECT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -70,8 +71,8 @@ final class Connection extends ClientStreamTracer.Factory {
     private volatile @Nullable PickResult ready;
     private volatile boolean late;
     /**
-     * The time since which a call has been waiting for data. The value is 0 if no call was sent after data last
-     * arrived.
+     * The time at which this connection started waiting for a response. The value is 0 if no call has been sent since
+     * data last arrived.
      */
     private volatile long unansweredSinceNanos;
 
@@ -86,7 +87,7 @@ final class Connection extends ClientStreamTracer.Factory {
         this.service = service;
         this.instance = instance;
         this.address = address;
-        // Report an unresolvable host immediately, so that calls do not wait for one such host after another.
+        // Report an unresolvable host now. Otherwise a call could waste time trying several unresolvable hosts in turn.
         if (address.getAddresses().get(0) instanceof InetSocketAddress host && host.isUnresolved()) {
             report(new UnknownHostException(host.getHostString()));
         }
@@ -159,7 +160,10 @@ final class Connection extends ClientStreamTracer.Factory {
                 .schedule(step, millis, TimeUnit.MILLISECONDS, helper.getScheduledExecutorService());
     }
 
-    /** Lets waiting calls use other instances. A frozen process can accept a connection and then never respond. */
+    /**
+     * Stops calls from waiting for this connection if it is still not established. A frozen process can accept a TCP
+     * connection and then never respond.
+     */
     private void late() {
         if (state == ConnectivityState.CONNECTING) {
             late = true;
@@ -184,7 +188,7 @@ final class Connection extends ClientStreamTracer.Factory {
             if (hasFailed || failure.getCause() != null) {
                 fail();
             }
-            hasFailed = true; // A failure without a cause probably means "not serving".
+            hasFailed = true; // A failure without a cause is probably a failed health check.
         }
         balancer.publish();
     }
@@ -216,8 +220,8 @@ final class Connection extends ClientStreamTracer.Factory {
     }
 
     /**
-     * Records that a call was sent, and returns the time since which the connection has been waiting for data. Any
-     * thread may call this method.
+     * Records that a call was sent. Returns the time at which the connection started waiting for a response. Any thread
+     * may call this method.
      */
     long sent() {
         long since = unansweredSinceNanos;
@@ -263,10 +267,7 @@ final class Connection extends ClientStreamTracer.Factory {
         });
     }
 
-    /**
-     * Starts tracking an attempt. Tracking starts here instead of in the picker, because not every pick results in a
-     * stream.
-     */
+    /** Starts tracking an attempt. The picker cannot do this, because gRPC does not start a stream for every pick. */
     @Override
     public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
         GrpcCall call = GrpcCall.of(info.getCallOptions(), headers);

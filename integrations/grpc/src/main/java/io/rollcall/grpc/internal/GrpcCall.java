@@ -36,8 +36,8 @@ public final class GrpcCall implements RequestContext {
     private final Context context = Context.current();
     private final boolean shortDeadline;
     /**
-     * The metadata of the current attempt. The field need not be volatile, because each thread writes it before reading
-     * it.
+     * The metadata of the current attempt. The field is not volatile, because each thread sets the field itself before
+     * reading it.
      */
     private @Nullable Metadata metadata;
 
@@ -142,8 +142,8 @@ public final class GrpcCall implements RequestContext {
     }
 
     /**
-     * Returns whether the client cancelled the attempt. If the client did not, a CANCELLED status means that the server
-     * is shutting down.
+     * Returns whether the client cancelled the attempt. A CANCELLED status that the client did not cause means that the
+     * server is shutting down.
      */
     boolean hasDropped(CallTracer attempt) {
         CallTracer first = answered;

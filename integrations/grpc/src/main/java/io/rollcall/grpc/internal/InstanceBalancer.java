@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 final class InstanceBalancer extends LoadBalancer {
     private static final long REPICK_DELAY_MILLIS = 1_000;
     /**
-     * The number of hash buckets per connection. A sparse hash table has few collisions. Collisions would slow down
-     * picks through branch mispredictions.
+     * The number of buckets per entry in the hash map of connections. Extra buckets make collisions rare. Collisions
+     * would cause branch mispredictions and slow down each pick.
      */
     private static final int SLOTS = 8;
 
@@ -49,8 +49,8 @@ final class InstanceBalancer extends LoadBalancer {
     /**
      * Creates the load balancer of one channel.
      *
-     * @param channel the helper that receives new pickers. Pickers bypass the health-checking helper, which would copy
-     *     every pick result.
+     * @param channel the channel's own helper, which receives new pickers. Pickers are not passed to the
+     *     health-checking helper, because that helper would copy every pick result.
      * @param helper the helper that creates the subchannels
      */
     InstanceBalancer(Helper channel, Helper helper) {
@@ -124,7 +124,7 @@ final class InstanceBalancer extends LoadBalancer {
             if (chosen != null) {
                 chosen.request();
             }
-        } catch (RuntimeException e) { // The next call reports the problem, such as a missing instance.
+        } catch (RuntimeException e) { // Ignore the error here. The next call will fail with the same error.
             publishLater();
         }
     }
@@ -155,8 +155,8 @@ final class InstanceBalancer extends LoadBalancer {
 
     /**
      * Reports a call that failed because its connection was closed. If the application closed the channel, the failure
-     * is not counted against the instance. gRPC may fail the calls just before it shuts down this balancer, so the
-     * report is queued behind a pending shutdown. Any thread may call this method.
+     * is not counted against the instance. gRPC may fail the calls just before it shuts down this balancer. The report
+     * is therefore delayed until any pending shutdown has run. Any thread may call this method.
      */
     void broken(Selection call) {
         SynchronizationContext context = helper.getSynchronizationContext();

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * picker is created. Thread-safe.
  */
 final class InstancePicker extends SubchannelPicker {
-    /** The maximum number of times that one pick asks the load balancing strategy. */
+    /** The maximum number of times that the picker asks the load balancing strategy for an instance, per pick. */
     private static final int MAX_CHOICES = 10;
 
     private final InstanceBalancer balancer;
@@ -61,7 +61,10 @@ final class InstancePicker extends SubchannelPicker {
         }
     }
 
-    /** Picks again because the chosen instance is not connected or was already tried by this call. */
+    /**
+     * Picks another instance. Called if the first choice is not connected, or if this call has already tried that
+     * instance.
+     */
     private PickResult pickOther(GrpcCall call, ServiceInstance first) {
         ServiceInstance chosen = first;
         boolean connectsSoon = false;
@@ -109,8 +112,8 @@ final class InstancePicker extends SubchannelPicker {
     }
 
     /**
-     * Returns whether an eligible instance serves gRPC. The channel can connect to such an instance after its host has
-     * been resolved.
+     * Returns whether any eligible instance serves gRPC. Such an instance may have no connection yet, because its DNS
+     * lookup is still running.
      */
     private boolean speaksGrpc(GrpcCall call) {
         return service.instances().stream().noneMatch(InstanceAddress::declaresPort)
@@ -150,8 +153,8 @@ final class InstancePicker extends SubchannelPicker {
     }
 
     /**
-     * Returns an UNAVAILABLE status. Only an unexpected cause is attached, because gRPC includes the cause's stack
-     * trace in its messages.
+     * Returns an UNAVAILABLE status. The cause is attached only if it is not one of Rollcall's own exceptions. gRPC
+     * would otherwise add a needless stack trace to its error messages.
      */
     static Status unavailable(@Nullable String reason, Throwable cause) {
         Status status = Status.UNAVAILABLE.withDescription(reason);

@@ -81,8 +81,8 @@ class KnownHosts {
     }
 
     /**
-     * Starts the waiting lookups. A host whose lookups have always failed can be slow to resolve. Such a lookup starts
-     * only if fewer than 50% of the allowed lookups are running.
+     * Starts the queued DNS lookups. If a host has never been resolved successfully, its next lookup is likely to be
+     * slow. Such a lookup starts only while fewer than 50% of the maximum number of lookups are running.
      */
     private void begin() {
         while (!waiting.isEmpty() && running.size() < (isUnknown(waiting.element()) ? MAX_LOOKUPS / 2 : MAX_LOOKUPS)) {
@@ -98,7 +98,7 @@ class KnownHosts {
     private void found(String host, List<InetAddress> now) {
         running.remove(host);
         List<InetAddress> before = known.get(host);
-        // DNS often returns the same addresses in a different order.
+        // Compare as sets, because DNS often returns the same addresses in a different order.
         if (before == null || (!now.isEmpty() && !Set.copyOf(now).equals(Set.copyOf(before)))) {
             known.put(host, now);
         }

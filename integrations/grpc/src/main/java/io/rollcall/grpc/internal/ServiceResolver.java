@@ -73,8 +73,8 @@ final class ServiceResolver extends NameResolver {
     }
 
     /**
-     * Resolves the hosts again, because an address may have changed after a connection closed. Concurrent refreshes are
-     * merged.
+     * Resolves the host names again. gRPC requests a refresh when a connection closes, because the host's address may
+     * have changed. Concurrent refreshes are merged.
      */
     @Override
     public void refresh() {
@@ -91,7 +91,7 @@ final class ServiceResolver extends NameResolver {
         List<ServiceInstance> stating =
                 all.stream().filter(InstanceAddress::declaresPort).toList();
         if (!stating.isEmpty()) {
-            lookUp(service, stating); // Instances without a gRPC port do not serve gRPC.
+            lookUp(service, stating); // Assume that the remaining instances do not serve gRPC.
         } else if (second == null) {
             watchSecond();
         } else if (ofSecond.isEmpty()) {
@@ -143,8 +143,8 @@ final class ServiceResolver extends NameResolver {
     }
 
     /**
-     * Returns whether the instance accepts calls. The filter is needed for gRPC's built-in policies, which ignore
-     * status and weight.
+     * Returns whether the instance accepts calls. The resolver must filter the instances, because gRPC's built-in load
+     * balancing policies ignore an instance's status and weight.
      */
     private static boolean takesCalls(ServiceInstance instance) {
         InstanceStatus status = instance.status();

@@ -41,8 +41,8 @@ class BalancedChannels<B extends ManagedChannelBuilder<B>> implements GrpcChanne
             Channel settings = channel == null ? channels.getOrDefault("default", new Channel()) : channel;
             Duration deadline = settings.getDefault().getDeadline();
             if (deadline != null && deadline.toMillis() > 0) {
-                // Set the default deadline here, because Spring Boot's own interceptor runs too late. By then, Rollcall
-                // has already applied the deadline of the incoming request.
+                // Set the default deadline before Rollcall's interceptor runs. Spring Boot's own interceptor would run
+                // after Rollcall has copied the incoming request's deadline to the call.
                 builder.intercept(new DefaultDeadlineSetupClientInterceptor(deadline));
             }
         }

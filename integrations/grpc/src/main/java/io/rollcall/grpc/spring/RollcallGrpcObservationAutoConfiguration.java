@@ -37,8 +37,8 @@ final class RollcallGrpcObservationAutoConfiguration {
     }
 
     /**
-     * Spring Boot's observation interceptor is defined earlier, so its observation is already open when this
-     * interceptor runs.
+     * Adds the instance to the call's observation. Spring Boot's interceptor is defined earlier, and has already opened
+     * that observation.
      */
     @Bean
     @GlobalClientInterceptor

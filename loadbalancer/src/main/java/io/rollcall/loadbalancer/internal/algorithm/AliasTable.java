@@ -52,7 +52,7 @@ public final class AliasTable {
             columns[full] = column(1, full);
         }
         while (small > 0) {
-            // These entries are left over because of rounding errors. An entry with weight 0 must never be drawn.
+            // Only rounding errors can leave entries here. Give each entry its own column, unless its weight is 0.
             int full = work[--small];
             columns[full] = weights[full] > 0 ? column(1, full) : column(0, heaviest(weights));
         }
@@ -73,7 +73,10 @@ public final class AliasTable {
         return alias ^ ((alias ^ own) & below);
     }
 
-    /** Packs a column. The threshold cannot represent 2^32, so a full column must use itself as its alias. */
+    /**
+     * Packs a threshold and an alias into one long. A threshold of 100% does not fit into 32 bits. A column that should
+     * always select its own index must therefore pass that index as the alias.
+     */
     private static long column(double share, int alias) {
         long threshold = share >= 1 ? 0xffff_ffffL : Math.round(share * 0x1p32);
         return Math.min(threshold, 0xffff_ffffL) << 32 | alias;

@@ -4,8 +4,9 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * A peak-sensitive exponentially weighted moving average (EWMA) of one instance's latency. A sample above the average
- * replaces the average immediately. A lower sample is weighted by the time since the previous sample.
+ * An exponentially weighted moving average (EWMA) of one instance's latency, which reacts immediately to peaks. A
+ * sample above the average replaces the average. A sample below the average lowers the average gradually. The more time
+ * has passed since the previous sample, the more the average drops.
  *
  * <p><em>Concurrency:</em> this class is lock-free. Each sample atomically advances the timestamp, so no interval is
  * counted twice. The average is then updated by compare-and-set. The fields are padded to prevent false sharing.
@@ -14,7 +15,10 @@ public final class LatencyAverage extends LatencyCell {
     /** The value of {@link #nanos()} before the first sample. */
     public static final double UNKNOWN = 0;
 
-    /** The minimum average. With an average of 0, in-flight calls would no longer affect the instance's cost. */
+    /**
+     * The average never drops below this value. An instance's cost is its average multiplied by its load, so an average
+     * of 0 would hide any load.
+     */
     private static final double MIN_NANOS = 1;
 
     private static final VarHandle NANOS;
@@ -50,8 +54,9 @@ public final class LatencyAverage extends LatencyCell {
     }
 
     /**
-     * Records a lower bound for the latency, for example from a cancelled call. The sample is used only if it exceeds
-     * the current average. Until there is an average, the sample is compared with {@code initial} instead.
+     * Records that a call took at least {@code sample} nanoseconds, for example because the call was cancelled. The
+     * sample is used only if it exceeds the current average. If there is no average yet, the sample must exceed {@code
+     * initial} instead.
      */
     public void recordAtLeast(double sample, long now, double decayNanos, double initial) {
         double known = nanos();
@@ -76,7 +81,10 @@ public final class LatencyAverage extends LatencyCell {
         } while (!NANOS.compareAndSet(this, known, next));
     }
 
-    /** Returns e^(−Δt/τ) for the time since the last sample. Small exponents use a faster Taylor series. */
+    /**
+     * Returns the weight that the old average keeps, which is e^(−Δt/τ). Δt is the time since the last sample, and τ is
+     * {@code decayNanos}. For small exponents, a Taylor series is faster than {@code Math.exp}.
+     */
     private double kept(long now, double decayNanos) {
         double x = elapsed(now) / decayNanos;
         return x < 1e-3 ? 1 - x + x * x / 2 : Math.exp(-x);

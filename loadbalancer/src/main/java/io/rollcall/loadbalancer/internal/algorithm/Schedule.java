@@ -5,22 +5,26 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 
 /**
- * Precomputes one round of smooth weighted round-robin. Each index appears in proportion to its weight, and its turns
- * are spread as evenly as possible.
+ * Precomputes the order of picks for smooth weighted round-robin. The result is one round, which is an array of indices
+ * that repeats forever. Each index appears in proportion to its weight, and its appearances (turns) are spread as
+ * evenly as possible.
  *
- * <p>Let r be an index's fraction of the total weight. Turn k of that index (starting at 0) becomes available at
- * position k / r, and its deadline is position (k + 1) / r. The available turn with the earliest deadline goes first,
- * as in Envoy's earliest-deadline-first scheduler. This algorithm solves the chairman assignment problem (Tijdeman,
- * 1980). After a full round, each index has had exactly its share of the turns. During a round, no index gets a whole
- * turn ahead of its share.
+ * <p>Let r be an index's fraction of the total weight. Turn k of that index (starting at 0) may not come before
+ * position k / r. The deadline of that turn is position (k + 1) / r. Each position gets the available turn with the
+ * earliest deadline, as in Envoy's earliest-deadline-first scheduler. This algorithm solves the chairman assignment
+ * problem (Tijdeman, 1980).
  *
- * <p>Integer weights are divided by their greatest common divisor. If the round is still too long, or the weights are
- * fractional, the weights are scaled and rounded. The rounding error is at most one turn per index.
+ * <p>After a full round, each index has had exactly as many turns as its weight requires. During a round, an index is
+ * always less than one turn ahead of its ideal count.
+ *
+ * <p>Integer weights are divided by their greatest common divisor, to shorten the round. Fractional weights, and
+ * weights that would still make the round too long, are scaled and rounded. The rounding error is at most one turn per
+ * index.
  */
 public final class Schedule {
     /** The maximum number of turns in one round. */
     public static final int LONGEST = 65_536;
-    /** The average number of turns per index if the weights are fractional. */
+    /** Fractional weights are scaled up so that an average index appears this many times per round. */
     private static final int FINE = 256;
 
     private Schedule() {}

@@ -3,12 +3,14 @@ package io.rollcall.loadbalancer.internal.algorithm;
 /**
  * A round-robin counter.
  *
- * <p><em>Concurrency:</em> this class is thread-safe, and each turn costs one atomic add. Before the counter overflows,
- * it is reduced by a whole number of rounds, so that no turn is skipped.
+ * <p><em>Concurrency:</em> this class is thread-safe, and each pick costs one atomic add. To prevent overflow, a
+ * multiple of the list size is occasionally subtracted from the counter. Subtracting such a multiple does not change
+ * which index comes next.
  */
 public final class Sequence {
     /**
-     * When the counter reaches this value, it is reduced. The gap to overflow leaves room for concurrent increments.
+     * The counter is reduced when it reaches this value. The value is far below the int limit, because other threads
+     * may increment the counter before the reduction happens.
      */
     private static final int HIGH = 1 << 30;
 

@@ -6,8 +6,8 @@ import java.lang.invoke.VarHandle;
 
 /**
  * Counts the calls to one instance. This class is the superclass of {@link CandidateStats}, so the counters come first
- * in memory. A pick that compares loads therefore reads only one cache line per instance. The fields of the subclass
- * are rarely written, so they also act as padding that prevents false sharing.
+ * in memory. Comparing the load of two instances therefore reads only one cache line per instance. The rarely written
+ * fields of the subclass follow the counters, and protect the counters from false sharing.
  *
  * <p><em>Concurrency:</em> any thread may start and complete calls. One field holds the in-flight calls (lower 32 bits)
  * and the completed calls (upper 32 bits). Each update is therefore a single atomic add.
@@ -30,7 +30,8 @@ public abstract class CallCounts extends LeadingPadding {
     @SuppressWarnings("unused") // accessed through the CALLS handle
     private volatile long calls;
     /**
-     * Upper 32 bits: the load that the instance reported. Lower 32 bits: this client's in-flight calls at that time.
+     * The last load report. The upper 32 bits hold the load that the instance reported. The lower 32 bits hold the
+     * number of calls that this client had in flight when the report arrived.
      */
     private volatile long report = NOT_REPORTED;
 

@@ -76,13 +76,16 @@ public final class CandidateStats extends CallCounts {
         leaving = true;
     }
 
-    /** Returns whether picks must skip this instance although the current plan still contains it. */
+    /**
+     * Returns whether the instance is leaving, for example because it was just ejected or removed. The routing plan
+     * still contains a leaving instance until the plan is recompiled, so picks must skip the instance.
+     */
     public boolean isLeaving() {
         return leaving;
     }
 
     public void leaving(boolean now) {
-        if (leaving != now) { // Avoid needless writes to a cache line that picks read.
+        if (leaving != now) { // Every pick reads this field, and each write would invalidate its cache line.
             leaving = now;
         }
     }
@@ -180,8 +183,8 @@ public final class CandidateStats extends CallCounts {
         }
 
         /**
-         * Returns the evidence that this window has a higher failure rate than {@code others}, as a log-likelihood
-         * ratio.
+         * Returns how strongly the counts suggest that this window's failure rate is higher than the rate in {@code
+         * others}. The result is a log-likelihood ratio.
          */
         public double evidenceAgainst(Window others) {
             boolean worse = failures > 0 && others.calls > 0 && failureShare() > others.failureShare();

@@ -3,7 +3,8 @@ package io.rollcall.loadbalancer.internal.candidate;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The fraction of its full traffic share that a new instance receives during adaptive slow start.
+ * Tracks how much of its normal traffic a new instance receives during adaptive slow start. This fraction is called the
+ * share.
  *
  * <p><em>Concurrency:</em> any thread may record responses. The share is changed under the balancer's lock.
  */
@@ -13,7 +14,7 @@ public final class EarnedShare {
     private int total;
     private long sinceNanos;
 
-    /** Restarts the slow start with a share of 0. */
+    /** Restarts the slow start, so that the instance's traffic share begins at 0 again. */
     public void reset(long now) {
         credit.set(0);
         total = 0;
@@ -27,8 +28,9 @@ public final class EarnedShare {
     }
 
     /**
-     * Adjusts the traffic share based on the responses since the last step. If most were fast, the share is multiplied
-     * by 4, or by 2 if the instance still counts as {@linkplain #isSlow slow}. If most were slow, the share is halved.
+     * Adjusts the instance's traffic share, based on the responses since the previous adjustment. If most responses
+     * were slow, the share is halved. If most responses were fast, the share is multiplied by 4. However, the share
+     * only doubles while the instance's overall record is {@linkplain #isSlow slow}.
      */
     public void step(boolean inAnyCase) {
         int latest = inAnyCase ? 1 : credit.getAndSet(0);
@@ -46,7 +48,7 @@ public final class EarnedShare {
         return now - sinceNanos;
     }
 
-    /** Clamps the share to the range from {@code least} to 1. */
+    /** Keeps the instance's traffic share between {@code least} and 1. */
     public void bound(double least) {
         share = Math.min(1, Math.max(share, least));
     }
@@ -55,7 +57,7 @@ public final class EarnedShare {
         return share == 1;
     }
 
-    /** Returns the share, from 0 to 1. */
+    /** Returns the fraction of its normal traffic that the instance receives, from 0 to 1. */
     public double share() {
         return share;
     }

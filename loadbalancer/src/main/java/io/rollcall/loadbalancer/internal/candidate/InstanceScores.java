@@ -21,11 +21,14 @@ public final class InstanceScores {
     public final Score slow = new Score();
     public final Score rejecting = new Score();
 
-    /** The instance's weight is multiplied by this factor, which comes from the scores. Range: above 0, at most 1. */
+    /** The factor by which the health scores reduce the instance's weight. The factor is above 0 and at most 1. */
     public volatile double share = 1;
-    /** The weight factor that results from errors alone, ignoring slow responses. */
+    /**
+     * The factor by which errors reduce the instance's weight. Unlike {@code share}, this factor ignores slow
+     * responses.
+     */
     public volatile double reliability = 1;
-    /** How many times the health scores currently halve the instance's share of the traffic. */
+    /** How many times the instance's traffic share has been halved because of its health scores. */
     public volatile int halvings;
     /** Whether the instance receives calls even while ejected, because the other instances are overloaded. */
     public volatile boolean needed;
@@ -36,9 +39,12 @@ public final class InstanceScores {
     /** Whether the last health event sent to listeners reported the instance as degraded. */
     public boolean degraded;
 
-    /** The number of in-flight calls when the last ejection ended. Any call above this number is a trial call. */
+    /**
+     * The number of calls that were in flight when the instance's last ejection ended. If more calls are in flight now,
+     * the additional calls started after the ejection. These trial calls show whether the instance has recovered.
+     */
     public int inFlightAtReturn = Integer.MAX_VALUE;
-    /** Whether a trial call was in flight at the last tick. */
+    /** Whether a call that started after the instance's last ejection was still in flight at the previous tick. */
     public boolean hadTrial;
 
     public int samples;
@@ -74,7 +80,10 @@ public final class InstanceScores {
         return Math.exp(logNanos);
     }
 
-    /** Records a call with a hash key. Returns true if the same key fails repeatedly while other keys succeed. */
+    /**
+     * Records the outcome of a call that has a hash key. Returns true if this key has failed before while other keys
+     * succeed. The request is then the likely cause of the failure, and not the instance.
+     */
     public boolean isRepeatedFailure(String key, boolean failed, long now) {
         int hash = Math.floorMod(key.hashCode(), 0xffff) + 1;
         if (!failed) {
@@ -85,7 +94,7 @@ public final class InstanceScores {
         for (long keys = failedKeys; keys != 0; keys >>>= Short.SIZE) {
             if ((keys & 0xffff) == hash) {
                 boolean othersSucceed = succeededKey != 0 && succeededKey != hash;
-                // With low traffic, the last success may be old. Accept an older success, unless most recent calls
+                // With low traffic, successes are far apart. Let a success count for longer, unless most recent calls
                 // failed.
                 long valid = failing.badOfLast(3) < 2 ? 10 * SUCCESS_VALID_NANOS : SUCCESS_VALID_NANOS;
                 return othersSucceed && now - succeededAt < valid;

@@ -4,7 +4,8 @@ import io.rollcall.loadbalancer.route.Subset;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies a pool of candidates by its position in the policy. The next plan uses this key to find the pool's state.
+ * Identifies a pool, which is the group of instances behind one destination or fallback of a route. When the routing
+ * plan is recompiled, this key is used to find the pool's previous state.
  *
  * @param route the position of the route, starting at 1, or 0 for requests that match no route
  * @param fallback whether the pool is one of the route's fallbacks
@@ -22,7 +23,8 @@ public record PoolKey(int route, boolean fallback, Subset subset) {
         return new PoolKey(route, true, subset);
     }
 
-    // Written by hand, because a record's generated {@code equals} is slow on first use and would delay startup.
+    // Compares the keys. This method is written by hand, because the first call to a record's generated {@code equals}
+    // is slow and would delay startup.
 
     @Override
     public boolean equals(@Nullable Object other) {

@@ -5,8 +5,8 @@ import io.rollcall.loadbalancer.strategy.Strategy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the pool to which a candidate belongs. The balancer uses the tag to verify that a picker returns only its
- * own candidates. The check is a single reference comparison.
+ * Marks the candidates that were passed to a strategy together. A faulty strategy could return a candidate from a
+ * different group. The balancer detects this mistake cheaply, by comparing the candidate's tag by reference.
  */
 public final class PoolTag {
     private final PoolKey destination;

@@ -9,7 +9,10 @@ import java.util.Locale;
  * <p><em>Concurrency:</em> the counters are guarded by this object's monitor. Accepted calls do not take the lock.
  */
 public final class RefusedCalls {
-    /** The maximum number of calls in the window. A small window detects changes quickly. */
+    /**
+     * The maximum number of recent calls from which the rejection rate is computed. With few calls, the rate reacts
+     * quickly to changes.
+     */
     private static final int REMEMBERED = 64;
 
     private int counted;
@@ -34,7 +37,10 @@ public final class RefusedCalls {
         return waitNanos == 0 ? 0 : Math.max(0, waitNanos - (now - askedAt));
     }
 
-    /** Adds new calls to the window. {@code accepted} is the total number of accepted calls, modulo 2^32. */
+    /**
+     * Adds the calls since the last update to the recent counts, and returns those counts. {@code accepted} is the
+     * total number of accepted calls, modulo 2^32.
+     */
     public synchronized Window update(long accepted) {
         long taken = (accepted - acceptedBefore) & 0xffff_ffffL;
         long refused = Math.max(0, latest.failures() + counted);
@@ -53,8 +59,9 @@ public final class RefusedCalls {
     }
 
     /**
-     * Halves the call and rejection counts, unless the instance's traffic is stopped. Returns true if any rejections
-     * remain or the weight is still reduced.
+     * Halves the counts of recent calls and rejections, so that old rejections lose their effect. The counts are kept
+     * while the instance receives no traffic at all. Returns true if any rejections remain or the instance's weight is
+     * still reduced.
      */
     public synchronized boolean fade() {
         latest = share == 0 ? latest : latest.halved();

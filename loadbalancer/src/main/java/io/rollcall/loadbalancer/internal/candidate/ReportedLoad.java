@@ -34,8 +34,9 @@ public final class ReportedLoad {
     }
 
     /**
-     * Updates the rate at which this client calls the instance. The rate is smoothed in the same way as the reported
-     * utilization. Without smoothing, the traffic shares would oscillate.
+     * Updates the rate at which this client calls the instance. The rate is a moving average, because the utilization
+     * that instances report is also a moving average. If only one of the two values were averaged, the traffic shares
+     * would oscillate.
      *
      * @param ended the total number of completed calls, modulo 2^32
      * @return the number of completed calls per second

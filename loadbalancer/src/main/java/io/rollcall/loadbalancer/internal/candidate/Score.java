@@ -4,21 +4,28 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * Measures the statistical evidence, in bits, that one instance has more bad calls than its peers.
+ * Measures how certain it is that one instance has more bad calls than the other instances. A bad call is, for example,
+ * a failed call or a slow call. The score is a log-likelihood ratio in bits, and a higher score is worse.
  *
  * <p><em>Concurrency:</em> updates take this object's lock. If an instance has no recent bad calls, recording a good
  * call takes no lock.
  */
 public final class Score {
-    /** At this score, an instance's share of the traffic is halved. A single bad call cannot reach this score. */
+    /**
+     * When an instance's score reaches this value, its share of the traffic is halved. One bad call is never enough to
+     * reach this value.
+     */
     static final double SUSPECT = 6.5;
-    /** The score at which a failing instance is ejected. */
+    /** An instance is ejected when its failure score reaches this value. */
     public static final double EJECTED = 18.5;
     /** An ejection ends when the instance's score drops below this value. */
     public static final double RETURNS = 15.5;
 
     public static final double MAX = 21.5;
-    /** How many times the traffic share is halved at a score of {@link #EJECTED} or more. */
+    /**
+     * An instance's traffic share is halved at most this many times. The maximum is reached at a score of {@link
+     * #EJECTED}.
+     */
     public static final int MAX_HALVINGS = 7;
 
     private static final double BITS_PER_HALVING = 2;
@@ -27,17 +34,25 @@ public final class Score {
     private volatile double bits;
     /** One bit for each of the last 32 calls. A set bit marks a bad call, and the lowest bit is the latest call. */
     private volatile int history;
-    /** The number of calls since the instance last had a score of 0 and no recent bad calls. Capped at 32. */
+    /**
+     * The number of calls that {@code history} describes, at most 32. Counting restarts when the score is 0 and no
+     * recent call was bad.
+     */
     private int calls;
 
     private long addedAt;
-    /** The evidence from the current streak of bad calls, without decay. */
+    /**
+     * The points that the current run of consecutive bad calls has added to the score. Unlike the score, this value
+     * does not decay.
+     */
     private double run;
 
     /**
-     * Records a call and adds its {@code evidence}, which is negative for a good call.
+     * Records a call and adds {@code evidence} to the score. The evidence is positive for a bad call and negative for a
+     * good call.
      *
-     * @param overlapNanos the time within which concurrent calls count as one sample, or 0 for a single call
+     * @param overlapNanos concurrent calls that complete within this time together count as one call. Pass 0 if the
+     *     call did not overlap with another call.
      */
     public synchronized void add(boolean bad, double evidence, double overlapNanos, long now) {
         double weight = overlapNanos == 0 || isClean() ? 1 : Math.min(1, Math.max(0, now - addedAt) / overlapNanos);
@@ -51,12 +66,17 @@ public final class Score {
         bits = Math.max(0, Math.min(MAX, bits + weight * evidence));
     }
 
-    /** Raises the score back to the undecayed evidence of the current streak of bad calls. */
+    /**
+     * Undoes the decay of the score. While calls keep failing, the time between those calls must not lower the score.
+     */
     public synchronized void restoreRun() {
         bits = Math.max(bits, Math.min(MAX, run));
     }
 
-    /** Forgets the old bad calls of an idle instance, so that they do not hide the failures of other instances. */
+    /**
+     * Forgets the old bad calls of an idle instance. Those calls would otherwise raise the service's average, and make
+     * failures of other instances look normal.
+     */
     public void forgetIfIdle(long now) {
         if (history != 0 && bits == 0) {
             synchronized (this) {
@@ -82,7 +102,7 @@ public final class Score {
         return history == 0 && bits == 0;
     }
 
-    /** Returns how many times this score halves the instance's share of the traffic. */
+    /** Returns how many times the instance's traffic share should be halved because of this score. */
     public int halvings() {
         return bits < SUSPECT ? 0 : Math.min(MAX_HALVINGS, 1 + (int) ((bits - SUSPECT) / BITS_PER_HALVING));
     }

@@ -52,8 +52,8 @@ public record TrackedCandidate(
     }
 
     /**
-     * Returns true if the lists differ only in instances that were removed or stopped taking calls. Also marks those
-     * instances as leaving.
+     * Returns true if the only changes are that instances were removed or stopped taking calls. As a side effect, marks
+     * those instances as leaving, so that picks skip them.
      */
     public static boolean onlyLeave(List<TrackedCandidate> before, List<TrackedCandidate> after) {
         int next = 0;
@@ -89,7 +89,8 @@ public record TrackedCandidate(
     }
 
     /**
-     * Returns a candidate for the updated instance. The statistics are kept if the process and address are the same.
+     * Returns a candidate for a newer version of this instance. The call statistics are kept, unless the instance has
+     * restarted or changed its address.
      */
     public TrackedCandidate updated(ServiceInstance newer, long now) {
         if (instance.equals(newer)) {

@@ -3,12 +3,15 @@ package io.rollcall.loadbalancer.internal.health;
 import java.util.Arrays;
 
 /**
- * Computes the minimum traffic share of degraded instances, so that the healthy instances are not overloaded.
+ * Gives traffic back to degraded instances if the healthy instances cannot handle the extra load. This class does so by
+ * computing a minimum traffic share for the degraded instances.
  *
- * <p>If even the fastest recent response is slow, requests must be queueing at the healthy instances (as in CoDel). A
- * proportional-integral controller then raises the minimum share until the latency is back at its target. If the
- * latency stays high after all instances have their full share again, overload is not the cause. The controller then
- * accepts the higher latency as its new baseline.
+ * <p>Overload is detected from latency, as in CoDel. If even the fastest recent response is slow, requests must be
+ * queueing at the healthy instances. A proportional-integral controller then raises the minimum share until the latency
+ * is back at its target.
+ *
+ * <p>The latency may stay high even after all instances have their full traffic share again. In that case, overload is
+ * not the cause, and the controller accepts the higher latency as normal.
  *
  * <p><em>Concurrency:</em> any thread may record a response without a lock. A race loses only one sample. {@link #tick}
  * runs under the balancer's lock.
@@ -21,11 +24,20 @@ public final class Backpressure {
 
     private static final double PROPORTIONAL_GAIN = 0.4;
     private static final double INTEGRAL_GAIN = 0.03;
-    /** The minimum share changes in steps of this size, to avoid needless recompilation of the plan. */
+    /**
+     * The minimum traffic share is rounded to a multiple of this value. Every change of a share recompiles the routing
+     * plan, so small changes are avoided.
+     */
     private static final double STEP = 1.0 / 16;
-    /** The latency target may be too strict, so it gradually doubles during this many seconds of backpressure. */
+    /**
+     * While traffic is being returned to degraded instances, the latency target gradually doubles over this many
+     * seconds. The target is relaxed because it may have been too strict.
+     */
     private static final double DOUBLING_SECONDS = 60;
-    /** The latency is averaged over periods of this length. It is steady if two averages differ by less than 10%. */
+    /**
+     * The latency is averaged over periods of this length. The latency counts as steady if two consecutive averages
+     * differ by less than 10%.
+     */
     private static final double PERIOD_SECONDS = 4;
 
     private final double[] latestSeconds = new double[4];
@@ -56,15 +68,16 @@ public final class Backpressure {
         suspectSeconds += (nanos / 1e9 - suspectSeconds) / 8;
     }
 
-    /** Returns the minimum share of each degraded instance, from 0 to 1. */
+    /** Returns the fraction of its normal traffic that each degraded instance must at least receive, from 0 to 1. */
     public double minShare() {
         return minShare;
     }
 
     /**
-     * Adjusts the minimum share.
+     * Adjusts the minimum traffic share of the degraded instances.
      *
-     * @param manyAreSuspect whether the healthy instances receive much more than their normal share
+     * @param manyAreSuspect whether so many instances are degraded that the healthy instances receive much more traffic
+     *     than usual
      * @param suspectsServe whether the degraded instances still serve calls successfully
      * @param typical the latency of the healthy instances in seconds, or 0 if unknown
      * @param seconds the time since the last tick
@@ -82,10 +95,10 @@ public final class Backpressure {
             return;
         }
         double latency = Arrays.stream(latestSeconds).min().orElseThrow();
-        // If the degraded instances fail every call, tolerate a longer queue at the healthy instances.
+        // Traffic should rarely return to instances that fail every call, so accept more queueing delay in that case.
         double queue = suspectsServe ? 0.04 : Math.min(0.5, 2 * usualSeconds + 0.22);
         double target = tolerance * (2 * usualSeconds + queue);
-        double scale = Math.min(12 * usualSeconds + 0.1, 3 * usualSeconds + 1.2); // Slow responses delay the feedback.
+        double scale = Math.min(12 * usualSeconds + 0.1, 3 * usualSeconds + 1.2); // Adjust more gently for a slow service, where a change takes longer to show.
         double excess = Math.max((latency - target) / scale, suspectsServe ? 5 * (refused - MAX_REFUSED) : -1);
         integral = clamp(integral + INTEGRAL_GAIN * excess * Math.min(seconds, 1) / scale);
         minShare = clamp(Math.rint((integral + PROPORTIONAL_GAIN * excess) / STEP) * STEP);
@@ -99,8 +112,8 @@ public final class Backpressure {
     }
 
     /**
-     * Returns the average latency if it was steady for two periods while the degraded instances had nearly their full
-     * share. Returns 0 in all other cases.
+     * Returns the average latency if that average has stayed the same for two periods, and 0 otherwise. A period counts
+     * only if the degraded instances had nearly their full traffic share.
      */
     private double steadyLatency(double latency, double seconds) {
         boolean full = minShare >= 1 - 2 * STEP;

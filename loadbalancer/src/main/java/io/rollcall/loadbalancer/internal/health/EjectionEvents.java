@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Queues ejection and health events until the resulting plan is active. As a result, an instance has already stopped
- * receiving new calls when listeners learn of its ejection.
+ * Holds back ejection and health events until the balancer has applied the change. When a listener learns of an
+ * ejection, the instance has therefore already stopped receiving new calls.
  *
  * <p><em>Concurrency:</em> every method runs under the balancer's lock.
  */

@@ -11,29 +11,40 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects requests that fail on every instance, so that futile retries can be suppressed. Such requests share a
- * {@linkplain RequestTraits trait}, for example a broken path, a tenant, or a user who has exceeded a quota. For each
- * trait, this class counts the consecutive failed retries (a streak). When a request succeeds, the streaks of all its
- * traits are reset.
+ * Detects requests that fail on every instance, so that futile retries can be suppressed. Such requests have something
+ * in common, for example a broken path, a tenant, or a user who has exceeded a quota. This common property is called a
+ * {@linkplain RequestTraits trait}.
  *
- * <p>Failures usually arrive sooner than successes, so a pending retry may still succeed and end a streak. When a
- * streak reaches the threshold, this class first waits for the pending retries with that trait. Only then does it
- * suppress further retries. Retries that start during the wait do not extend it.
+ * <p>For each trait, this class counts the consecutive failed retries, called a streak. A successful request resets the
+ * streaks of all its traits. A long streak suppresses the retries of requests with that trait.
+ *
+ * <p>Failures usually arrive sooner than successes, so a retry that is still running may yet succeed. Before this class
+ * suppresses retries, it therefore waits for the running retries with the same trait. It does not wait for retries that
+ * start later.
  *
  * <p><em>Concurrency:</em> this class is thread-safe. A successful call takes a lock only if it resets a streak.
  */
 public final class FailingRequests {
-    /** The maximum number of tracked traits. New traits are ignored until old streaks are evicted. */
+    /**
+     * The maximum number of request traits for which failures are counted. At the limit, new traits are ignored until
+     * old entries are evicted.
+     */
     private static final int MAX_STREAKS = 1024;
-    /** This many consecutive retries are unlikely to fail by chance, even if only 10% of the instances work. */
+    /**
+     * Retries are suppressed only after this many consecutive retries have failed. So many failures are unlikely to be
+     * bad luck, even if only 10% of the instances work.
+     */
     private static final int MIN_FAILURES = 16;
-    /** The minimum duration of a failure streak. One crashed instance can cause a shorter streak by itself. */
+    /**
+     * Retries are suppressed only if they have been failing for at least this long. A shorter burst of failures can
+     * come from a single crashed instance.
+     */
     private static final long MIN_DURATION_NANOS = Duration.ofMillis(500).toNanos();
     /**
      * Retries are suppressed for this long after a failed retry. A few retries are then allowed, to detect recovery.
      */
     private static final long SUPPRESSION_NANOS = Duration.ofSeconds(5).toNanos();
-    /** After this time, a pending retry is assumed to hang, and retries are suppressed without waiting for it. */
+    /** The maximum time to wait for the result of a running retry. After this time, the retry is assumed to hang. */
     private static final long PENDING_TIMEOUT_NANOS = Duration.ofMinutes(5).toNanos();
 
     public final Map<Long, Streak> streaks = new ConcurrentHashMap<>();
@@ -60,7 +71,10 @@ public final class FailingRequests {
         }
     }
 
-    /** Counts a failed retry. An overload rejection is not a crash, so the minimum streak duration does not apply. */
+    /**
+     * Counts a failed retry. Normally, retries must keep failing for a minimum time before they are suppressed, to rule
+     * out a single crash. That minimum does not apply to overload rejections, which cannot come from a crash.
+     */
     public void failed(RequestContext request, Outcome outcome, long now) {
         Streak first = new Streak(1, outcome == Outcome.OVERLOADED ? now - MIN_DURATION_NANOS : now, now, null);
         RequestTraits.forEach(request, trait -> {
@@ -93,7 +107,10 @@ public final class FailingRequests {
         return contained[0];
     }
 
-    /** Evicts old failure streaks. Short streaks expire sooner, because they usually come from a single request. */
+    /**
+     * Evicts the failure counts of traits that have not failed recently. A low count expires sooner, because it usually
+     * comes from a single request.
+     */
     public void tick(long now) {
         streaks.values().removeIf(streak -> now - streak.last > SUPPRESSION_NANOS * streak.failures);
         pending.values().removeIf(retry -> !retry.isPending(now));
@@ -102,7 +119,8 @@ public final class FailingRequests {
     /**
      * The consecutive failed retries of requests that share a trait.
      *
-     * @param awaited the retries that were pending when the streak reached the threshold, or null before that
+     * @param awaited the retries that must complete before further retries are suppressed. The list is null until there
+     *     have been enough failures.
      */
     record Streak(
             int failures, long since, long last, @Nullable List<Retry> awaited) {

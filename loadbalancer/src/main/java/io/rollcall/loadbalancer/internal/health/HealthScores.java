@@ -19,33 +19,38 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /**
- * Reduces the traffic share of instances that perform worse than their peers.
+ * Sends less traffic to instances that perform worse than the other instances of the service.
  *
- * <p><b>Scores.</b> An instance has a {@link Score} for each {@link Symptom}: failures, slow responses, and rejecting
- * every request with 401, 403 or 404. A score is a cumulative sum of log-likelihood ratios (Page's CUSUM test, 1954).
- * If the peers have no bad calls, a bad call adds about 5 bits to the score. If all of the peers' calls are bad, a bad
- * call adds nothing. A call without a response counts double. A good call lowers the score. The peers are the instances
- * that perform at least as well as the average. With this definition, even a majority of the instances can count as
- * degraded.
+ * <p><b>Scores.</b> An instance has one {@link Score} for each kind of bad call ({@link Symptom}). The three kinds are
+ * failures, slow responses, and rejecting every request with 401, 403 or 404. A score is a cumulative sum of
+ * log-likelihood ratios (Page's CUSUM test, 1954).
  *
- * <p><b>Shares.</b> At a score of 6.5 bits, an instance's share of the traffic is halved. Each additional 2 bits halve
- * the share again, down to 1/128. At a failure score of 18.5 bits, the instance is ejected, so that routes and
- * preferences also avoid it. The lowest score is subtracted from all scores, so the best instance always has its full
- * share. Scores decay over time, so a degraded instance receives enough calls to show that it has recovered.
+ * <p>Each instance is compared with its peers, which are the instances that perform at least as well as the average.
+ * Because only the better instances are peers, even a majority of the instances can count as degraded. If the peers
+ * have no bad calls, a bad call adds about 5 bits to the instance's score. If all of the peers' calls are bad too, a
+ * bad call adds nothing. A call that gets no response adds twice as much as an error response. A good call lowers the
+ * score.
+ *
+ * <p><b>Shares.</b> When an instance's score reaches 6.5 bits, its share of the traffic is halved. Every additional 2
+ * bits halve the traffic again, down to 1/128. When the failure score reaches 18.5 bits, the instance is ejected. An
+ * ejected instance is avoided even if a route or a preference selects it.
+ *
+ * <p>The lowest score is subtracted from all scores, so the best instance always receives its full traffic. Scores also
+ * decay over time. A degraded instance therefore gets enough calls to show that it has recovered.
  *
  * <p><b>Safeguards.</b>
  *
  * <ol>
- *   <li>Concurrent calls count as one sample. If one hash key fails repeatedly while other keys succeed, only its first
- *       failure counts.
- *   <li>A call is slow if it takes three times the expected latency. An instance's expected latency rises when the
- *       faster instances slow down. The expected latency falls only when the instance itself speeds up. A slow call is
- *       ignored if the instance responded quickly to a later call.
+ *   <li>Concurrent calls count as one sample. If one hash key fails repeatedly while other keys succeed, only the first
+ *       failure of that key counts.
+ *   <li>A call is slow if it takes three times the expected latency. If the fastest instances slow down, the expected
+ *       latency of the other instances rises too. An instance's expected latency falls only when the instance itself
+ *       speeds up. A slow call is ignored if the instance responded quickly to a later call.
  *   <li>If many instances are degraded and the healthy instances are overloaded, {@link Backpressure} returns traffic
  *       to the degraded instances.
  *   <li>A new instance is not penalized for slow responses until it has warmed up.
- *   <li>An instance that fails fast looks idle. Strategies therefore never prefer an instance with errors over a more
- *       reliable instance.
+ *   <li>An instance that returns errors quickly has few calls in flight, and would attract more traffic. Strategies
+ *       therefore never prefer an instance with errors over a more reliable instance.
  *   <li>Slow responses count only if the strategy balances load. With a hashing strategy, a key is reassigned only when
  *       its instance is ejected.
  * </ol>
@@ -55,21 +60,33 @@ import java.util.StringJoiner;
  */
 public final class HealthScores {
     /**
-     * Scores decay by this many bits for each call that an average instance receives. With little traffic, scores decay
-     * slowly, so few calls go to degraded instances.
+     * Health scores decay by this many bits for each call that an average instance receives. The decay follows the
+     * traffic, so that a client with little traffic does not send a large part of its calls to degraded instances.
      */
     private static final double DECAY_PER_CALL = 0.06;
-    /** The maximum decay in bits per second. The minimum decay is derived from the maximum ejection time. */
+    /**
+     * Health scores normally decay by at most this many bits per second. A short maximum ejection time in the policy
+     * can force a faster decay.
+     */
     private static final double MAX_DECAY = 0.25;
     /** Concurrent calls that complete within this time count as one sample. */
     private static final double OVERLAP_NANOS = 150e6;
-    /** A call is slow if it takes this multiple of the expected latency, plus the margin. */
+    /**
+     * A call counts as slow if its latency exceeds this multiple of the expected latency by more than {@code
+     * SLOW_MARGIN_NANOS}.
+     */
     private static final double SLOW = 3;
 
     private static final double SLOW_MARGIN_NANOS = 10e6;
-    /** Backpressure starts when the degraded instances have lost this fraction of the total traffic. */
+    /**
+     * The healthy instances are monitored for overload once they have taken over this fraction of the total traffic
+     * from degraded instances.
+     */
     private static final double MANY = 0.15;
-    /** Listeners are notified once an instance's traffic has been halved this many times. Less may be random noise. */
+    /**
+     * An instance is reported as degraded once its traffic has been halved this many times. A smaller reduction can
+     * happen by chance.
+     */
     private static final int DEGRADED_HALVINGS = 4;
     /** In a large service, the typical latency is estimated from a sample of about this many instances. */
     private static final int MAX_SAMPLE = 64;
@@ -102,7 +119,7 @@ public final class HealthScores {
     public boolean note(Plan plan, TrackedCandidate candidate, RequestContext request, Outcome outcome) {
         InstanceScores health = candidate.stats().health();
         boolean hashes = plan.strategy().hashesKeys();
-        if (outcome == Outcome.SUCCESS && !hashes && health.isClean()) { // This fast path is short enough to inline.
+        if (outcome == Outcome.SUCCESS && !hashes && health.isClean()) { // Keep this common case short, so that the JIT can inline it.
             failures.sample(health.failing, false);
             rejections.sample(health.rejecting, false);
             return false;
@@ -145,7 +162,7 @@ public final class HealthScores {
         double limit = SLOW * expected + SLOW_MARGIN_NANOS;
         boolean slow = nanos > limit;
         if (!succeeded && !(outcome == Outcome.CANCELLED && slow && expected > 0)) {
-            return; // A failed or cancelled call gives only a lower bound for the latency.
+            return; // A failed or cancelled call does not show how long a response would have taken.
         }
         health.noteLatency(nanos, now);
         if (expected == 0 || !plan.avoidsSlowInstances()) {
@@ -161,7 +178,10 @@ public final class HealthScores {
         }
     }
 
-    /** Decays the scores and applies them. Returns true if the plan must be recompiled. */
+    /**
+     * Decays the health scores, and updates the traffic shares and ejections. Returns true if the routing plan must be
+     * recompiled.
+     */
     public boolean tick(PlanInputs inputs, long now) {
         double seconds = (now - tickedAt) / 1e9;
         tickedAt = now;
@@ -191,9 +211,12 @@ public final class HealthScores {
     }
 
     /**
-     * Ejects an instance again if the first call after its ejection has been pending for a whole tick. Reducing the
-     * traffic share is not enough, because routes, preferences and hash keys ignore the share. Without the ejection,
-     * calls would keep going to the instance until the first timeout. A successful response ends the ejection.
+     * Ejects an instance again if the first call after its ejection gets no response for a whole tick. A successful
+     * response ends the new ejection.
+     *
+     * <p>Merely reducing the instance's traffic share would not be enough. Routes, preferences and hash keys can select
+     * an instance regardless of its share. Such calls would keep going to the unresponsive instance until the first
+     * call times out.
      */
     private static void awaitTrial(CandidateStats stats) {
         InstanceScores health = stats.health();
@@ -245,8 +268,8 @@ public final class HealthScores {
     }
 
     /**
-     * Decays the scores by {@code seconds}, updates the shares, and starts or ends ejections. Returns true if the plan
-     * must be recompiled.
+     * Applies {@code seconds} of decay to the health scores. Then updates the traffic shares, and starts or ends
+     * ejections. Returns true if the routing plan must be recompiled.
      */
     public boolean apply(PlanInputs inputs, double seconds, long now) {
         OutlierDetection detection = inputs.policy().outlierDetection();
@@ -266,8 +289,8 @@ public final class HealthScores {
         }
         List<TrackedCandidate> serving =
                 TrackedCandidate.filter(scored, c -> c.takesTraffic() && (!c.isEjected() || isEjectedForFailing(c)));
-        // A failed call is never counted as slow, so a failing instance would look best. Skip such instances when
-        // comparing latencies.
+        // Leave failing instances out of the latency comparison. Failed calls never count as slow, so those instances
+        // would look the fastest.
         List<TrackedCandidate> responding =
                 TrackedCandidate.filter(serving, c -> errorHalvings(c.stats().health()) == 0);
         failures.decay(scored, serving, clean, detection.isOn() ? decay : Score.MAX);
@@ -330,7 +353,7 @@ public final class HealthScores {
                     : 0;
         }
         int slow = health.slow.halvings();
-        if (slow > 0) { // Limit the penalty for a slightly slow instance, so that it can fill its caches.
+        if (slow > 0) { // A slightly slow instance keeps more of its traffic, because it needs calls to fill its caches.
             double times = health.typicalNanos() / health.expectedNanos;
             slow = Math.min(slow, (int) Math.ceil(3 * Math.log(times) / Math.log(2)));
         }
@@ -341,7 +364,10 @@ public final class HealthScores {
         return Math.max(health.failing.halvings(), health.rejecting.halvings());
     }
 
-    /** Ejects an instance at the client's request, unless no other instance is usable. Returns true on ejection. */
+    /**
+     * Ejects an instance because the client asked for the ejection. Does nothing if no other instance is usable.
+     * Returns true if the instance was ejected.
+     */
     public boolean ejectForClient(TrackedCandidate candidate, String reason, PlanInputs inputs, long now) {
         boolean hasPeer = inputs.all().stream()
                 .anyMatch(

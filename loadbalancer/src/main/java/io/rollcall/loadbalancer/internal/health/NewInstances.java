@@ -10,24 +10,30 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Implements adaptive slow start. A new process is slow at first, because it loads classes, compiles code and fills
- * caches. A new instance therefore starts with so few calls that its latency hardly matters. Each second, its traffic
- * share quadruples if it responded as fast as the established instances, and halves if it was slow. If most of the
- * instance's responses so far were slow, a fast second only doubles the share.
+ * caches. A new instance therefore starts with so few calls that its latency hardly matters.
+ *
+ * <p>Once per second, the new instance's latency is compared with the latency of the established instances. If the new
+ * instance was just as fast, its traffic quadruples. If the new instance was slow, its traffic is halved. If most of
+ * its responses since startup were slow, the traffic doubles instead of quadrupling.
  *
  * <p>A client with little traffic skips slow start, because it would collect too few latency samples. If the client
- * reports no outcomes, the traffic share grows with time alone.
+ * reports no outcomes, a new instance's traffic grows with time alone.
  *
- * <p>Slow start adds only a limited amount of load to the established instances. This limit protects the last old
- * instance during a rolling update.
+ * <p>The calls that a new instance does not receive go to the established instances. This extra load is limited, so
+ * that a rolling update does not overload the last old instance.
  *
  * <p><em>Concurrency:</em> any thread may record responses. The other methods run under the balancer's lock.
  */
 public final class NewInstances {
     /**
-     * New instances initially share this fraction of all calls. The fraction is too small to affect the p99 latency.
+     * At first, all new instances together receive this fraction of the calls. The fraction is too small to affect the
+     * p99 latency.
      */
     private static final double INITIAL_TRAFFIC_SHARE = 1.0 / 400;
-    /** A new instance gets at least this call rate, to collect latency samples. A slow instance gets a lower rate. */
+    /**
+     * A new instance receives at least this many calls per second, so that its latency can be measured. A lower minimum
+     * applies if the instance has been slow.
+     */
     private static final double CALLS_PER_SECOND = 0.5;
 
     private static final double SLOW_CALLS_PER_SECOND = 0.1;
@@ -37,17 +43,26 @@ public final class NewInstances {
     private static final double MAX_LOAD_INCREASE = 1.25;
 
     private static final long STEP_NANOS = Duration.ofSeconds(1).toNanos();
-    /** After this time, an instance can no longer be cold, so its traffic share grows regardless of its latency. */
+    /**
+     * After this time, an instance is assumed to have warmed up. Its traffic then grows even if it still responds
+     * slowly.
+     */
     private static final long LIMIT_NANOS = Duration.ofMinutes(5).toNanos();
 
-    /** Each response multiplies or divides the estimated median latency by this factor. */
+    /**
+     * The median latency is estimated step by step. A slower response multiplies the estimate by this factor, and a
+     * faster response divides the estimate by this factor.
+     */
     private static final double ADJUSTMENT = 1.05;
 
-    /** If a client chooses instances but completes calls at less than this rate, assume that it reports no outcomes. */
+    /**
+     * A client may call {@code choose} and never report outcomes. Slow start assumes such a client if fewer than this
+     * many outcomes are reported per second.
+     */
     private static final double REPORTED_PER_SECOND = 0.1;
 
     private static final double UNREPORTED = Double.POSITIVE_INFINITY;
-    /** The client must be busy for this many seconds before its call rate is used. */
+    /** Slow start trusts the measured call rate only after the client has been making calls for this many seconds. */
     private static final int STEADY_SECONDS = 3;
 
     private final AtomicBoolean chosen;
@@ -60,7 +75,8 @@ public final class NewInstances {
     /**
      * Creates the slow start logic for one balancer.
      *
-     * @param chosen the flag that the balancer sets in {@code choose}, whose callers report no outcome
+     * @param chosen the flag that the balancer sets in {@code choose}. The flag reveals calls whose outcome is never
+     *     reported.
      */
     public NewInstances(AtomicBoolean chosen, long now) {
         this.chosen = chosen;
@@ -99,7 +115,10 @@ public final class NewInstances {
         }
     }
 
-    /** Raises the share of each new instance to the required minimum. */
+    /**
+     * Ensures that each new instance receives a minimum of traffic. The minimum provides enough latency samples, and
+     * keeps the established instances from being overloaded.
+     */
     public void bound(List<TrackedCandidate> all) {
         double old = 0;
         double fresh = 0;
@@ -143,7 +162,10 @@ public final class NewInstances {
         callsPerSecond = busySeconds < STEADY_SECONDS ? 0 : isReported ? ended : UNREPORTED;
     }
 
-    /** Rounds {@code share} down to a power of two, capped at 1. Rounding avoids needless recompilation of the plan. */
+    /**
+     * Rounds {@code share} down to a power of two, capped at 1. Rounded shares change less often, and every change
+     * recompiles the routing plan.
+     */
     private static double powerOfTwo(double share) {
         return share >= 1 ? 1 : Math.scalb(1, Math.getExponent(share));
     }

@@ -8,24 +8,35 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Sends less traffic to instances that reject calls because they are overloaded. An instance's weight is scaled by its
- * recent acceptance rate, relative to the acceptance rate of the other instances. If all instances reject calls at the
- * same rate, for example because of a client quota, no weight is reduced. An instance that rejects nearly every call
- * still receives a few calls, so that its recovery is detected. If such an instance sent {@code Retry-After}, it
- * receives no calls until that delay has passed.
+ * Sends less traffic to instances that reject calls because they are overloaded. An instance's weight is multiplied by
+ * a ratio: its own recent acceptance rate divided by the acceptance rate of the other instances. If all instances
+ * reject calls at the same rate, for example because of a client quota, no weight is reduced.
+ *
+ * <p>An instance that rejects nearly every call still receives a few calls, so that its recovery is detected. However,
+ * if that instance sent {@code Retry-After}, it receives no calls until the delay has passed.
  *
  * <p><em>Concurrency:</em> any thread may record rejections. Traffic shares are adjusted under the balancer's lock.
  */
 public final class OverloadedInstances {
-    /** A difference in rejection rates is significant if its likelihood ratio is at least 1,000. */
+    /**
+     * An instance loses traffic only if its higher rejection rate is very unlikely to be chance. The test requires a
+     * likelihood ratio of at least 1,000.
+     */
     private static final double CERTAIN = Math.log(1e3);
-    /** Shares change in steps of this size, to avoid needless recompilation of the plan. */
+    /**
+     * Traffic shares are rounded to a multiple of this value. Every change of a share recompiles the routing plan, so
+     * small changes are avoided.
+     */
     private static final double STEP = 0.05;
     /**
-     * If an instance's acceptance rate is below this fraction of the other instances' rate, it gets minimal traffic.
+     * An instance gets only minimal traffic if it accepts far fewer calls than the other instances. This value is the
+     * threshold for the ratio of the two acceptance rates.
      */
     private static final double NEARLY_NOTHING = 0.1;
-    /** The minimum number of recent calls before {@code Retry-After} can stop all traffic to an instance. */
+    /**
+     * A {@code Retry-After} header stops all traffic to an instance only if the instance has had at least this many
+     * recent calls.
+     */
     private static final int MIN_CALLS = 10;
 
     private static final Duration MAX_WAIT = Duration.ofMinutes(5);
@@ -59,7 +70,7 @@ public final class OverloadedInstances {
         adjust(all, now);
         if (now - fadedAt >= FADE_NANOS) {
             fadedAt = now;
-            refusing = false; // A concurrent rejection sets the flag again.
+            refusing = false; // If another thread records a rejection now, that thread sets the flag again.
             for (TrackedCandidate candidate : all) {
                 if (candidate.stats().refusals().fade()) {
                     refusing = true;

@@ -11,13 +11,16 @@ import java.util.List;
 public final class ReportedLoads {
     private static final long PERIOD_NANOS = Duration.ofSeconds(1).toNanos();
     /**
-     * Caps an instance's capacity at this multiple of the median. If one of five instances exaggerates its capacity, it
-     * still receives less than 40% of the calls.
+     * An instance's reported capacity is capped at this multiple of the median capacity. The cap limits the damage of a
+     * false report. With five instances, an instance that exaggerates still receives less than 40% of the calls.
      */
     private static final double MAX_RATIO = 2.5;
 
     private static final double MIN_RATIO = 0.1;
-    /** A traffic share is updated only if it changes by more than this fraction, to avoid needless recompilation. */
+    /**
+     * A traffic share is updated only if it changes by more than this fraction, because every update recompiles the
+     * routing plan.
+     */
     private static final double STEP = 0.05;
 
     private long adjustedAt;

@@ -5,22 +5,23 @@ import io.rollcall.model.RequestContext;
 import java.util.function.LongConsumer;
 
 /**
- * Computes hashes of a request's traits, such as its path, which other requests may share. While any requests are
- * failing, this code also runs for every successful call. To keep that cheap, the code scans the path without creating
- * substrings.
+ * Computes hashes of the properties that a request may have in common with other requests, such as its path. These
+ * properties are called traits. While some requests are failing, the hashes are also computed for every successful
+ * call. The code must therefore be cheap, and scans the path without creating substrings.
  */
 final class RequestTraits {
     private RequestTraits() {}
 
     /**
-     * Passes the hash of each trait to {@code traits}. The traits are:
+     * Passes the hash of each trait to {@code traits}. Each of the following is a trait:
      *
      * <ul>
-     *   <li>the method with each path prefix, ignoring ids in earlier segments
-     *   <li>the method with each path segment and its position
-     *   <li>the method with the whole path, ignoring ids
-     *   <li>the request's key, or the absence of a key
-     *   <li>each property, both alone and combined with the path
+     *   <li>The HTTP method combined with a prefix of the path. Ids are ignored, except in the last segment of the
+     *       prefix.
+     *   <li>The HTTP method combined with one path segment and the position of that segment.
+     *   <li>The HTTP method combined with the whole path. Ids in the path are ignored.
+     *   <li>The request's hash key. All requests without a key share one trait.
+     *   <li>Each property of the request, both alone and combined with the path.
      * </ul>
      *
      * <p>If the request has no path, the request name is used as the path. In a name, spaces and colons also separate

@@ -10,25 +10,26 @@ import java.util.Locale;
 import java.util.function.Function;
 
 /**
- * Tracks one kind of bad call, such as a failure, and how often the peers have such calls. The peers are the
- * better-performing instances of the service. This class converts each call into evidence for a {@link Score}, as
- * described in {@link HealthScores}.
+ * Tracks one kind of bad call, such as a failure. This class measures how often the peers have such calls. The peers
+ * are the better-performing instances of the service. The peers' rate determines how much each call changes an
+ * instance's {@link Score}, as described in {@link HealthScores}.
  *
  * <p><em>Concurrency:</em> any thread may record calls, and the rates are updated without a lock. A race loses only one
  * sample. As long as all calls are good, no field is written. {@link #decay} runs under the balancer's lock.
  */
 final class Symptom {
-    /** The minimum bad-call rate that is assumed for the peers. */
+    /** Even the best instances are assumed to have at least this fraction of bad calls. */
     private static final double RARE = 0.01;
     /**
-     * The window sizes for the peers' bad-call rate. Short windows detect outages early. Long ones detect rare errors.
+     * The peers' rate of bad calls is averaged over each of these numbers of calls. The short average detects an outage
+     * early. The long average is needed to measure rare errors.
      */
     private static final int[] WINDOWS = {12, 64, 256};
 
     private static final int RECENT_CALLS = 8;
     /**
-     * The peers' rates are reset after this many consecutive bad calls to non-peers. The reset happens only if some
-     * peer has no bad calls.
+     * After this many consecutive bad calls that did not go to a peer, the peers' measured rate is considered outdated.
+     * The rate is then reset, provided that at least one peer has no bad calls.
      */
     private static final int MAX_UNSAMPLED = 16;
 
@@ -36,7 +37,10 @@ final class Symptom {
     private final String verb;
     private final TimeSource clock;
     private final double[] rates = new double[WINDOWS.length];
-    /** The average number of recent bad calls per instance. Instances at or below this average count as peers. */
+    /**
+     * The average number of recent bad calls per instance. An instance counts as a peer only if it has no more bad
+     * calls than this average.
+     */
     private volatile double averageBad;
 
     private volatile boolean hasCleanPeer;
@@ -54,11 +58,13 @@ final class Symptom {
     }
 
     /**
-     * Adds the log-likelihood ratio of a call to {@code score}. The ratio tests whether this instance has bad results
-     * for at least 25% of the calls that its peers would handle well. If the instance's recent bad-call rate is higher,
-     * the test uses that rate instead.
+     * Records a call in {@code score}. The score changes by a log-likelihood ratio, which compares two hypotheses. The
+     * first hypothesis is that the instance is as good as its peers. The second is that the instance spoils 25% of the
+     * calls that its peers would handle well. If the instance's recent rate of bad calls is even higher, the second
+     * hypothesis uses that rate.
      *
-     * @param severe if true and the peers have no bad calls, a bad call counts double and undoes the score's decay
+     * @param severe whether a bad call counts double and also undoes the decay of the score. This parameter has an
+     *     effect only while the peers have no bad calls.
      */
     public void note(Score score, boolean bad, boolean severe, double overlapNanos) {
         if (bad || !score.isClean()) {
@@ -77,7 +83,10 @@ final class Symptom {
         }
     }
 
-    /** Records a call for a symptom that counts only after about 12 consecutive bad calls. */
+    /**
+     * Records a call for a kind of problem that is harmless in isolation. The instance loses traffic only after about
+     * 12 consecutive bad calls.
+     */
     void noteRun(Score score, boolean bad, double overlapNanos) {
         sample(score, bad);
         if (bad || !score.isClean()) {
@@ -88,9 +97,11 @@ final class Symptom {
     }
 
     /**
-     * Updates the peers' bad-call rate if the call went to a peer. A routing preference can keep all calls away from
-     * the peers. The peers' rate then reflects only the early failures of instances that are now degraded. In that case
-     * the rate is reset, because it would hide further failures permanently.
+     * Updates the peers' rate of bad calls if this call went to a peer.
+     *
+     * <p>A routing preference can send all calls to degraded instances, so that no peer is called. The measured rate
+     * then stays at an old value, which came from the first failures of the now degraded instances. Compared with that
+     * rate, further failures would look normal forever. This method detects the situation and resets the rate.
      */
     void sample(Score score, boolean bad) {
         boolean matters = bad || rates[WINDOWS.length - 1] > RARE / 10;
@@ -110,9 +121,9 @@ final class Symptom {
     }
 
     /**
-     * Returns the peers' bad-call rate, which is the highest rate of all windows. The shorter windows ignore up to two
-     * bad calls, because those calls may come from an instance that has only just degraded. The shortest window also
-     * caps the result, so that a past outage is soon forgotten.
+     * Returns the peers' rate of bad calls, which is the highest of the three moving averages. The two shorter averages
+     * ignore up to two bad calls, because those calls may come from an instance that has only just degraded. The result
+     * cannot be much higher than the shortest average, so a past outage is soon forgotten.
      */
     private double peerRate() {
         double rate = rates[2];
@@ -122,8 +133,11 @@ final class Symptom {
     }
 
     /**
-     * Lowers all scores by {@code bits}, or by the best peer's score if that is larger. Each score is also capped at
-     * the evidence that its bad calls would provide at the peers' current bad-call rate.
+     * Lowers the score of every instance by {@code bits}. If even the best peer has a higher score than {@code bits},
+     * that score is subtracted instead.
+     *
+     * <p>Each score is also capped. The cap is the score that the instance's recent bad calls would earn if they were
+     * compared with the peers today.
      *
      * @param clean the number of additional peers that have no bad calls
      */

@@ -13,11 +13,11 @@ import java.util.Set;
 
 /**
  * Ejects unreachable instances, and restores them when a probe connects. A refused connection proves that the instance
- * is down, and the call can safely go to another instance. A single refused connection therefore ejects an instance,
- * and any number of instances can be ejected this way.
+ * is down, and the call can safely go to another instance. One refused connection is therefore enough to eject an
+ * instance. There is no limit on the number of such ejections.
  *
- * <p>If no instance is reachable, the client's network has probably failed. In that case, the balancer uses all
- * instances, and ends all their ejections as soon as one probe connects.
+ * <p>If no instance is reachable, the client's own network has probably failed. In that case, the balancer sends calls
+ * to all instances despite their ejections. As soon as a probe connects to any instance, all instances are restored.
  *
  * <p><em>Concurrency:</em> every method runs under the balancer's lock.
  */

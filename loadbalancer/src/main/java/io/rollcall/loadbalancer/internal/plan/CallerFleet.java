@@ -19,9 +19,13 @@ import java.util.stream.Collectors;
  */
 public record CallerFleet(List<String> ids, Map<String, Double> zoneShares) {
     public static final CallerFleet UNKNOWN = new CallerFleet(List.of(), Map.of());
-    /** Instances are assigned evenly only up to this many caller-instance pairs. That computation takes about 20 ms. */
+    /**
+     * The limit on the number of callers multiplied by the number of instances. Up to this limit, callers are spread
+     * evenly over the instances, which takes at most about 20 ms. Above the limit, a cheaper and less even method is
+     * used.
+     */
     private static final long MAX_PAIRS = 4_000_000;
-    /** The number of callers per instance is limited to this multiple of the average. */
+    /** An instance is assigned at most this multiple of the average number of callers. */
     private static final double MAX_LOAD = 1.05;
 
     public static CallerFleet of(List<ServiceInstance> fleet) {
@@ -38,7 +42,7 @@ public record CallerFleet(List<String> ids, Map<String, Double> zoneShares) {
         return new CallerFleet(fleet.stream().map(ServiceInstance::id).sorted().toList(), shares);
     }
 
-    /** Returns the instances that this caller uses. */
+    /** Returns the subset of {@code candidates} to which this caller sends its calls. */
     public List<TrackedCandidate> subset(List<TrackedCandidate> candidates, InstancesPerCaller instancesPerCaller) {
         String caller = instancesPerCaller.caller();
         if (caller == null || candidates.size() <= instancesPerCaller.size()) {
@@ -51,8 +55,9 @@ public record CallerFleet(List<String> ids, Map<String, Double> zoneShares) {
     }
 
     /**
-     * Selects instances by rendezvous hashing, as in gRPC A68. This method needs no knowledge of other callers, and few
-     * assignments change when an instance joins or leaves. However, the number of callers per instance varies randomly.
+     * Selects this caller's instances by rendezvous hashing, as in gRPC A68. The method needs no knowledge of other
+     * callers. When an instance joins or leaves, most callers keep their instances. The drawback is that some instances
+     * get more callers than others by chance.
      */
     private static List<TrackedCandidate> nearest(List<TrackedCandidate> candidates, String caller, int size) {
         long seed = Hash.of(caller);
@@ -65,8 +70,9 @@ public record CallerFleet(List<String> ids, Map<String, Double> zoneShares) {
     }
 
     /**
-     * Selects instances by rendezvous hashing with bounded load. Callers choose in a fixed order and skip instances
-     * that already have enough callers. Every caller computes the same assignment.
+     * Selects this caller's instances so that every instance gets about the same number of callers. The method
+     * simulates the choices of all callers in the order of their ids. Each caller chooses by rendezvous hashing, but
+     * skips instances that already have enough callers. Every caller runs the same simulation and gets the same result.
      */
     private List<TrackedCandidate> fairShare(List<TrackedCandidate> candidates, String own, int size) {
         int n = candidates.size();
@@ -88,7 +94,8 @@ public record CallerFleet(List<String> ids, Map<String, Double> zoneShares) {
         int[] chosen = new int[size];
         int filled = 0;
         for (int round = 0; filled < size; round++) {
-            // If too few instances were below the load limit, the second round ignores that limit.
+            // The first pass skips instances that have enough callers. If that leaves too few, a second pass includes
+            // them.
             for (int i = 0; i < hashes.length; i++) {
                 if (load[i] < most || round > 0) {
                     filled = insert(best, chosen, filled, Hash.mix(seed ^ hashes[i]), i);

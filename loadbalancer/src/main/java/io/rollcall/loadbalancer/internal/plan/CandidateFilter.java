@@ -45,7 +45,10 @@ public final class CandidateFilter {
         left = kept.among(left);
     }
 
-    /** Narrows the candidates to {@code subset}. If only candidates outside the subset are healthy, keeps them all. */
+    /**
+     * Keeps only the candidates in {@code subset}, if the subset has a usable candidate. If all of the subset's
+     * candidates are ejected while another candidate is healthy, the preference is ignored.
+     */
     void prefer(Subset subset) {
         List<TrackedCandidate> members = TrackedCandidate.filter(left, c -> subset.contains(c.instance()));
         boolean noneIsHealthy = left.stream().allMatch(TrackedCandidate::isEjected);
@@ -59,7 +62,10 @@ public final class CandidateFilter {
         }
     }
 
-    /** Returns the candidate list as it was before each preference narrowed it. Retries use the lists in this order. */
+    /**
+     * Returns the wider candidate lists from before each preferred subset was applied. A retry searches these lists in
+     * the returned order.
+     */
     List<List<TrackedCandidate>> lessPreferred() {
         return lessPreferred;
     }

@@ -12,9 +12,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The candidates of one pool, as passed to the strategy.
+ * The group of candidates that is passed to a strategy.
  *
- * @param owner the key under which the strategy's state is kept across updates
+ * @param owner the key under which the strategy's state is stored, so that the state survives updates
  */
 record CandidateList(
         Object owner,

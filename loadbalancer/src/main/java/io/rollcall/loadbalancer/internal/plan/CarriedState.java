@@ -7,9 +7,9 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * Holds state that is carried from one plan to the next, such as round-robin positions. Each new plan gets a
- * {@linkplain #successor() successor} of this object. The successor keeps only the entries that the new plan uses. Some
- * keys come from instance metadata, so unused entries would otherwise accumulate.
+ * Holds state that must survive when the routing plan is recompiled, such as round-robin positions. Each compilation
+ * works on a new {@linkplain #successor() successor} of this object. The successor copies only the entries that the new
+ * plan asks for. Without this cleanup, entries for metadata values that no longer exist would accumulate.
  *
  * <p><em>Concurrency:</em> this class is used only during plan compilation, under the balancer's lock. The stored
  * objects are thread-safe.

@@ -20,8 +20,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Filters all instances down to the candidates of one route destination. The filters run in this order: required
- * subsets, the route, instance status, ejections, zero traffic shares, preferred subsets.
+ * Computes which instances may receive the calls of one route destination. The pipeline first applies the required
+ * subsets and the route. It then removes instances that are not up, are ejected, or have a traffic share of zero. The
+ * preferred subsets are applied last.
  */
 public final class Pipeline {
     /** A weight below this fraction of the largest weight is treated as zero. */
@@ -38,13 +39,17 @@ public final class Pipeline {
     private final boolean allServe;
     private final Scope all;
     private final Map<Integer, Scope> lenient = new HashMap<>();
-    /** Maps a subset to the instances that can match it. For a subset without an entry, all instances are searched. */
+    /**
+     * For some subsets, a short list of instances that contains all of the subset's members. Searching this list is
+     * faster than searching all instances.
+     */
     private final Map<Subset, List<TrackedCandidate>> among = new HashMap<>();
 
     /**
      * Creates a pipeline for the given inputs.
      *
-     * @param carried caches subset members for the next plan, or null to compute them without the balancer's lock
+     * @param carried the cache that stores the members of each subset between compilations. Pass null if you do not
+     *     hold the balancer's lock.
      */
     public Pipeline(PlanInputs inputs, long now, @Nullable CarriedState carried) {
         this.inputs = inputs;
@@ -55,15 +60,16 @@ public final class Pipeline {
     }
 
     /**
-     * Returns the scope (all instances that a request may reach) of a non-strict route. Route number 0 stands for
-     * requests that match no route.
+     * Summarizes all instances that a request on a non-strict route may reach. Route number 0 stands for requests that
+     * match no route.
      */
     public Scope lenient(int route) {
         return lenient.computeIfAbsent(route, this::from);
     }
 
     /**
-     * Returns the combined scope of route {@code first} and the later routes, up to the first strict catch-all route.
+     * Summarizes the instances that a request may reach through route {@code first} or any later route. The search
+     * stops at a strict route without a condition, because no request gets past such a route.
      */
     private Scope from(int first) {
         List<Route> routes = inputs.routes();
@@ -97,9 +103,9 @@ public final class Pipeline {
     }
 
     /**
-     * Fills the attribute value {@code value} into a {@code sameAs} condition of {@code subset}. The resulting subset's
-     * members are searched only among {@code having}. The total cost therefore does not grow with the number of
-     * distinct values.
+     * Returns {@code subset} with its {@code sameAs} condition replaced by a comparison with {@code value}. {@code
+     * having} must list the instances whose metadata has that value. Only those instances are searched for members
+     * later, which keeps compilation fast even with many distinct values.
      */
     public Subset bound(Subset subset, Subset.Comparison comparison, String value, List<TrackedCandidate> having) {
         Subset bound = subset.bound(comparison, value);
@@ -109,7 +115,7 @@ public final class Pipeline {
         return bound;
     }
 
-    /** Returns the scope of a destination whose requests may reach the {@code allowed} subsets. */
+    /** Summarizes the instances that belong to any of the {@code allowed} subsets. */
     public Scope scope(List<Subset> allowed) {
         ServicePolicy policy = inputs.policy();
         CandidateFilter members = new CandidateFilter(inputs.all(), false);
@@ -212,7 +218,8 @@ public final class Pipeline {
     }
 
     /**
-     * Excludes ejected instances. They are kept if the healthy instances are overloaded or no healthy one is in scope.
+     * Excludes ejected instances, with two exceptions. Ejected instances are kept if the healthy instances are
+     * overloaded. They are also kept if the request cannot reach any healthy instance.
      */
     private void keepHealthy(CandidateFilter narrowing, Scope scope) {
         int healthy = healthy(narrowing.left());

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A snapshot and a policy, compiled for fast picks. A plan is immutable, except for the instance statistics. */
+/**
+ * A routing plan, which is precomputed from a service's instances and policy so that picks are fast. A plan is
+ * immutable, except for the instance statistics.
+ */
 public final class Plan {
     private static final int SAMPLING = 32;
 
@@ -149,7 +152,10 @@ public final class Plan {
         return inputs.policy().outlierDetection();
     }
 
-    /** Returns whether to measure this call's latency. If only backpressure needs latencies, a sample is enough. */
+    /**
+     * Returns whether to measure this call's latency. If latencies are needed only to detect overload, measuring a
+     * sample of the calls is enough.
+     */
     public boolean times(TrackedCandidate picked) {
         return timed || (detection().isOn() && (hasSuspects || picked.stats().ended() % SAMPLING == 0));
     }

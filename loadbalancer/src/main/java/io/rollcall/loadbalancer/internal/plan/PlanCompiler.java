@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 /** Compiles one plan, and precomputes every decision that does not depend on the request. */
 public final class PlanCompiler {
     private static final RouteTarget NO_INSTANCE = (request, takesTurn) -> null;
-    /** Replaces a strategy that fails to compile. Without it, the old plan would keep calling removed instances. */
+    /**
+     * The strategy that is used if the configured strategy fails to compile. Keeping the old plan instead would send
+     * calls to instances that have been removed.
+     */
     private static final Strategy INSTEAD = Strategies.weightedRandom();
 
     private final PlanInputs inputs;
@@ -72,9 +75,10 @@ public final class PlanCompiler {
     }
 
     /**
-     * Compiles a route. A route with a {@code sameAs} condition is compiled once for each distinct metadata value.
+     * Compiles a route. A {@code sameAs} condition compares a request attribute with instance metadata. Such a route is
+     * compiled once for each distinct metadata value.
      *
-     * @param among the instances that match the {@code sameAs} values that were already filled in
+     * @param among the instances that match the {@code sameAs} conditions that were already resolved
      */
     private @Nullable RouteChoice choice(int number, Route route, List<TrackedCandidate> among) {
         Subset.Comparison comparison = route.comparison();

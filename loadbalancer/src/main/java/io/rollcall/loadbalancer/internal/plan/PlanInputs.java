@@ -30,11 +30,12 @@ public record PlanInputs(
         List<TrackedCandidate> all,
         CallerFleet callers,
         AtomicReference<@Nullable Map<String, Integer>> index) {
-    /** The instances that belong to no lane. */
+    /** The instances that belong to no lane (preview environment). */
     static final Subset COMMON = Subset.metadata(Metadata.LANE).absent();
 
     /**
-     * Returns whether the service has few instances. Compiling its plan then takes no longer than a failed connection.
+     * Returns whether the service has few instances. The routing plan of such a service compiles so quickly that it can
+     * be recompiled after every change.
      */
     public boolean isSmall() {
         return all.size() <= 100;
@@ -53,7 +54,10 @@ public record PlanInputs(
         return new PlanInputs(snapshot, policy, all, others, index);
     }
 
-    /** Returns a copy if {@code changed} is true, and this object if not. A copy causes the plan to be recompiled. */
+    /**
+     * Returns a copy if {@code changed} is true, and this object otherwise. The balancer recompiles its routing plan
+     * whenever it gets a different object.
+     */
     public PlanInputs changedIf(boolean changed) {
         return changed ? with(all) : this;
     }
@@ -71,8 +75,8 @@ public record PlanInputs(
         boolean sameOrder = instances.size() == all.size();
         int next = 0;
         for (ServiceInstance instance : instances) {
-            // The order of the instances rarely changes, so search for a position only after an instance joined or
-            // left.
+            // Instances usually keep their order. Use the index only if the next candidate is not the expected
+            // instance.
             if (next >= all.size() || !all.get(next).isOf(instance)) {
                 sameOrder = false;
                 next = positions().getOrDefault(instance.id(), all.size());
@@ -104,15 +108,19 @@ public record PlanInputs(
         return known;
     }
 
-    /** Returns whether {@code candidate} is still in use. A call may complete after its candidate was replaced. */
+    /**
+     * Returns whether {@code candidate} is still in use. An instance can leave or restart while a call to its old
+     * candidate is running.
+     */
     public boolean has(TrackedCandidate candidate) {
         TrackedCandidate now = find(candidate.instance().id());
         return now != null && now.stats() == candidate.stats();
     }
 
     /**
-     * Returns the policy's routes, plus two extra routes if lanes are enabled. The first extra route sends a request to
-     * the lane that it asks for. The last route sends all remaining requests to instances that belong to no lane.
+     * Returns the policy's routes. If lanes (preview environments) are enabled, two routes are added. A new first route
+     * sends each request to the lane that the request asks for. A new last route sends all remaining requests to
+     * instances that belong to no lane.
      */
     public List<Route> routes() {
         String header = policy.laneHeader();

@@ -40,8 +40,9 @@ final class PoolCache {
     }
 
     /**
-     * Tags the candidates and discards the cached picker. If the pool still contains the same processes, the previous
-     * tag is reused. Candidates from the previous plan then remain valid.
+     * Attaches the pool's tag to each candidate, and discards the cached picker. If the pool still contains the same
+     * running instances, the previous tag is used again. A strategy may then still return candidates that it received
+     * for the previous plan.
      */
     List<TrackedCandidate> tagged(List<TrackedCandidate> now, PoolTag fresh) {
         boolean stays = tag != null && tag.isLike(fresh) && now.size() == candidates.size();

@@ -20,8 +20,9 @@ public record RetryPicker(Randomness randomness) {
     }
 
     /**
-     * Searches for an untried instance in the pool of the previous attempt, and then in the route's fallbacks. In panic
-     * mode, a pool also contains ejected instances, which are tried last. Returns null if all instances were tried.
+     * Returns an instance that the request has not tried yet, or null if all instances were tried. The search starts in
+     * the destination of the previous attempt, and continues in the route's fallbacks. Ejected instances, which are
+     * available in panic mode, are tried last.
      */
     public @Nullable TrackedCandidate choose(
             Plan plan, PoolKey destination, RequestContext request, Predicate<Candidate> tried) {

@@ -3,7 +3,7 @@ package io.rollcall.loadbalancer.internal.plan;
 import io.rollcall.model.RequestContext;
 import org.jspecify.annotations.Nullable;
 
-/** Selects the pool for each request on a route. Implementations are thread-safe. */
+/** Selects the group of instances (the pool) for each request that matches a route. Implementations are thread-safe. */
 public interface RouteTarget {
 
     /**

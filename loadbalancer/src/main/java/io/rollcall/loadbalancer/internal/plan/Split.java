@@ -7,9 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits traffic across several pools by weight. A round-robin split matches the weights exactly after each full round.
- * For example, if 1,000 is a multiple of the total weight, any 1,000 consecutive requests are split exactly. A split by
- * key matches the weights only on average, but always sends the same key to the same pool.
+ * Splits traffic across several destinations by weight, either round-robin or by hash key. A round-robin split is
+ * exact. For example, with weights of 90 and 10, any 1,000 consecutive requests are split into 900 and 100. A split by
+ * key matches the weights only on average, but always sends the same key to the same destination.
  */
 final class Split {
     private static final long SALT = 0xd1b54a32d192ed03L;

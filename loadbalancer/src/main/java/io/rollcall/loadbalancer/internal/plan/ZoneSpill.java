@@ -11,10 +11,9 @@ import java.util.TreeMap;
  * Computes the fraction of this client's traffic that goes to each zone. The algorithm is Envoy's zone-aware routing,
  * with instance weights as capacity.
  *
- * <p>The algorithm compares the local zone's fraction of the capacity with its fraction of the callers. If the capacity
- * fraction is at least as large, all traffic stays local. If it is smaller, the fraction of traffic that stays local is
- * the capacity fraction divided by the caller fraction. The remaining traffic goes to the other zones in proportion to
- * their spare capacity.
+ * <p>Suppose that the local zone has the fraction c of the total capacity, and the fraction d of all callers. If c is
+ * at least d, all traffic stays in the local zone. If c is less than d, only the fraction c / d of the traffic stays
+ * local. The remaining traffic goes to the other zones in proportion to their spare capacity.
  */
 public final class ZoneSpill {
     /** Shares below this value are treated as rounding errors. */

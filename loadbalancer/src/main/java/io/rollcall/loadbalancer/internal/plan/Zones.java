@@ -35,7 +35,8 @@ record Zones(Map<String, List<TrackedCandidate>> candidates, Map<String, Double>
     }
 
     /**
-     * Returns the candidate's weight without the penalty for slow responses, because remote zones are always slower.
+     * Returns the candidate's weight without the penalty for slow responses. Instances in remote zones always respond
+     * more slowly, and that must not reduce a zone's capacity.
      */
     private static double capacity(TrackedCandidate candidate) {
         InstanceScores health = candidate.stats().health();
@@ -63,7 +64,10 @@ record Zones(Map<String, List<TrackedCandidate>> candidates, Map<String, Double>
         return mostly(pickers[most], drawn[most], pickers, AliasTable.of(without(most, drawn)), randomness);
     }
 
-    /** Returns a picker that checks the zone with the most traffic first, which helps the CPU's branch prediction. */
+    /**
+     * Returns a picker that first decides whether to use the zone with the most traffic. That decision usually has the
+     * same result, so the CPU predicts the branch well.
+     */
     private static Picker mostly(
             Picker first, double share, Picker[] pickers, AliasTable others, Randomness randomness) {
         long bound = (long) (share * (1L << DRAW_BITS));
