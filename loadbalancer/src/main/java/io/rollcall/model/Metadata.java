@@ -24,9 +24,9 @@ public final class Metadata {
     /** The key prefix for additional ports. For example, {@code port("grpc")} reads the entry {@code port.grpc}. */
     public static final String PORT_PREFIX = "port.";
     /**
-     * The key that marks an instance as replaced by a newer process at the same address. Service discovery sets this
-     * key to {@code true} if the newer process is not UP or has left. Rollcall treats the marked instance as DRAINING,
-     * although the instance itself reported UP.
+     * The key that marks an instance as outdated, because a newer process has registered the same address. Service
+     * discovery sets this key to {@code true} on the older instance if the newer process is not UP or has left.
+     * Rollcall then treats the older instance as DRAINING, although that instance reported UP.
      */
     public static final String LAST_RESORT = "rollcall.last-resort";
 

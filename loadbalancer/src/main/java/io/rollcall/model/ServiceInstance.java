@@ -99,8 +99,8 @@ public final class ServiceInstance {
     }
 
     /**
-     * Returns the generation, a number that increases each time the process starts. A registration with an older
-     * generation never replaces one with a newer generation.
+     * Returns the generation, a number that increases each time the process starts. A registration with a lower
+     * generation never replaces a registration with a higher generation.
      */
     public long generation() {
         return generation;

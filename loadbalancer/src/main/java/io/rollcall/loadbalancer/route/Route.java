@@ -74,10 +74,12 @@ public record Route(
     }
 
     /**
-     * Returns a copy of this route that sends requests with the same value of {@code attribute} to the same
-     * destination. The assignment is stable as long as the weights do not change. If a request lacks the attribute, the
-     * request's key is used instead. Requests without the attribute and without a key are split round-robin. If you
-     * raise the weight of the first or the last destination, values already assigned to that destination stay there.
+     * Returns a copy of this route that always sends the same value of {@code attribute} to the same destination. For
+     * example, each user stays on one version. The assignment is stable as long as the weights do not change. If you
+     * raise the weight of the first or the last destination, that destination keeps all its values and gains more.
+     *
+     * <p>If a request lacks the attribute, the request's key is used instead. Requests that have neither the attribute
+     * nor a key are split round-robin.
      */
     public Route stickyBy(String attribute) {
         String name = RequestContext.canonical(attribute);

@@ -77,8 +77,8 @@ public final class Subset {
     }
 
     /**
-     * Returns the metadata entry that keeps {@code instance} out of this subset, such as {@code version 1.4.0}. Returns
-     * an empty string if the instance is a member.
+     * Explains why {@code instance} is not in this subset. The result is the metadata entry that does not match, such
+     * as {@code version 1.4.0}. Returns an empty string if the instance is a member.
      */
     public String mismatch(ServiceInstance instance) {
         Condition failed = failed(instance);

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A condition on a request attribute or a metadata value. Equal conditions accept the same values. Implementations are
- * immutable and thread-safe, and neither lock nor allocate. The exception is {@link InRange}, which runs only when
- * instances change.
+ * immutable and thread-safe, and they neither lock nor allocate. Only {@link InRange} allocates, which is acceptable
+ * because it runs only when the instances change.
  */
 sealed interface ValueMatch {
 
@@ -79,7 +79,8 @@ sealed interface ValueMatch {
     }
 
     /**
-     * A placeholder for the value of a request attribute. The placeholder matches nothing until a value replaces it.
+     * A placeholder for a comparison with a request attribute. The placeholder itself never matches. The balancer
+     * replaces the placeholder with a concrete value when it compiles the route.
      */
     record SameAs(String attribute) implements ValueMatch {
         @Override
@@ -122,7 +123,7 @@ sealed interface ValueMatch {
         }
     }
 
-    /** The equality key for a Java regular expression. */
+    /** Identifies a regular expression by its source text, so that conditions with the same pattern are equal. */
     record Regex(String pattern) {
         @Override
         public String toString() {

@@ -37,8 +37,8 @@ final class VersionRange {
             Pattern.compile("\\s*(?:" + HYPHEN + "|" + COMPARATOR + "(?:\\s+" + COMPARATOR + ")*)\\s*");
 
     /**
-     * Matches one comparator. Each is parsed separately, because in a list semver4j loses a bound of {@code ~} and
-     * {@code ^} ranges.
+     * Matches one comparator of a range, such as {@code >=1.4}. Each comparator is passed to semver4j separately. If
+     * semver4j parses several comparators together, it drops one bound of a {@code ~} or {@code ^} range.
      */
     private static final Pattern LIMIT = Pattern.compile(HYPHEN + "|" + COMPARATOR);
 
@@ -52,7 +52,10 @@ final class VersionRange {
             Pattern.compile("v?(\\d{1,9})(?:\\.(\\d{1,9}))?(?:\\.(\\d{1,9}))?(" + TAIL + ")");
 
     private final String text;
-    /** The lazily parsed alternatives. A version matches if it satisfies all comparators of any alternative. */
+    /**
+     * The parts of the range between {@code ||}, parsed on first use. A version is in the range if it satisfies all
+     * comparators of at least one part.
+     */
     private volatile @Nullable List<List<RangeList>> alternatives;
 
     private VersionRange(String text) {

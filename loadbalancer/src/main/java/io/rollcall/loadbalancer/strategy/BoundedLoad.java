@@ -6,17 +6,19 @@ import java.util.Arrays;
 
 /**
  * Implements consistent hashing with bounded loads (Mirrokni, Thorup and Zadimoghaddam, 2018). An instance is full when
- * its in-flight calls exceed its fair share by a given factor. The keys of a full instance are rehashed to other
- * instances (Chen, Coleman and Shrivastava, 2019). Rehashing prevents the next instance on the ring from receiving all
- * the overflow. Rehashing is deterministic, so a key always tries the other instances in the same order. If instances
- * report their load, calls from other clients count too.
+ * its in-flight calls exceed its fair share by a given factor. If instances report their load, calls from other clients
+ * count too.
  *
- * <p><em>Concurrency:</em> this class is lock-free. The total load is cached, and a random fraction of the picks
- * refreshes it. On average, refreshing costs a few reads per pick. With n instances, the cached total may be about n
- * picks out of date. With up to four instances, the total is exact.
+ * <p>If a key's instance is full, the key is hashed again to find another instance (Chen, Coleman and Shrivastava,
+ * 2019). The excess calls are thus spread over all instances, instead of going to the next instance on the ring. A
+ * given key always tries the other instances in the same order.
+ *
+ * <p><em>Concurrency:</em> this class is lock-free. The total load of all instances is cached, and only some randomly
+ * chosen picks recompute the total. On average, this costs a few reads per pick. With n instances, the cached total may
+ * be about n picks out of date. With up to four instances, every pick recomputes the total.
  */
 final class BoundedLoad {
-    /** The factor that disables the load bound. */
+    /** This load factor means that the load is not limited. */
     static final double OFF = Double.POSITIVE_INFINITY;
 
     private static final double MAX_FACTOR = 100;
@@ -64,7 +66,10 @@ final class BoundedLoad {
         return hasRoom(home) ? home : walk(placement, hash);
     }
 
-    /** Returns whether load + 1 ≤ ⌈share × (total + 1)⌉, in a form that needs no rounding. */
+    /**
+     * Returns whether instance {@code i} can take one more call. The test is equivalent to load + 1 ≤ ⌈share × (total +
+     * 1)⌉, but needs no rounding.
+     */
     boolean hasRoom(int i) {
         return all[i].load() < shares[i] * (total + 1);
     }

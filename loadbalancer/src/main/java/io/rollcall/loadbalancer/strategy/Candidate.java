@@ -34,9 +34,11 @@ public interface Candidate {
     }
 
     /**
-     * Returns the part of {@link #share()} that results from errors. The value is below 1 if the instance fails or
-     * rejects more calls than its peers. An instance that fails fast looks idle. A strategy that compares loads should
-     * therefore not prefer a less reliable candidate.
+     * Returns the factor by which errors have reduced this instance's weight. {@link #share()} already includes this
+     * factor. The value is below 1 if the instance fails or rejects more calls than other instances.
+     *
+     * <p>An instance that returns errors quickly has few calls in flight, so its load looks low. A strategy that
+     * compares loads should therefore never prefer a candidate with a lower reliability.
      */
     default double reliability() {
         return 1;
@@ -46,8 +48,9 @@ public interface Candidate {
     int inFlight();
 
     /**
-     * Returns the load that the instance last reported, plus the change in this client's in-flight calls since then. If
-     * the instance reports no load, returns {@link #inFlight()}.
+     * Returns the estimated number of requests that the instance is processing for all its clients. The estimate starts
+     * from the instance's last load report, and is adjusted for the calls that this client has started or completed
+     * since. If the instance reports no load, returns {@link #inFlight()}.
      */
     default int load() {
         return inFlight();

@@ -66,8 +66,8 @@ public interface Candidates {
     }
 
     /**
-     * Returns state that survives recompilation, such as a round-robin position. The first call creates the state with
-     * {@code initial}, and later calls for the same type return the same object.
+     * Returns strategy state that is kept when the candidates change, such as a round-robin position. The first call
+     * creates the state with {@code initial}. Later calls for the same type return the same object.
      */
     <T> T keep(Class<T> type, Supplier<T> initial);
 

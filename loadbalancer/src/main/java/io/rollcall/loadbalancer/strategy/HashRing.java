@@ -10,9 +10,11 @@ import org.jspecify.annotations.Nullable;
  * owner of the next point.
  *
  * <p>An instance with the default weight normally has {@value #POINTS} points. When an instance joins or leaves, only
- * that instance's keys are reassigned. If the ring would be smaller or larger than the configured range, all point
- * counts are scaled to fit. Each instance rounds its scaled count at a different threshold. Adding or removing an
- * instance therefore never reassigns many keys at the same time.
+ * that instance's keys are reassigned.
+ *
+ * <p>If the total number of points is outside the configured range, every instance's number of points is scaled to fit.
+ * The scaled numbers must be rounded, and each instance rounds up at a different fraction. Without this variation, a
+ * small change in scale could change the points of all instances at the same time.
  */
 final class HashRing implements Placement {
     /** The number of points for an instance with weight 100. */
@@ -31,8 +33,8 @@ final class HashRing implements Placement {
     /** The sorted 63-bit positions on the ring. The low bits of each position identify its owner. */
     private final long[] points;
     /**
-     * The ring is divided into 2^b equal arcs. This array holds each arc's first index in {@code points}, to speed up
-     * lookups.
+     * An index that speeds up lookups. The ring is divided into equal arcs. For each arc, this array holds the position
+     * in {@code points} at which the search starts.
      */
     private final int[] arcs;
 
@@ -45,7 +47,7 @@ final class HashRing implements Placement {
         int arcBits = bits(points.length);
         this.arcShift = 63 - arcBits;
         this.arcs = new int[1 << arcBits];
-        for (int i = 0; i < points.length; i++) { // branch-free, because there may be a million points
+        for (int i = 0; i < points.length; i++) { // This loop avoids branches, because there may be a million points.
             int next = (int) (points[i] >>> arcShift) + 1;
             arcs[next & arcs.length - 1] = i + 1;
         }
@@ -56,13 +58,13 @@ final class HashRing implements Placement {
     }
 
     /**
-     * Builds the ring for the given instances. The result does not depend on the previous ring {@code before}. That
-     * ring only supplies already sorted points, which makes the sort much faster.
+     * Builds the ring for the given instances. The previous ring {@code before} does not affect the result. Its points
+     * are reused only because they are already sorted, which makes sorting much faster.
      */
     static HashRing of(String[] ids, double[] weights, int least, int most, @Nullable Object before) {
         HashRing old = before instanceof HashRing ring ? ring : EMPTY;
         int[] counts = counts(ids, weights, least, most);
-        int[] stays = new int[old.ids.length]; // per old instance: new index + 1, or 0 if it changed
+        int[] stays = new int[old.ids.length]; // Maps each old index to the new index + 1, or to 0 if the instance changed.
         long[] points = new long[Arrays.stream(counts).sum()];
         int end = points.length;
         for (int owner = 0, next = 0; owner < ids.length; owner++) {

@@ -48,7 +48,8 @@ record LeastRequest(int choices) implements Strategy {
 
         @Override
         int better(int challenger, int holder) {
-            // Add half a call. With a load of 0, an idle challenger would win regardless of its weight.
+            // Add half a call to the second candidate's load. Otherwise an idle second candidate would cost 0 and win,
+            // however low its weight.
             double more = (load(challenger) + 0.5) * perWeight[challenger] - load(holder) * perWeight[holder];
             int less = (int) (Double.doubleToRawLongBits(more) >> 63);
             return holder ^ ((holder ^ challenger) & less);

@@ -39,8 +39,8 @@ public final class MaglevOptions {
 
     /**
      * Limits each instance to {@code factor} times its fair share of the in-flight calls. If an instance is at this
-     * limit, its calls go to another instance, which also depends on the key. A typical factor is 1.25. By default, the
-     * load is unbounded.
+     * limit, a call goes to another instance. The call's key determines which other instance is used. A typical factor
+     * is 1.25. By default, the load is unbounded.
      *
      * @throws IllegalArgumentException if {@code factor} is 1 or less, or greater than 100
      */

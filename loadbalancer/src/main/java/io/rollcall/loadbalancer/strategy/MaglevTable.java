@@ -50,7 +50,8 @@ final class MaglevTable implements Placement {
     }
 
     /**
-     * Scans the slots after the key's slot. Adjacent slots have unrelated owners, so retries spread over all instances.
+     * Finds another instance for a retry, by scanning the slots after the key's slot. Adjacent slots belong to
+     * unrelated instances, so the retries of different keys go to different instances.
      */
     @Override
     public int next(long hash, IntPredicate excluded) {

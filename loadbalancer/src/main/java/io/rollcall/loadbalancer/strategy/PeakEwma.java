@@ -10,10 +10,12 @@ import java.util.Locale;
  * Samples a few instances at random and picks the one with the lowest cost, as in Finagle and tower. The cost is the
  * {@linkplain LatencyAverage peak EWMA} of the latency × (in-flight calls + 1).
  *
- * <p>An idle instance without a latency sample is treated as equal to any instance that is not slow. While the first
- * call to such an instance is in flight, the instance loses every comparison. A failed or cancelled call gives only a
- * lower bound for the latency. Such a call can raise the average, but cannot lower it. The average decays on each tick,
- * so a slow instance is eventually tried again. Failure rates are handled by outlier detection.
+ * <p>A new instance has no latency sample yet. While the new instance is idle, it is considered as good as any instance
+ * that is not slow. While its first call is in flight, all measured instances are preferred.
+ *
+ * <p>A failed or cancelled call shows only that a response would have taken at least that long. Such a call can
+ * therefore raise the average latency, but cannot lower it. The average decays on each tick, so a slow instance is
+ * eventually tried again. Failure rates are handled by outlier detection.
  */
 record PeakEwma(double decayNanos, double initialNanos, int choices) implements Strategy {
     /** The cost of an instance that is busy and has no latency sample yet. This cost exceeds any real latency. */
@@ -96,8 +98,9 @@ record PeakEwma(double decayNanos, double initialNanos, int choices) implements 
         }
 
         /**
-         * Returns the cost penalty for the challenger if the two compared candidates have different weights. Without
-         * this penalty, idle instances would receive equal traffic regardless of their weights.
+         * Returns how many calls the new call counts as, when the cost of the second sampled candidate is computed. The
+         * result exceeds 1 if the two candidates have different weights. Without this penalty, idle instances would
+         * receive equal traffic regardless of their weights.
          */
         private double handicap(int challenger, int holder) {
             if (equalWeights) {
@@ -108,9 +111,9 @@ record PeakEwma(double decayNanos, double initialNanos, int choices) implements 
         }
 
         /**
-         * Returns the current cost of a call. For an idle candidate without a latency sample, returns the initial
-         * latency with a negative sign. Such a candidate wins against candidates that cost more than the initial
-         * latency, and ties with cheaper candidates.
+         * Returns the current cost of a call to the candidate. If the candidate is idle and has no latency sample,
+         * returns the configured initial latency with a negative sign as a marker. Such a candidate is preferred to
+         * candidates that cost more than the initial latency. Against a cheaper candidate, the comparison is a tie.
          */
         private double cost(int index, double thisCall) {
             double load = load(index) * perWeight[index];

@@ -28,9 +28,11 @@ public interface Picker {
 
     /**
      * Picks a candidate for a retry, or returns null to let the balancer choose any untried candidate. The default
-     * implementation returns null. A retry must not advance a round-robin position, because the next call could then
-     * start at the same failing instance. A hashing strategy should derive the candidate from the key, so that all
-     * retries for one key go to the same instance.
+     * implementation returns null.
+     *
+     * <p>Do not advance a round-robin position in this method. If retries advanced the position, every call could end
+     * up starting at the same failing instance. A hashing strategy should derive the candidate from the key, so that
+     * all retries for one key go to the same instance.
      *
      * @param tried matches the candidates that must not be returned
      */

@@ -7,8 +7,8 @@ import java.util.function.IntPredicate;
 /** Maps hashes to instances. Implementations are immutable and thread-safe. */
 interface Placement {
     /**
-     * Must differ from the salt of sticky traffic splits. With equal salts, each destination of a split would use only
-     * a few of its instances.
+     * The salt for hashing keys. Sticky traffic splits hash the same keys, and must use a different salt. With the same
+     * salt, each destination would see only a narrow range of hashes, and would use only a few of its instances.
      */
     long SALT = 0x9e3779b97f4a7c15L;
 

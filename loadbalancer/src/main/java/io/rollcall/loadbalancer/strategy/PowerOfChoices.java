@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
  * Picks the best of a few distinct random candidates ("power of two choices", Mitzenmacher, 2001). In a tie, the
  * candidate that was sampled first wins. Subclasses define which of two candidates is better.
  *
- * <p>An instance with a higher weight is sampled more often. For the comparison, its load is also divided by its
- * weight. As a result, idle instances receive traffic exactly in proportion to their weights. Busy instances receive
- * traffic according to their capacity.
+ * <p>An instance with a higher weight is sampled more often. When two instances are compared, each load is divided by
+ * the instance's weight. As a result, idle instances receive traffic exactly in proportion to their weights. Busy
+ * instances receive traffic according to their capacity.
  *
- * <p>An {@linkplain Candidate#isOverloaded overloaded} candidate is picked only if it is sampled first. Such a
- * candidate rejects calls quickly and looks idle, so without this rule it would win most comparisons. A failing
- * candidate also looks idle, so it never replaces a {@linkplain Candidate#reliability more reliable} candidate that was
- * sampled first.
+ * <p>An {@linkplain Candidate#isOverloaded overloaded} instance rejects calls quickly, so it has few calls in flight
+ * and would win most comparisons. An overloaded instance is therefore picked only if it is sampled first. A failing
+ * instance has few calls in flight for the same reason. It is never preferred to a {@linkplain Candidate#reliability
+ * more reliable} instance that was sampled first.
  *
  * <p>While all candidates are healthy, the sampling and comparison code has no branches. A mispredicted branch would
  * cost as much as the rest of the pick.
@@ -93,7 +93,10 @@ abstract class PowerOfChoices implements RandomPicker {
         return drawn + 1 + (drawn - taken >> 31);
     }
 
-    /** Samples another index by weight. If the result is repeatedly {@code taken}, samples without weights instead. */
+    /**
+     * Draws a weighted random index other than {@code taken}. If several draws in a row return {@code taken}, the last
+     * draw ignores the weights.
+     */
     private int otherByWeight(AliasTable byWeight, long bits32, int taken) {
         int drawn = byWeight.at(bits32);
         for (int redraw = 0; drawn == taken && redraw < REDRAWS; redraw++) {
@@ -103,8 +106,8 @@ abstract class PowerOfChoices implements RandomPicker {
     }
 
     /**
-     * Samples an index from one segment of the randomly rotated candidate list. Segments do not overlap, so no index is
-     * sampled twice.
+     * Draws a random index for sample number {@code draw}. The candidate list is rotated by a random amount and cut
+     * into one segment per sample. Each sample comes from its own segment, so no candidate is sampled twice.
      */
     private int inArc(int draw, long turned) {
         int n = all.length;

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 interface RandomPicker extends Picker {
     /**
-     * The maximum number of random picks for a retry. If all were already tried, the balancer chooses the candidate.
+     * How often a retry draws a random candidate. If every draw returns an already tried candidate, the balancer
+     * chooses the candidate itself.
      */
     int MAX = 4;
 

@@ -94,8 +94,8 @@ record Rendezvous(double boundedLoad) implements Strategy {
         }
 
         /**
-         * Returns the highest-scoring candidate below its load limit. If a race fills all candidates, ignores the
-         * limit.
+         * Returns the highest-scoring candidate that is below its load limit. Concurrent calls can push all candidates
+         * to their limits, and the limits are then ignored.
          */
         private Candidate withRoom(long hash) {
             long total = BoundedLoad.sum(all);

@@ -20,9 +20,10 @@ public final class RingHashOptions {
     RingHashOptions() {}
 
     /**
-     * Sets the minimum and maximum number of points on the ring. If the total fits in this range, an instance with the
-     * default weight gets 128 points. Every instance gets at least one point. If an instance has p points, its traffic
-     * deviates from its fair share by about 1/√p. Default: 1,024 to 2,097,152.
+     * Sets the minimum and maximum total number of points on the ring. An instance with the default weight gets 128
+     * points, unless the total would then be outside this range. Every instance gets at least one point. More points
+     * spread the traffic more evenly: with p points, an instance's traffic is off by about 1/√p. Default: 1,024 to
+     * 2,097,152.
      *
      * @throws IllegalArgumentException unless {@code 1 <= least <= most <= 8388608}
      */
@@ -38,8 +39,8 @@ public final class RingHashOptions {
 
     /**
      * Limits each instance to {@code factor} times its fair share of the in-flight calls. If an instance is at this
-     * limit, its calls go to another instance, which also depends on the key. A typical factor is 1.25. By default, the
-     * load is unbounded.
+     * limit, a call goes to another instance. The call's key determines which other instance is used. A typical factor
+     * is 1.25. By default, the load is unbounded.
      *
      * @throws IllegalArgumentException if {@code factor} is 1 or less, or greater than 100
      */

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Picks candidates in turn, optionally following a weighted schedule. A retry picks at random and does not advance the
- * round-robin position. If retries advanced the position and one of two instances failed, every call would try the
- * failing instance first. This class is thread-safe.
+ * round-robin position. To see why, consider two instances of which one is failing. If each retry took the healthy
+ * instance's turn, every new call would start at the failing instance. This class is thread-safe.
  */
 final class RoundRobinPicker implements Picker {
     private final Candidate[] all;
@@ -19,7 +19,8 @@ final class RoundRobinPicker implements Picker {
     private final Randomness random;
 
     /**
-     * Creates a picker that continues at the position of the pool's previous picker, or at a random position.
+     * Creates a picker that continues the rotation of the picker that it replaces. The first picker starts at a random
+     * position.
      *
      * @param schedule the candidate index for each turn, or null to pick each candidate once per round
      */

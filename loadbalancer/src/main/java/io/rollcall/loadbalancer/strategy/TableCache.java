@@ -7,9 +7,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the lookup tables for the last two sets of instances. A table is therefore not rebuilt when an ejection ends,
- * or when only metadata changes. A table depends only on instance ids, weights and options, and holds no reference to
- * instances.
+ * Caches the lookup tables for the last two sets of instances. When an ejected instance returns, the table from before
+ * the ejection can thus be reused. A table depends only on instance ids, weights and options, so a change of metadata
+ * needs no new table. A table holds no reference to instances.
  *
  * <p><em>Concurrency:</em> all methods are synchronized. The cache is used during compilation, and never by a pick.
  */

@@ -79,8 +79,8 @@ final class CandidateTable {
     }
 
     /**
-     * Looks up a metadata value. An underscore in {@code field} also matches a hyphen or dot, because most languages
-     * forbid those characters in export names.
+     * Looks up a metadata value. An underscore in {@code field} also matches a hyphen or a dot in the key. The field
+     * comes from the name of an exported function, and most languages forbid hyphens and dots in function names.
      */
     private static @Nullable String metadata(ServiceInstance instance, String field) {
         String exact = instance.metadata(field);
@@ -103,7 +103,10 @@ final class CandidateTable {
         }
     }
 
-    /** Hashes a string in the same way as a request key, so that a module can compare them. Null hashes to 0. */
+    /**
+     * Hashes a string with the same function that is used for request keys. A module can therefore compare a table cell
+     * with a request's key. Null hashes to 0.
+     */
     static long hash(@Nullable String text) {
         return text == null ? 0 : Hash.ofKey(text, 0);
     }

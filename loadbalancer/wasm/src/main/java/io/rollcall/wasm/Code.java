@@ -7,7 +7,10 @@ import java.util.concurrent.CancellationException;
  * adds one global, which holds the instruction budget. This class is not thread-safe.
  */
 abstract class Code {
-    /** The base instruction budget for starting a module, and for preparing and filtering a candidate table. */
+    /**
+     * The number of instructions that a module may execute while it starts. The same number is the base allowance for
+     * processing a new candidate table.
+     */
     static final int TABLE_BUDGET = 2_000_000;
 
     final GuestMemory memory;
@@ -46,8 +49,9 @@ abstract class Code {
     }
 
     /**
-     * Returns {@code e}, but rethrows any {@link StackOverflowError} among its causes. The instruction budget limits a
-     * module's recursion depth. A stack overflow therefore means that the calling thread had almost no stack left.
+     * Returns {@code e}, but rethrows any {@link StackOverflowError} among its causes. A module cannot recurse deeply,
+     * because it would exceed its instruction budget first. A stack overflow therefore means that the calling thread
+     * had almost no stack left.
      */
     static <E extends Exception> E unlessOverflow(E e) {
         for (Throwable cause = e; cause != null; cause = cause.getCause()) {

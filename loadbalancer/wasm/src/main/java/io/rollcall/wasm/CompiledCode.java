@@ -41,7 +41,8 @@ abstract class CompiledCode extends Code {
     }
 
     /**
-     * A table for indirect calls. No permitted instruction modifies a table, so all instances share the array.
+     * A function table for indirect calls. All instances of a module share the array, because modules are not allowed
+     * to modify tables.
      *
      * @param functions the function indices, with −1 for an empty entry
      */

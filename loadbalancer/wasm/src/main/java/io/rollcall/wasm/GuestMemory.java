@@ -14,10 +14,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The linear memory of one module instance (the guest). The load and latency cells of the candidate table are called
- * live cells. A live cell is filled only when the guest reads it. Each live cell is filled once per pick, so its value
- * is stable during that pick. The cost of a pick thus depends on the cells that it reads, and not on the number of
- * candidates.
+ * The linear memory of one module instance (the guest). The load and latency cells of the candidate table change
+ * constantly, and are called live cells. A live cell is filled only when the guest reads it. The cell then keeps its
+ * value for the rest of the pick. A pick thus pays only for the cells that it reads, however many candidates there are.
  *
  * <p>An out-of-bounds access throws {@link IndexOutOfBoundsException}, which counts as a trap. This class is not
  * thread-safe.
@@ -45,7 +44,7 @@ final class GuestMemory implements Memory {
     private @Nullable CandidateTable table;
     private int live;
     private int liveBytes;
-    /** The addresses of the live cells that the guest has read in this pick. */
+    /** The addresses of the load and latency cells that the module has read during the current pick. */
     private int[] read = {};
 
     private int reads;
@@ -126,7 +125,10 @@ final class GuestMemory implements Memory {
         return Double.doubleToRawLongBits(Objects.requireNonNull(table).live(address - live >>> 3));
     }
 
-    /** Fills and returns the live cell at {@code address}. For any other address, returns {@link #UNREAD} unchanged. */
+    /**
+     * Writes the current load or latency into the cell at {@code address}, and returns the value. If the address is not
+     * a load or latency cell, returns {@link #UNREAD}.
+     */
     private long filled(int address) {
         int offset = address - live;
         if (offset < 0 || offset >= liveBytes) {
@@ -138,7 +140,7 @@ final class GuestMemory implements Memory {
         return bits;
     }
 
-    /** Fills the live cells that overlap the {@code size} bytes starting at {@code address}. */
+    /** Fills any empty load and latency cells that overlap the {@code size} bytes starting at {@code address}. */
     private void fill(int address, int size) {
         if (address < live + liveBytes && address > live - size) {
             int end = Math.min(address + size, live + liveBytes);
@@ -174,7 +176,10 @@ final class GuestMemory implements Memory {
         return (int) INTS.get(bytes, address);
     }
 
-    /** Reads a long. Strategies call this method most often, so it grows the array only after a read has failed. */
+    /**
+     * Reads a long. This is the most frequent kind of read, so the method does not check the array's size first. If the
+     * read fails, the method grows the array and reads again.
+     */
     @Override
     public long readLong(int address) {
         long bits;

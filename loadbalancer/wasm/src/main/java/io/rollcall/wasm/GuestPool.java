@@ -67,7 +67,7 @@ final class GuestPool {
             try {
                 place.release();
             } catch (StackOverflowError e) {
-                place.lent = 0; // Avoid leaking the guest. Unlike a call, a field write needs no stack.
+                place.lent = 0; // Release the slot by writing the field, because another method call would overflow the stack again.
             }
         }
     }
@@ -91,7 +91,7 @@ final class GuestPool {
         return count;
     }
 
-    /** Holds one guest, and is padded against false sharing. */
+    /** Holds one module instance. The slot is padded to prevent false sharing. */
     private static final class GuestSlot extends LeadingPadding {
         private static final VarHandle LENT;
 

@@ -19,20 +19,29 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Instruments a module with an instruction budget, which is stored in an additional global. Loop iterations and
- * function calls subtract their cost from the budget, and the module traps if the budget becomes negative. An infinite
- * loop therefore ends without interrupting the calling thread. Short code that runs only once, such as a pick without
- * loops, is not metered.
+ * Rewrites a module so that it counts the instructions that it executes (metering). The remaining instruction budget is
+ * stored in an additional global. Loop iterations and function calls subtract their cost from the budget, and the
+ * module traps if the budget becomes negative. An infinite loop therefore ends without interrupting the calling thread.
+ * Short code that runs only once, such as a pick without loops, is not metered.
  */
 final class InstructionMetering {
-    /** The extra cost of a function call, which stops recursion before the thread runs out of stack. */
+    /**
+     * Each function call is charged this many extra instructions. Deep recursion then exhausts the instruction budget
+     * before the thread runs out of stack.
+     */
     private static final int CALL = 200;
-    /** A loop counts up to this many instructions in a local variable, because updating the global budget is slower. */
+    /**
+     * A loop first counts its instructions in a local variable, which is faster than a global. The count is subtracted
+     * from the global budget whenever it exceeds this value.
+     */
     private static final int CHUNK = 10_000;
     /** The cost of {@code memory.grow}, in instructions. */
     private static final int BULK = 10_000;
 
-    /** The maximum cost of one function body or loop. The value exceeds every budget, but cannot cause an overflow. */
+    /**
+     * The cost of one function body or loop is capped at this value, to prevent integer overflow. The cap is higher
+     * than any instruction budget.
+     */
     private static final int MAX_COST = 1_000_000_000;
 
     private static final int I32 = 0x7f;
@@ -110,7 +119,10 @@ final class InstructionMetering {
             }
         }
 
-        /** Records which functions the module itself calls. Functions that only the host calls cannot recurse. */
+        /**
+         * Records which functions the module itself calls. All other functions are called only by the host, so they
+         * cannot recurse and need no call charge.
+         */
         private void note(List<? extends Instruction> instructions) {
             for (Instruction instruction : instructions) {
                 if (instruction.opcode() == OpCode.CALL || instruction.opcode() == OpCode.REF_FUNC) {
@@ -140,7 +152,7 @@ final class InstructionMetering {
             int first = instructions.get(0).address();
             TreeMap<Integer, Integer> prices = prices(instructions);
             int straight = Objects.requireNonNull(prices.remove(first));
-            int once = prices.isEmpty() ? straight : straight + CHUNK / 10; // extra cost for short loops
+            int once = prices.isEmpty() ? straight : straight + CHUNK / 10; // Prepay the loop instructions that may never reach the global budget.
             int counter = parsed.functionSection()
                             .getFunctionType(function, parsed.typeSection())
                             .params()
@@ -205,7 +217,10 @@ final class InstructionMetering {
             };
         }
 
-        /** Charges a bulk memory instruction one unit per 8 bytes. The byte count is on top of the stack. */
+        /**
+         * Emits code that charges a bulk memory operation as one instruction per 8 bytes. The emitted code reads the
+         * byte count from the top of the WebAssembly stack.
+         */
         private void payForBulk(OpCode opcode, int length, ByteArrayOutputStream body) {
             if (opcode == OpCode.MEMORY_GROW) {
                 payFor(signed(bytes(0x41), BULK), body);

@@ -12,7 +12,7 @@ import com.dylibso.chicory.runtime.TrapException;
 final class Instructions {
     private Instructions() {}
 
-    /** Does nothing, because the instruction budget already terminates loops. */
+    /** Does nothing. Loops need no interrupt check, because a module traps when it exceeds its instruction budget. */
     static void checkInterruption() {}
 
     static long readGlobal(int number, CompiledCode code) {
@@ -23,7 +23,10 @@ final class Instructions {
         code.globals[number] = value;
     }
 
-    /** Adds the offset to a base address. An address of 2 GiB or more stays negative, so the access traps. */
+    /**
+     * Adds the offset to a base address. A base of 2 GiB or more is a negative int. Such a base is returned unchanged,
+     * so that the memory access fails.
+     */
     private static int address(int base, int offset) {
         return base < 0 ? base : base + offset;
     }

@@ -62,7 +62,7 @@ public record ModuleCheck(Path file, List<String> problems, double pickNanos, do
         LoadBalancer leastRequest = balancer(Strategies.leastRequest(), TYPICAL);
         double ownNanos = Double.MAX_VALUE;
         double otherNanos = Double.MAX_VALUE;
-        for (int round = 0; round < ROUNDS; round++) { // Alternate, so that machine load affects both.
+        for (int round = 0; round < ROUNDS; round++) { // Alternate the two, so that machine noise affects both equally.
             ownNanos = Math.min(ownNanos, pick(own));
             otherNanos = Math.min(otherNanos, pick(leastRequest));
         }

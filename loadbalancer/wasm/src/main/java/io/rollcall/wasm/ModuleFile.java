@@ -103,7 +103,10 @@ final class ModuleFile {
         }
     }
 
-    /** Reloads a changed file once two consecutive checks find the same state, to avoid loading a half-written file. */
+    /**
+     * Reloads the file if it has changed. The reload waits until two consecutive checks find the same size and
+     * modification time, so that a half-written file is not loaded.
+     */
     synchronized void read() {
         Stamp now = stamp();
         boolean rests = now.equals(seen);
@@ -181,7 +184,7 @@ final class ModuleFile {
         String now = failure();
         if (now != null && !now.equals(logged)) {
             LOG.log(Level.WARNING, "Strategy wasm:" + path + " " + now + ".");
-            followers().forEach(ChangeListener::refresh); // Remove the filter of a disabled module.
+            followers().forEach(ChangeListener::refresh); // Make the pickers stop using a disabled module's filter.
         } else if (now == null && !logged.isEmpty()) {
             LOG.log(Level.INFO, "Strategy wasm:" + path + " picks again.");
         }

@@ -19,12 +19,18 @@ final class ModuleSections {
     private static final int MAX_DECLARED = 100_000;
 
     private static final int MAX_LOCALS = 10_000;
-    /** Exports are limited because each export can add a metadata column or an error message. */
+    /**
+     * The maximum number of exports. The limit bounds memory use, because each export can add a column to the candidate
+     * table or cause an error message.
+     */
     private static final int MAX_EXPORTS = 256;
 
     private static final int MAX_PARAMETERS = 100;
     private static final int MAX_PROBLEMS = 10;
-    /** The data count section comes after the section with this id. All other sections are ordered by id. */
+    /**
+     * The id of the section that precedes the data count section in a file. All other sections appear in the order of
+     * their ids.
+     */
     private static final int DATA_COUNT_PLACE = 9;
 
     /** The sections, keyed by their position in the file. */
@@ -133,7 +139,7 @@ final class ModuleSections {
             if (kind == 0) {
                 section.skipNumber();
             } else {
-                break; // This code cannot skip other kinds of imports, and one error is enough.
+                break; // This parser can only skip function imports. The module is rejected anyway.
             }
         }
         if (!problems.isEmpty()) {

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Picks candidates with a WebAssembly module. If the module picks no candidate or is unavailable, the least-request
- * strategy picks instead. Least-request also picks only from the candidates that pass the module's filter.
+ * strategy picks instead. If a working module has a filter, least-request picks only among the candidates that pass the
+ * filter.
  *
  * <p><em>Concurrency:</em> a pick reads one volatile reference. {@link #refresh} replaces that reference under this
  * object's lock, so an older module never overwrites a newer module.
@@ -63,7 +64,8 @@ final class WasmPicker implements Picker, ModuleFile.ChangeListener {
     }
 
     /**
-     * Picks the retry's instance with least-request, because a retry must not advance a module's round-robin position.
+     * Picks the instance for a retry with the least-request strategy. The module is not called, because it may use
+     * round-robin, and a retry must not advance the rotation.
      */
     @Override
     public @Nullable Candidate pickOther(RequestContext request, Predicate<Candidate> tried) {

@@ -26,8 +26,8 @@ record WasmStrategy(ModuleName module, ModuleFile file) implements Strategy {
     }
 
     /**
-     * Returns true because a module may hash keys. As a result, health scores can eject a candidate but do not
-     * otherwise reduce its weight.
+     * Returns true, because a module may assign requests to instances by key. The weights must then stay stable. A
+     * failing instance therefore keeps its full weight until it is ejected.
      */
     @Override
     public boolean hashesKeys() {
