@@ -64,7 +64,8 @@ final class HashRing implements Placement {
     static HashRing of(String[] ids, double[] weights, int least, int most, @Nullable Object before) {
         HashRing old = before instanceof HashRing ring ? ring : EMPTY;
         int[] counts = counts(ids, weights, least, most);
-        int[] stays = new int[old.ids.length]; // Maps each old index to the new index + 1, or to 0 if the instance changed.
+        // Maps each old index to the new index + 1, or to 0 if the instance changed.
+        int[] stays = new int[old.ids.length];
         long[] points = new long[Arrays.stream(counts).sum()];
         int end = points.length;
         for (int owner = 0, next = 0; owner < ids.length; owner++) {

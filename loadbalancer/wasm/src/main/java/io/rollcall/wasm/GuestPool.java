@@ -67,7 +67,8 @@ final class GuestPool {
             try {
                 place.release();
             } catch (StackOverflowError e) {
-                place.lent = 0; // Release the slot by writing the field, because another method call would overflow the stack again.
+                // Release the slot by writing the field, because another method call would overflow the stack again.
+                place.lent = 0;
             }
         }
     }

@@ -152,7 +152,8 @@ final class InstructionMetering {
             int first = instructions.get(0).address();
             TreeMap<Integer, Integer> prices = prices(instructions);
             int straight = Objects.requireNonNull(prices.remove(first));
-            int once = prices.isEmpty() ? straight : straight + CHUNK / 10; // Prepay the loop instructions that may never reach the global budget.
+            // Prepay the loop instructions that may never reach the global budget.
+            int once = prices.isEmpty() ? straight : straight + CHUNK / 10;
             int counter = parsed.functionSection()
                             .getFunctionType(function, parsed.typeSection())
                             .params()

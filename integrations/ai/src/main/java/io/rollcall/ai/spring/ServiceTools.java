@@ -60,7 +60,7 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
      *     service
      * @param models converts a server's MCP tools to Spring AI tool callbacks
      */
-    @SuppressWarnings("deprecation") // The constructor is deprecated, but its replacement is a builder that cannot create a subclass.
+    @SuppressWarnings("deprecation") // The builder that replaces this constructor cannot create a subclass.
     ServiceTools(
             List<McpSyncClient> clients,
             Function<McpSyncClient, List<ServiceInstance>> instances,
@@ -127,7 +127,7 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
                     failures = 0;
                     first.completeOnTimeout(null, 1, TimeUnit.SECONDS);
                 }
-            } catch (RuntimeException | Error e) { // Catch Error too, because a malformed response can cause a StackOverflowError.
+            } catch (RuntimeException | Error e) { // A malformed response can cause a StackOverflowError.
                 seen = null;
                 failed(e);
             }
@@ -146,7 +146,8 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
         }
 
         private List<ToolCallback> listed() {
-            Map<String, ToolCallback> listed = new LinkedHashMap<>(); // Keyed by name, because a request fails if two tools have the same name.
+            // Keyed by name, because a request fails if two tools have the same name.
+            Map<String, ToolCallback> listed = new LinkedHashMap<>();
             int characters = 0;
             String next = null;
             for (int pages = 0; pages == 0 || (next != null && !next.isEmpty()); pages++) {

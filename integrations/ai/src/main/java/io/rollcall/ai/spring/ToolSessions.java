@@ -111,9 +111,12 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
             }
             Response response = timed.proceed(session.at(request.newBuilder()));
             if (response.code() != NOT_FOUND) {
-                return response.newBuilder().removeHeader(ID).build(); // The client must keep using its original session ID.
+                // The client must keep using its original session ID.
+                return response.newBuilder().removeHeader(ID).build();
             }
-            response.close(); // If the session's instance has left, the 404 came from a different instance. Open a replacement session there, and retry.
+            response.close();
+            // If the session's instance has left, the 404 came from a different instance. Open a replacement session
+            // on an instance that is up, and retry.
             return ends || !leaves(session.instance()) ? unknown(name, session, request) : intercept(chain);
         } catch (IOException e) {
             if (e instanceof InterruptedIOException || chain.call().isCanceled()) {
@@ -138,7 +141,8 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
             if (next != last) {
                 return next;
             }
-            end(last, chain.request()); // Close the old session first, because its notification stream delays the server's shutdown.
+            // Close the old session first, because its notification stream delays the server's shutdown.
+            end(last, chain.request());
             Request.Builder begin = last.begin().newBuilder();
             chain.request().headers("Authorization").forEach(latest -> begin.header("Authorization", latest));
             try (Response response = chain.proceed(begin.build())) {

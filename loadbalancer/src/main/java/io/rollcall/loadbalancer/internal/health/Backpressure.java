@@ -98,7 +98,8 @@ public final class Backpressure {
         // Traffic should rarely return to instances that fail every call, so accept more queueing delay in that case.
         double queue = suspectsServe ? 0.04 : Math.min(0.5, 2 * usualSeconds + 0.22);
         double target = tolerance * (2 * usualSeconds + queue);
-        double scale = Math.min(12 * usualSeconds + 0.1, 3 * usualSeconds + 1.2); // Adjust more gently for a slow service, where a change takes longer to show.
+        // Adjust more gently for a slow service, where a change takes longer to show.
+        double scale = Math.min(12 * usualSeconds + 0.1, 3 * usualSeconds + 1.2);
         double excess = Math.max((latency - target) / scale, suspectsServe ? 5 * (refused - MAX_REFUSED) : -1);
         integral = clamp(integral + INTEGRAL_GAIN * excess * Math.min(seconds, 1) / scale);
         minShare = clamp(Math.rint((integral + PROPORTIONAL_GAIN * excess) / STEP) * STEP);

@@ -119,7 +119,8 @@ public final class HealthScores {
     public boolean note(Plan plan, TrackedCandidate candidate, RequestContext request, Outcome outcome) {
         InstanceScores health = candidate.stats().health();
         boolean hashes = plan.strategy().hashesKeys();
-        if (outcome == Outcome.SUCCESS && !hashes && health.isClean()) { // Keep this common case short, so that the JIT can inline it.
+        if (outcome == Outcome.SUCCESS && !hashes && health.isClean()) {
+            // Keep this common case short, so that the JIT can inline it.
             failures.sample(health.failing, false);
             rejections.sample(health.rejecting, false);
             return false;
@@ -353,7 +354,8 @@ public final class HealthScores {
                     : 0;
         }
         int slow = health.slow.halvings();
-        if (slow > 0) { // A slightly slow instance keeps more of its traffic, because it needs calls to fill its caches.
+        if (slow > 0) {
+            // A slightly slow instance keeps more of its traffic, because it needs calls to fill its caches.
             double times = health.typicalNanos() / health.expectedNanos;
             slow = Math.min(slow, (int) Math.ceil(3 * Math.log(times) / Math.log(2)));
         }
