@@ -143,8 +143,8 @@ final class Registries implements AutoCloseable {
     }
 
     /**
-     * Returns the capabilities that all registries share, ignoring the fallback registry. The result includes {@code
-     * REGISTRATION} if at least one registry supports registration.
+     * Returns the capabilities that all registries share, ignoring the fallback registry. The result includes
+     * {@code REGISTRATION} if at least one registry supports registration.
      */
     Set<Capability> capabilities() {
         Set<Capability> common = EnumSet.allOf(Capability.class);

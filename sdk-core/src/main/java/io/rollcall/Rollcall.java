@@ -13,12 +13,12 @@ import io.rollcall.internal.call.shared.CircuitBreakers;
 import io.rollcall.internal.discovery.Discovery;
 import io.rollcall.internal.discovery.DiscoveryConfig;
 import io.rollcall.internal.event.Listeners;
-import io.rollcall.internal.okhttp.BalancedClients;
-import io.rollcall.internal.okhttp.BalancerLookup;
-import io.rollcall.internal.okhttp.request.ServiceNames;
 import io.rollcall.internal.jdkclient.BalancedHttpClient;
 import io.rollcall.internal.lease.ProcessRegistrations;
 import io.rollcall.internal.library.Library;
+import io.rollcall.internal.okhttp.BalancedClients;
+import io.rollcall.internal.okhttp.BalancerLookup;
+import io.rollcall.internal.okhttp.request.ServiceNames;
 import io.rollcall.internal.probe.ProbeServer;
 import io.rollcall.internal.refresh.LocalCaller;
 import io.rollcall.internal.runtime.Closing;
@@ -379,8 +379,8 @@ public final class Rollcall implements AutoCloseable {
      *   <li>The registry has a service with that name, and DNS cannot resolve the host.
      * </ul>
      *
-     * <p>The client calls all other hosts directly. URLs with an explicit port are also called directly, unless {@link
-     * RollcallBuilder#portInUrl} is set to ignore the port.
+     * <p>The client calls all other hosts directly. URLs with an explicit port are also called directly, unless
+     * {@link RollcallBuilder#portInUrl} is set to ignore the port.
      *
      * <p><b>Routing.</b> Routes can match the headers, method, path and query of the request. A request tag of type
      * {@link io.rollcall.model.RequestContext} overrides these attributes. To send the first attempt to a specific
@@ -397,8 +397,8 @@ public final class Rollcall implements AutoCloseable {
      * timeout. A call counts as in flight until its response body is closed.
      *
      * <p><b>Failures.</b> If the attempts end with error responses, the client returns the last response. A call that
-     * gets no response throws a {@link io.rollcall.http.ServiceCallException}. A call that times out throws a {@link
-     * java.net.SocketTimeoutException} whose cause is a {@code ServiceCallException}.
+     * gets no response throws a {@link io.rollcall.http.ServiceCallException}. A call that times out throws a
+     * {@link java.net.SocketTimeoutException} whose cause is a {@code ServiceCallException}.
      *
      * @throws IllegalStateException if this {@code Rollcall} is closed
      * @throws IncompatibleLibraryException if the OkHttp version is older than 5.4

@@ -537,8 +537,8 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Modifies the policy for services that have no policy of their own. Call this method before {@link
-     * #service(String, Consumer)}, because a service that is already configured keeps the earlier defaults.
+     * Modifies the policy for services that have no policy of their own. Call this method before
+     * {@link #service(String, Consumer)}, because a service that is already configured keeps the earlier defaults.
      */
     public RollcallBuilder defaultPolicy(Consumer<ServicePolicy.Builder> change) {
         ServicePolicy.Builder builder = policies.defaultPolicy().toBuilder();
@@ -606,8 +606,8 @@ public final class RollcallBuilder {
     /**
      * Enables a resilience4j circuit breaker for each instance that {@link Rollcall#httpClient()} calls. While the
      * breaker of an instance is open, Rollcall ejects the instance and sends it no calls. If all breakers are open,
-     * calls fail without being sent. All resilience4j options apply, and the breakers use the configured {@link
-     * #clock}.
+     * calls fail without being sent. All resilience4j options apply, and the breakers use the configured
+     * {@link #clock}.
      *
      * <p>Circuit breakers are disabled by default, because outlier detection already ejects failing instances. Enable
      * circuit breakers if you need a slow-call threshold, or if a recovering instance must pass trial calls first.

@@ -395,8 +395,8 @@ public final class LoadBalancer {
         /**
          * Sets a callback that runs when an {@linkplain io.rollcall.model.UnconfirmedInstances unconfirmed} instance
          * {@linkplain Outcome#CONNECTION_REFUSED refuses} a connection. The callback runs on the executor, possibly
-         * several times for one instance. The callback should remove the instance from the next {@linkplain
-         * LoadBalancer#update(ServiceSnapshot) snapshot}. The default callback does nothing.
+         * several times for one instance. The callback should remove the instance from the next
+         * {@linkplain LoadBalancer#update(ServiceSnapshot) snapshot}. The default callback does nothing.
          */
         public Builder refusals(Consumer<ServiceInstance> refusals) {
             this.refusals = refusals;

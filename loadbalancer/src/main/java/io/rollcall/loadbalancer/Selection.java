@@ -148,9 +148,10 @@ public sealed class Selection implements AutoCloseable {
     }
 
     /**
-     * Records the {@code Retry-After} delay that the instance sent. Call this method before you report {@link
-     * Outcome#OVERLOADED}. The balancer may then send no calls to the instance during the delay. This happens only if
-     * the instance rejects nearly all calls while other instances accept calls. The delay is capped at five minutes.
+     * Records the {@code Retry-After} delay that the instance sent. Call this method before you report
+     * {@link Outcome#OVERLOADED}. The balancer may then send no calls to the instance during the delay. This happens
+     * only if the instance rejects nearly all calls while other instances accept calls. The delay is capped at five
+     * minutes.
      *
      * @throws IllegalArgumentException if {@code wait} is negative
      */

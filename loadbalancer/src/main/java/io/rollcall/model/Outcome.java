@@ -13,8 +13,9 @@ public enum Outcome {
     /** The instance, or a proxy in front of it, responded with 502, 503 or 504. */
     GATEWAY_ERROR(true),
     /**
-     * The instance rejected the call because of overload or a quota. In HTTP, this is a 429, or a 503 with {@code
-     * Retry-After}. An instance that rejects more calls than its peers receives less traffic, but is not ejected.
+     * The instance rejected the call because of overload or a quota. In HTTP, this is a 429, or a 503 with
+     * {@code Retry-After}. An instance that rejects more calls than its peers receives less traffic, but is not
+     * ejected.
      */
     OVERLOADED(false),
     /** No response arrived, because the connection broke or could not be established in time. */

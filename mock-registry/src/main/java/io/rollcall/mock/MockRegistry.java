@@ -198,8 +198,8 @@ public final class MockRegistry implements AutoCloseable {
 
     /**
      * Adds the server at {@code baseUrl}, such as a WireMock stub, as an instance of {@code service}. The instance
-     * needs no heartbeats. The instance stays registered until you deregister it, or call {@link #reset()} or {@link
-     * #restartEmpty()}.
+     * needs no heartbeats. The instance stays registered until you deregister it, or call {@link #reset()} or
+     * {@link #restartEmpty()}.
      *
      * @param baseUrl {@code http://host:port}, or {@code https://host:port} for a secure instance
      * @return the registered instance

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 public interface AttemptSender<R extends @Nullable Object> {
 
     /**
-     * Sends the request to the attempt's instance and returns the reply. If the sender {@linkplain
-     * CallAttempt#responded reports} a retryable status, Rollcall may make another attempt. When Rollcall discards a
-     * reply that is {@link AutoCloseable}, it closes the reply.
+     * Sends the request to the attempt's instance and returns the reply. If the sender
+     * {@linkplain CallAttempt#responded reports} a retryable status, Rollcall may make another attempt. When Rollcall
+     * discards a reply that is {@link AutoCloseable}, it closes the reply.
      *
      * @throws Exception if the client fails. Rollcall classifies the failure by the exception's type and causes. To
      *     classify the failure yourself, call {@link CallAttempt#failed} before throwing.

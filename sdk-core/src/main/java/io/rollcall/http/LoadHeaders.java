@@ -8,9 +8,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A parser for the load that an instance reports in its response headers. The parser reads the number of {@linkplain
- * RequestsInFlight requests in flight} and ORCA (Open Request Cost Aggregation) metrics. ORCA metrics may be in the
- * TEXT, JSON or BIN format. For example:
+ * A parser for the load that an instance reports in its response headers. The parser reads the number of
+ * {@linkplain RequestsInFlight requests in flight} and ORCA (Open Request Cost Aggregation) metrics. ORCA metrics may
+ * be in the TEXT, JSON or BIN format. For example:
  *
  * <pre>{@code
  * endpoint-load-metrics: TEXT application_utilization=0.62, rps_fractional=140, named_metrics.queue=3

@@ -6,9 +6,9 @@ import org.springframework.boot.autoconfigure.service.connection.ConnectionDetai
 import org.springframework.boot.ssl.SslBundle;
 
 /**
- * The details required to connect to the registry. If a bean of this type exists, Rollcall ignores {@code
- * rollcall.registry}, the credential properties and {@code rollcall.tls.*}. Such a bean is useful in tests that start a
- * registry.
+ * The details required to connect to the registry. If a bean of this type exists, Rollcall ignores
+ * {@code rollcall.registry}, the credential properties and {@code rollcall.tls.*}. Such a bean is useful in tests that
+ * start a registry.
  *
  * <pre>{@code
  * @Bean

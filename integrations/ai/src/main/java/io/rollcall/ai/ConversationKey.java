@@ -32,8 +32,8 @@ final class ConversationKey extends OutputStream {
     private static final Set<String> CONSTANT = Set.of("model", "system", "instructions", "tools");
     private static final Set<String> MESSAGES = Set.of("messages", "input", "prompt");
     /**
-     * The JSON fields that are not hashed. These fields occur in {@code cache_control}. Clients move {@code
-     * cache_control} to the newest message on each turn, so hashing these fields would change the key.
+     * The JSON fields that are not hashed. These fields occur in {@code cache_control}. Clients move
+     * {@code cache_control} to the newest message on each turn, so hashing these fields would change the key.
      */
     private static final Set<String> LABELS = Set.of("type", "ttl");
 

@@ -91,9 +91,9 @@ public final class RollcallGrpc {
     }
 
     /**
-     * Returns a server interceptor that propagates the deadline of each incoming call. While the handler runs, {@link
-     * io.rollcall.call.Deadline#current()} returns that deadline. The deadline then also applies to the handler's
-     * outgoing HTTP and gRPC calls.
+     * Returns a server interceptor that propagates the deadline of each incoming call. While the handler runs,
+     * {@link io.rollcall.call.Deadline#current()} returns that deadline. The deadline then also applies to the
+     * handler's outgoing HTTP and gRPC calls.
      */
     public static ServerInterceptor deadlines() {
         return DeadlineInterceptor.INSTANCE;

@@ -3,9 +3,9 @@ package io.rollcall.rules;
 import io.rollcall.model.RequestContext;
 
 /**
- * Converts attribute names in rule files to request attributes. The names {@code method}, {@code path} and {@code
- * query.NAME} are reserved. Any other name refers to a header or attribute. To refer to a header that has a reserved
- * name, write {@code header.NAME}.
+ * Converts attribute names in rule files to request attributes. The names {@code method}, {@code path} and
+ * {@code query.NAME} are reserved. Any other name refers to a header or attribute. To refer to a header that has a
+ * reserved name, write {@code header.NAME}.
  */
 final class AttributeName {
     static final String QUERY = "query.";

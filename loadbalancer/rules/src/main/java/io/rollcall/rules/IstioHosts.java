@@ -6,9 +6,9 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
- * Converts an Istio host to a service name, which is the part before the first dot. For example, {@code
- * user-service.prod.svc.cluster.local} maps to {@code user-service}. If two qualified hosts map to the same service, a
- * problem is reported. This class is not thread-safe.
+ * Converts an Istio host to a service name, which is the part before the first dot. For example,
+ * {@code user-service.prod.svc.cluster.local} maps to {@code user-service}. If two qualified hosts map to the same
+ * service, a problem is reported. This class is not thread-safe.
  */
 final class IstioHosts {
     private static final Pattern LABEL = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,127}");

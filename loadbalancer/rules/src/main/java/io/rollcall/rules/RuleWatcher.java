@@ -194,8 +194,8 @@ public final class RuleWatcher implements AutoCloseable {
         }
 
         /**
-         * Sets the base policies on top of which each document's settings are applied, as in {@link
-         * RuleDocument#load(Path, CallerIdentity, Function)}. Default: {@link ServicePolicy#defaults()}.
+         * Sets the base policies on top of which each document's settings are applied, as in
+         * {@link RuleDocument#load(Path, CallerIdentity, Function)}. Default: {@link ServicePolicy#defaults()}.
          */
         public Builder base(Function<String, ServicePolicy> base) {
             this.base = base;

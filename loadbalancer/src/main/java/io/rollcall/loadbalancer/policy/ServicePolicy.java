@@ -219,9 +219,9 @@ public record ServicePolicy(
 
         /**
          * Sets the header or request attribute that selects a lane. A lane is a preview environment that has a few
-         * instances of its own and uses the main environment for the rest. An instance with the metadata entry {@code
-         * lane} receives only the requests for that lane. If a lane has no usable instance, its requests go to the
-         * instances that belong to no lane. {@linkplain #route Routes} apply only to requests that do not go to a
+         * instances of its own and uses the main environment for the rest. An instance with the metadata entry
+         * {@code lane} receives only the requests for that lane. If a lane has no usable instance, its requests go to
+         * the instances that belong to no lane. {@linkplain #route Routes} apply only to requests that do not go to a
          * lane's instances. Default: null, which disables lanes.
          */
         public Builder laneHeader(@Nullable String attribute) {

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A rule that sends matching requests to weighted {@linkplain #destinations() destinations}. Routes are tried in order,
  * and the first route whose {@linkplain #condition() condition} matches is used. Use routes for canaries, versions and
- * tenants. For a restriction that applies to all requests, use {@link
- * io.rollcall.loadbalancer.policy.ServicePolicy.Builder#require require} or {@link
- * io.rollcall.loadbalancer.policy.ServicePolicy.Builder#prefer prefer} instead.
+ * tenants. For a restriction that applies to all requests, use
+ * {@link io.rollcall.loadbalancer.policy.ServicePolicy.Builder#require require} or
+ * {@link io.rollcall.loadbalancer.policy.ServicePolicy.Builder#prefer prefer} instead.
  *
  * <pre>{@code
  * Route.when(attribute("x-canary").is("true")).to(version("2.x"))

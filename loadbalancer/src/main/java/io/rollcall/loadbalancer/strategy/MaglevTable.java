@@ -6,8 +6,9 @@ import java.util.function.IntPredicate;
 
 /**
  * A Maglev lookup table (Eisenbud et al., 2016). The table has a prime number of slots. The instances take turns
- * claiming slots, and each instance tries the slots in a different order. The turns come from a weighted {@linkplain
- * Schedule schedule}, so each instance owns slots in proportion to its weight. A lookup is a single array read.
+ * claiming slots, and each instance tries the slots in a different order. The turns come from a weighted
+ * {@linkplain Schedule schedule}, so each instance owns slots in proportion to its weight. A lookup is a single array
+ * read.
  */
 final class MaglevTable implements Placement {
     private static final long OTHER = 0x9e3779b97f4a7c15L;

@@ -108,9 +108,9 @@ public final class Strategies {
     }
 
     /**
-     * Returns the {@code maglev} strategy, which sends equal keys to the same instance. Compared with {@link
-     * #ringHash()}, Maglev spreads keys more evenly and picks faster. However, Maglev reassigns about twice as many
-     * keys when an instance leaves. Use this strategy for caches or sessions if instances rarely change.
+     * Returns the {@code maglev} strategy, which sends equal keys to the same instance. Compared with
+     * {@link #ringHash()}, Maglev spreads keys more evenly and picks faster. However, Maglev reassigns about twice as
+     * many keys when an instance leaves. Use this strategy for caches or sessions if instances rarely change.
      */
     public static Strategy maglev() {
         return maglev(options -> {});

@@ -22,8 +22,8 @@ import org.objectweb.asm.commons.ClassRemapper;
 import org.objectweb.asm.commons.Remapper;
 
 /**
- * Compiles a module to Java bytecode with Chicory. To make picks faster, the generated code is rewritten to call {@link
- * CompiledCode} and {@link Instructions} instead of Chicory's runtime classes.
+ * Compiles a module to Java bytecode with Chicory. To make picks faster, the generated code is rewritten to call
+ * {@link CompiledCode} and {@link Instructions} instead of Chicory's runtime classes.
  *
  * <p>This rewriting depends on Chicory's internal compiler API and on its generated names. This class therefore
  * supports only one Chicory version, and {@link #checkChicoryVersion} rejects other versions.

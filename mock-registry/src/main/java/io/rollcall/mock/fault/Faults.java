@@ -16,10 +16,10 @@ import java.util.List;
  * }
  * }</pre>
  *
- * <p>If several faults match a request, the newest fault applies. Random choices are seeded with {@link
- * io.rollcall.mock.MockRegistryBuilder#faultSeed}. The same sequence of requests therefore gets the same faults in
- * every run. Faults survive a restart of the registry. Faults never affect the web UI, the health probes or the metrics
- * endpoint.
+ * <p>If several faults match a request, the newest fault applies. Random choices are seeded with
+ * {@link io.rollcall.mock.MockRegistryBuilder#faultSeed}. The same sequence of requests therefore gets the same faults
+ * in every run. Faults survive a restart of the registry. Faults never affect the web UI, the health probes or the
+ * metrics endpoint.
  *
  * <p><b>Concurrency.</b> Implementations are thread-safe. If no fault is active, the overhead per request is one
  * volatile read.

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Validates the fields of a registration. Each check returns the valid value or throws {@link RefusedException}. The
- * SDK has its own checks for the same limits. Both sets of checks are tested against {@code
- * mock-registry/contract/instance-limits.csv}.
+ * SDK has its own checks for the same limits. Both sets of checks are tested against
+ * {@code mock-registry/contract/instance-limits.csv}.
  */
 public final class InstanceValidator {
     /** The maximum length of a service name or instance ID, in characters. */

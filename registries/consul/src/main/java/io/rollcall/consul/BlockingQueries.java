@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * query is retried later. The other services are not affected.
  *
  * <p><b>Concurrency.</b> A query is repeated only after its response has been handled, so the state of a query needs no
- * lock. This object's monitor guards the set of queries, and is acquired before the monitor of {@code events}. {@link
- * #close()} does not acquire this object's monitor, because the listener may call {@code close()}.
+ * lock. This object's monitor guards the set of queries, and is acquired before the monitor of {@code events}.
+ * {@link #close()} does not acquire this object's monitor, because the listener may call {@code close()}.
  */
 final class BlockingQueries implements Watch {
     private static final Duration POLL_SPACING = Duration.ofMillis(20);

@@ -6,11 +6,11 @@ import java.util.regex.Pattern;
 /**
  * Encodes metadata keys for Consul, which accepts only {@code A-Za-z0-9_-} and reserves the prefix {@code consul-}.
  * Valid keys are unchanged. An invalid character is replaced with its hexadecimal code point, enclosed in {@code _x}
- * and {@code _}. For example, {@code port.grpc} becomes {@code port_x2E_grpc}. A literal {@code _x} becomes {@code
- * _x5F_x}, so the encoding is reversible.
+ * and {@code _}. For example, {@code port.grpc} becomes {@code port_x2E_grpc}. A literal {@code _x} becomes
+ * {@code _x5F_x}, so the encoding is reversible.
  *
- * <p>Spring Boot Admin expects dashes in its Consul keys, so a key such as {@code management.port} becomes {@code
- * management-port}.
+ * <p>Spring Boot Admin expects dashes in its Consul keys, so a key such as {@code management.port} becomes
+ * {@code management-port}.
  */
 final class MetaKey {
     /** The prefix of the keys that this backend uses internally. */

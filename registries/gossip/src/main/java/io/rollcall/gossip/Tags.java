@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes an instance as the tags of a Serf member, such as {@code service=orders port=8080 version=1.4.0}. Unknown
- * tags are instance metadata. If a process has several instances or one large instance, other members {@linkplain
- * DetailsFetcher fetch the instances over TCP}. In that case, the tags contain only the service names and a {@code
- * details} tag with the revision of the instances.
+ * tags are instance metadata. If a process has several instances or one large instance, other members
+ * {@linkplain DetailsFetcher fetch the instances over TCP}. In that case, the tags contain only the service names and a
+ * {@code details} tag with the revision of the instances.
  */
 final class Tags {
     static final String SERVICE = "service";

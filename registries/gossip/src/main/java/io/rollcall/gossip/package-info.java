@@ -7,8 +7,8 @@
  * <ul>
  *   <li>Backend: {@code GossipRegistry} and {@code LocalMember} connect the SDK to the cluster. {@code Directory},
  *       {@code Tags} and {@code DetailsFetcher} map members to instances.
- *   <li>Protocol: {@code Gossip} coordinates {@code Membership}, {@code Prober}, {@code Broadcasts} and {@code
- *       SerfLayer}.
+ *   <li>Protocol: {@code Gossip} coordinates {@code Membership}, {@code Prober}, {@code Broadcasts} and
+ *       {@code SerfLayer}.
  *   <li>Transport: {@code Wire} is the interface, and {@code Sockets} and {@code StreamExchanges} implement it.
  *   <li>Encoding: {@code Messages}, {@code Packets} and {@code Streams} build on {@code MsgPack}, {@code Lzw} and
  *       {@code Keyring}.

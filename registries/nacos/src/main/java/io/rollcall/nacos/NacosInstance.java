@@ -44,8 +44,8 @@ record NacosInstance(ServiceInstance instance, boolean suspect) {
      */
     private static final double MIN_WEIGHT = 0.01;
     /**
-     * The Nacos weight that corresponds to Rollcall's maximum weight. If an instance has a higher Nacos weight, {@link
-     * #scale} scales all weights down.
+     * The Nacos weight that corresponds to Rollcall's maximum weight. If an instance has a higher Nacos weight,
+     * {@link #scale} scales all weights down.
      */
     private static final double MAX_UNSCALED_WEIGHT = MAX_WEIGHT / (double) ServiceInstance.DEFAULT_WEIGHT;
 

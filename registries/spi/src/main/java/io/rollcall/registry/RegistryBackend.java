@@ -75,9 +75,9 @@ public interface RegistryBackend extends AutoCloseable {
     }
 
     /**
-     * Registers {@code instance}, replacing any registration with the same id. The SDK calls this method, {@link
-     * #renew} and {@link #deregister} only if the backend has {@link Capability#REGISTRATION}. A backend without that
-     * capability does not need to override these three methods.
+     * Registers {@code instance}, replacing any registration with the same id. The SDK calls this method,
+     * {@link #renew} and {@link #deregister} only if the backend has {@link Capability#REGISTRATION}. A backend without
+     * that capability does not need to override these three methods.
      *
      * @return the lease that the registry granted
      * @throws RegistryException of kind CONFLICT if a newer generation is registered
@@ -133,8 +133,8 @@ public interface RegistryBackend extends AutoCloseable {
     /**
      * Returns the names of the services whose view in {@code known} is still current. The implementation must query the
      * registry instead of relying on a watch. The check should need far fewer requests than fetching each service. The
-     * SDK fetches every service that is missing from the result. The SDK calls this method only if {@link
-     * #supportsBatchCheck()} returns true.
+     * SDK fetches every service that is missing from the result. The SDK calls this method only if
+     * {@link #supportsBatchCheck()} returns true.
      *
      * @param known the last view of each service that the caller received from this registry. Each view has at least
      *     one instance
@@ -147,9 +147,9 @@ public interface RegistryBackend extends AutoCloseable {
     List<String> services();
 
     /**
-     * Starts a watch and returns immediately. The watch first notifies {@code listener} of the current state of {@code
-     * services}. It then reports every change until it is closed or ends. If the registry cannot push changes, the
-     * backend may poll.
+     * Starts a watch and returns immediately. The watch first notifies {@code listener} of the current state of
+     * {@code services}. It then reports every change until it is closed or ends. If the registry cannot push changes,
+     * the backend may poll.
      */
     Watch watch(Set<String> services, WatchListener listener);
 

@@ -20,8 +20,8 @@ public interface RegistryBackendProvider {
      * Creates a backend for one endpoint. The backend must connect lazily, so that this method succeeds even if the
      * endpoint is down.
      *
-     * @param endpoint the URL of the endpoint, without user info. The SDK passes the user info in {@link
-     *     BackendContext#credentials()}
+     * @param endpoint the URL of the endpoint, without user info. The SDK passes the user info in
+     *     {@link BackendContext#credentials()}
      * @throws IllegalArgumentException if the URL contains a part that this registry does not support
      */
     RegistryBackend create(URI endpoint, BackendContext context);

@@ -77,8 +77,8 @@ public record ServiceView(
 
     /**
      * Returns whether this view has different instances, suspects or invalid entries than {@code before}. Also returns
-     * true if {@code before} is null, or if the registry has since lost or replaced its data (see {@link
-     * #incarnation()}).
+     * true if {@code before} is null, or if the registry has since lost or replaced its data (see
+     * {@link #incarnation()}).
      */
     public boolean differsFrom(@Nullable ServiceView before) {
         return before == null

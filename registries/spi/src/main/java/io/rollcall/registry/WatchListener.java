@@ -18,8 +18,8 @@ public interface WatchListener {
 
     /**
      * Reports that the last view of {@code service} is still current, according to the registry. If the watch reports
-     * neither a change nor a confirmation within {@code discoveryTtl}, the SDK fetches the service. The default {@code
-     * discoveryTtl} is one minute. The default implementation does nothing.
+     * neither a change nor a confirmation within {@code discoveryTtl}, the SDK fetches the service. The default
+     * {@code discoveryTtl} is one minute. The default implementation does nothing.
      */
     default void confirmed(String service) {}
 
@@ -35,9 +35,9 @@ public interface WatchListener {
      * backend may call this method repeatedly. The default implementation does nothing.
      *
      * @param service the service name, or an empty string if the service is unknown
-     * @param cause the failure. The SDK fetches the service only after a {@linkplain
-     *     RegistryException.Kind#isTransient() transient} failure. After any other failure, the registry would reject
-     *     the fetch too
+     * @param cause the failure. The SDK fetches the service only after a
+     *     {@linkplain RegistryException.Kind#isTransient() transient} failure. After any other failure, the registry
+     *     would reject the fetch too
      */
     default void serviceFailed(String service, RegistryException cause) {}
 

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the outcome of one attempt. The outcome goes to the load balancer, the circuit breaker, the observers and the
- * listener. The latency is also recorded for hedging. Callers must report exactly one outcome per attempt. The {@link
- * CallHistory} stores this object as its record of the attempt. This class is thread-safe.
+ * listener. The latency is also recorded for hedging. Callers must report exactly one outcome per attempt. The
+ * {@link CallHistory} stores this object as its record of the attempt. This class is thread-safe.
  */
 public final class OutcomeReporter {
     private final CallState call;

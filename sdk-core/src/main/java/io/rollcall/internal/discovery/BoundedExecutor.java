@@ -54,7 +54,8 @@ final class BoundedExecutor implements Executor {
                 waiting.clear();
             }
             throw e;
-        } catch (Error e) { // No thread could be created. The queued tasks stay queued until the executor accepts another task.
+        } catch (Error e) { // No thread could be created. The queued tasks stay queued until the executor accepts
+            // another task.
             synchronized (this) {
                 running--;
             }

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * taken over the address of an instance. The next use of the service therefore waits until the instances have been
  * fetched again.
  *
- * <p><em>Concurrency:</em> this class is thread-safe. State changes happen under this object's monitor, and {@link
- * #isEmpty()} takes no lock. The {@code refreshed} future may complete while a thread holds the service's lock.
+ * <p><em>Concurrency:</em> this class is thread-safe. State changes happen under this object's monitor, and
+ * {@link #isEmpty()} takes no lock. The {@code refreshed} future may complete while a thread holds the service's lock.
  * Application callbacks on that future must therefore run on another thread.
  */
 final class PausedViews {

@@ -113,8 +113,7 @@ final class PeriodicCheck {
         if (returned instanceof Result result) {
             return result;
         }
-        if (returned
-                instanceof CompletionStage<?> stage) {
+        if (returned instanceof CompletionStage<?> stage) {
             // Convert the stage first, because some stages throw an exception from get().
             // CompletableFuture.minimalCompletionStage() is an example.
             return awaited(stage.toCompletableFuture());

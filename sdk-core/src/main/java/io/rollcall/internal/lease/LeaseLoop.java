@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  * Keeps one instance registered. In each iteration, the loop asks its {@link LeaseState} which request is due. The loop
  * then sends the request, applies the result and schedules the next request.
  *
- * <p><b>Concurrency.</b> This object's monitor guards the state, the timer and the {@code sending} flag. The {@code
- * sending} flag lets only one I/O thread at a time send a request. The sending thread chooses the request under the
- * monitor and sends it outside the monitor. The thread applies the result before it clears the flag. Requests for one
- * instance therefore never overlap, and the deregistration is always the last request. Events are recorded in {@link
- * RegistrationEvents} under the monitor, and published after the flag is cleared.
+ * <p><b>Concurrency.</b> This object's monitor guards the state, the timer and the {@code sending} flag. The
+ * {@code sending} flag lets only one I/O thread at a time send a request. The sending thread chooses the request under
+ * the monitor and sends it outside the monitor. The thread applies the result before it clears the flag. Requests for
+ * one instance therefore never overlap, and the deregistration is always the last request. Events are recorded in
+ * {@link RegistrationEvents} under the monitor, and published after the flag is cleared.
  */
 public final class LeaseLoop implements ManagedRegistration {
     private final LeaseContext context;

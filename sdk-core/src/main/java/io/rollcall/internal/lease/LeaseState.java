@@ -180,9 +180,7 @@ final class LeaseState {
     private void failed(LeaseRequest request, RegistryException failure, long now) {
         failures++;
         lastError = failure;
-        if (request.kind() == Kind.REGISTER
-                && failure.kind().isTransient()
-                && !ConnectErrors.isWholeCauseOf(failure)) {
+        if (request.kind() == Kind.REGISTER && failure.kind().isTransient() && !ConnectErrors.isWholeCauseOf(failure)) {
             validity.maybeRegistered();
         }
         boolean neverListed = phase != Phase.OPEN && !validity.mayBeListed();

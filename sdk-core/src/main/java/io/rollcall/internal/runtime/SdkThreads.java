@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The thread pools of one {@link io.rollcall.Rollcall}. The pool sizes do not depend on the number of services. There
  * is one scheduler thread, plus pools for registry requests, health checks, instance probes, callbacks and disk access.
- * Idle pool threads exit. All threads are daemons, so they never keep the JVM alive. Thread names start with {@code
- * rollcall-}.
+ * Idle pool threads exit. All threads are daemons, so they never keep the JVM alive. Thread names start with
+ * {@code rollcall-}.
  */
 public final class SdkThreads implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SdkThreads.class);
@@ -156,9 +156,9 @@ public final class SdkThreads implements AutoCloseable {
     }
 
     /**
-     * Handles a task that was submitted after shutdown. Most tasks are rejected, but a task that completes a {@code
-     * CompletableFuture} still runs. Registrations and calls can finish during shutdown, and the application may be
-     * waiting for their futures.
+     * Handles a task that was submitted after shutdown. Most tasks are rejected, but a task that completes a
+     * {@code CompletableFuture} still runs. Registrations and calls can finish during shutdown, and the application may
+     * be waiting for their futures.
      */
     public static void rejectedAfterShutdown(Runnable task, ThreadPoolExecutor closed) {
         if (!(task instanceof CompletableFuture.AsynchronousCompletionTask)) {

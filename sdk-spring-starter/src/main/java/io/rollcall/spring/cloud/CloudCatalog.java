@@ -25,8 +25,8 @@ import org.springframework.cloud.client.ServiceInstance;
  * <p>If the registry is unreachable, the catalog returns the last known data or an empty list instead of throwing. A
  * registry outage therefore does not affect the application's health status or other discovery clients.
  *
- * <p>Looking up a service makes the catalog watch that service, even if the name is mistyped. Each call to {@link
- * #publish()} therefore stops watching the services that are not in the registry.
+ * <p>Looking up a service makes the catalog watch that service, even if the name is mistyped. Each call to
+ * {@link #publish()} therefore stops watching the services that are not in the registry.
  *
  * <p><b>Concurrency.</b> This class is thread-safe. The catalog subscribes to a service before returning its instances,
  * so no change is missed. Only the publishing thread accesses the list of published names.

@@ -25,8 +25,9 @@ import org.springframework.context.annotation.Primary;
  * Configures a Spring Cloud {@link ServiceRegistry} and {@link Registration} that are backed by Rollcall.
  *
  * <p>This configuration backs off if another registry's starter provides a {@link Registration}, as happens during a
- * migration. Rollcall still registers the application in that case. If this configuration applies, Rollcall's {@link
- * ServiceRegistry} is the primary bean, because other implementations cannot handle Rollcall's {@link Registration}.
+ * migration. Rollcall still registers the application in that case. If this configuration applies, Rollcall's
+ * {@link ServiceRegistry} is the primary bean, because other implementations cannot handle Rollcall's
+ * {@link Registration}.
  */
 @AutoConfiguration(
         after = {

@@ -16,8 +16,8 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * A typical web application on a free loopback port, with everything on the class path enabled. {@link
- * SmallApplication} starts faster.
+ * A typical web application on a free loopback port, with everything on the class path enabled.
+ * {@link SmallApplication} starts faster.
  */
 @SpringBootConfiguration
 @EnableAutoConfiguration

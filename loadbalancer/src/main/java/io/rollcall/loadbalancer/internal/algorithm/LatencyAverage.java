@@ -55,8 +55,8 @@ public final class LatencyAverage extends LatencyCell {
 
     /**
      * Records that a call took at least {@code sample} nanoseconds, for example because the call was cancelled. The
-     * sample is used only if it exceeds the current average. If there is no average yet, the sample must exceed {@code
-     * initial} instead.
+     * sample is used only if it exceeds the current average. If there is no average yet, the sample must exceed
+     * {@code initial} instead.
      */
     public void recordAtLeast(double sample, long now, double decayNanos, double initial) {
         double known = nanos();

@@ -183,8 +183,8 @@ public final class CandidateStats extends CallCounts {
         }
 
         /**
-         * Returns how strongly the counts suggest that this window's failure rate is higher than the rate in {@code
-         * others}. The result is a log-likelihood ratio.
+         * Returns how strongly the counts suggest that this window's failure rate is higher than the rate in
+         * {@code others}. The result is a log-likelihood ratio.
          */
         public double evidenceAgainst(Window others) {
             boolean worse = failures > 0 && others.calls > 0 && failureShare() > others.failureShare();

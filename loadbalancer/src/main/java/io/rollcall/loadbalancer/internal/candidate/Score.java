@@ -23,8 +23,8 @@ public final class Score {
 
     public static final double MAX = 21.5;
     /**
-     * An instance's traffic share is halved at most this many times. The maximum is reached at a score of {@link
-     * #EJECTED}.
+     * An instance's traffic share is halved at most this many times. The maximum is reached at a score of
+     * {@link #EJECTED}.
      */
     public static final int MAX_HALVINGS = 7;
 

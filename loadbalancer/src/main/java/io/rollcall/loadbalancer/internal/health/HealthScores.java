@@ -72,8 +72,8 @@ public final class HealthScores {
     /** Concurrent calls that complete within this time count as one sample. */
     private static final double OVERLAP_NANOS = 150e6;
     /**
-     * A call counts as slow if its latency exceeds this multiple of the expected latency by more than {@code
-     * SLOW_MARGIN_NANOS}.
+     * A call counts as slow if its latency exceeds this multiple of the expected latency by more than
+     * {@code SLOW_MARGIN_NANOS}.
      */
     private static final double SLOW = 3;
 

@@ -103,9 +103,9 @@ public final class Pipeline {
     }
 
     /**
-     * Returns {@code subset} with its {@code sameAs} condition replaced by a comparison with {@code value}. {@code
-     * having} must list the instances whose metadata has that value. Only those instances are searched for members
-     * later, which keeps compilation fast even with many distinct values.
+     * Returns {@code subset} with its {@code sameAs} condition replaced by a comparison with {@code value}.
+     * {@code having} must list the instances whose metadata has that value. Only those instances are searched for
+     * members later, which keeps compilation fast even with many distinct values.
      */
     public Subset bound(Subset subset, Subset.Comparison comparison, String value, List<TrackedCandidate> having) {
         Subset bound = subset.bound(comparison, value);

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Computes which instances the requests for each destination of one route may reach. Both plan compilation and {@code
- * explain()} use this record.
+ * Computes which instances the requests for each destination of one route may reach. Both plan compilation and
+ * {@code explain()} use this record.
  */
 public record RouteScopes(int number, Route route, Pipeline pipeline) {
 

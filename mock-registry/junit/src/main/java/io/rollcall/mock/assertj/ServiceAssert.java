@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import org.assertj.core.annotation.CheckReturnValue;
 
 /**
- * An assertion about the number of matching instances of a service. The assertion is checked only when you call {@link
- * #now()} or {@link #within}. This class is immutable.
+ * An assertion about the number of matching instances of a service. The assertion is checked only when you call
+ * {@link #now()} or {@link #within}. This class is immutable.
  *
  * @since 0.1
  */

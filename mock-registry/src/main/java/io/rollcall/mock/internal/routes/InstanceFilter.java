@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Filters instances by a query such as {@code ?version=2.0.0&env=prod&status=UP}. An instance must match every
- * parameter. If a parameter is repeated, the instance must match one of the values. Every parameter except {@code
- * status} is a metadata key.
+ * parameter. If a parameter is repeated, the instance must match one of the values. Every parameter except
+ * {@code status} is a metadata key.
  */
 record InstanceFilter(Map<String, ? extends Collection<String>> criteria) implements Predicate<RegisteredInstance> {
 

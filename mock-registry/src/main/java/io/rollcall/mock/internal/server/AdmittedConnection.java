@@ -52,8 +52,8 @@ public final class AdmittedConnection extends AbstractStreamSourceConduit<Stream
     }
 
     /**
-     * Installs this conduit on the connection. The conduit then passes the byte count of each non-empty read to {@code
-     * received}.
+     * Installs this conduit on the connection. The conduit then passes the byte count of each non-empty read to
+     * {@code received}.
      */
     void open(LongConsumer received) {
         count = received;

@@ -165,8 +165,8 @@ public final class Credentials {
 
     /**
      * Returns {@code text} with each secret replaced by an ellipsis. Redaction is needed because some registries echo
-     * the request in their error responses. Use this method for messages that are not created by {@link
-     * io.rollcall.registry.support.RegistryFailures}.
+     * the request in their error responses. Use this method for messages that are not created by
+     * {@link io.rollcall.registry.support.RegistryFailures}.
      */
     public String hiddenIn(String text) {
         return tokens.hiddenIn(password.hiddenIn(text));

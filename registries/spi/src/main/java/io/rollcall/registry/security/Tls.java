@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The TLS configuration for connections to a registry. It consists of the trusted certificate authorities and an
- * optional client certificate. Use this class for a private certificate authority or for mutual TLS. Without a {@code
- * Tls} configuration, {@code https} connections use the JVM's defaults. The host name of the registry is always
+ * optional client certificate. Use this class for a private certificate authority or for mutual TLS. Without a
+ * {@code Tls} configuration, {@code https} connections use the JVM's defaults. The host name of the registry is always
  * verified.
  *
  * <pre>{@code

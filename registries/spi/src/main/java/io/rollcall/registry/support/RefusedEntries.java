@@ -34,8 +34,8 @@ public final class RefusedEntries {
      *
      * @param endpoint the endpoint name, used in log messages
      * @param reporter the callback for each list that has invalid entries. The callback receives the service name and
-     *     the number of dropped entries. The service name is empty for the list of services. See {@link
-     *     io.rollcall.registry.BackendContext#refusedEntries()}
+     *     the number of dropped entries. The service name is empty for the list of services. See
+     *     {@link io.rollcall.registry.BackendContext#refusedEntries()}
      */
     public RefusedEntries(String endpoint, ObjIntConsumer<String> reporter) {
         this.endpoint = endpoint;

@@ -86,8 +86,8 @@ public final class RegistryFailures {
     }
 
     /**
-     * Returns the CONFLICT exception for a request whose generation is older than the registered generation. {@code
-     * own} is the generation of the request.
+     * Returns the CONFLICT exception for a request whose generation is older than the registered generation.
+     * {@code own} is the generation of the request.
      */
     public RegistryException superseded(String operation, long registered, long own) {
         return failed(Kind.CONFLICT, operation, "generation " + registered + " is registered, newer than " + own);

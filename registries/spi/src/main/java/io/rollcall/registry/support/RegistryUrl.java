@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A parsed registry URL with a registry-specific scheme, such as {@code consul://10.0.0.5:8500?dc=dc1}. Unknown and
- * repeated query parameters are rejected, unless a parameter takes a list. This class works with any protocol and is immutable.
+ * repeated query parameters are rejected, unless a parameter takes a list. This class works with any protocol and is
+ * immutable.
  *
  * <p>Exception messages start with {@code registry:}. The messages include parameter names but not parameter values,
  * which may be secrets.
@@ -130,8 +131,8 @@ public final class RegistryUrl {
     }
 
     /**
-     * Returns whether the URL includes a user name or password. The user name and password are available from {@link
-     * io.rollcall.registry.BackendContext#credentials}.
+     * Returns whether the URL includes a user name or password. The user name and password are available from
+     * {@link io.rollcall.registry.BackendContext#credentials}.
      */
     public boolean hasUserInfo() {
         return !url.username().isEmpty() || !url.password().isEmpty();
@@ -157,9 +158,9 @@ public final class RegistryUrl {
 
     /**
      * Returns the HTTP or HTTPS base URI, without user info and query. If the URL has no host, only the path is
-     * meaningful. To get the host and port, use {@link #host()} and {@link #port()} instead of the returned URI. {@code
-     * URI.getHost()} returns null for a name with an underscore, and {@code URI.getPort()} returns -1 for the default
-     * HTTP port.
+     * meaningful. To get the host and port, use {@link #host()} and {@link #port()} instead of the returned URI.
+     * {@code URI.getHost()} returns null for a name with an underscore, and {@code URI.getPort()} returns -1 for the
+     * default HTTP port.
      */
     public URI base() {
         return base.uri();

@@ -81,8 +81,8 @@ public final class TimedViews {
     }
 
     /**
-     * Records that the registry has restarted and lost its instances. Later views have a different {@link
-     * ServiceView#incarnation()} value, which tells the SDK about the data loss.
+     * Records that the registry has restarted and lost its instances. Later views have a different
+     * {@link ServiceView#incarnation()} value, which tells the SDK about the data loss.
      */
     public void restarted() {
         incarnations.restarted(ALL);

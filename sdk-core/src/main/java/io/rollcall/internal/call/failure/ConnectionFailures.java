@@ -38,8 +38,8 @@ public final class ConnectionFailures {
 
     /**
      * Maps exception messages of Reactor Netty and the JDK's client to failures. These failures have no exception type
-     * of their own. If a library upgrade changes a message, the starter's {@code ConnectionFailuresTest} or {@code
-     * ClientMessagesTest} fails.
+     * of their own. If a library upgrade changes a message, the starter's {@code ConnectionFailuresTest} or
+     * {@code ClientMessagesTest} fails.
      */
     private static final Map<String, AttemptFailure> BY_MESSAGE = Map.of(
             // Reactor Netty found that a pooled connection was already closed. Do not add similar messages, because

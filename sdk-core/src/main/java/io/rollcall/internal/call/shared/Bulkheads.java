@@ -75,7 +75,8 @@ public final class Bulkheads {
         Ticket ticket = new Ticket(compartment, limit, platformThread);
         if (compartment.queue.isEmpty() && compartment.hasRoomFor(ticket)) {
             compartment.start(ticket);
-            ticket.admitted.complete(true); // Completing the future under the lock is safe, because it has no callbacks yet.
+            ticket.admitted.complete(
+                    true); // Completing the future under the lock is safe, because it has no callbacks yet.
         } else if (compartment.isFull(maxQueued)) {
             ticket.admitted.complete(false);
         } else {

@@ -184,8 +184,8 @@ public final class SnapshotDirectory {
     }
 
     /**
-     * Returns the file of {@code service}. Colons are escaped because Windows forbids them in file names. The {@code
-     * rollcall-} prefix prevents names that Windows reserves, such as {@code con} or {@code nul}.
+     * Returns the file of {@code service}. Colons are escaped because Windows forbids them in file names. The
+     * {@code rollcall-} prefix prevents names that Windows reserves, such as {@code con} or {@code nul}.
      */
     private Path file(String service) {
         return directory.resolve("rollcall-" + service.replace(":", "%3A") + ".json");

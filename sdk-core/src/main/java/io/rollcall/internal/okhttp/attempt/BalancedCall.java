@@ -23,10 +23,11 @@ import org.jspecify.annotations.Nullable;
  * The retry loop of one OkHttp call to a service. The loop makes attempts until {@link RetryDecision} allows no further
  * retry. Before each retry, the loop closes the previous response.
  *
- * <p>To avoid overhead, the first attempt normally runs inside the caller's OkHttp call. Each retry is a {@linkplain
- * SeparateCall separate OkHttp call}. Within a single call, OkHttp would reuse the connection to the previous instance.
- * With hedging or an attempt timeout, the first attempt is a separate call too, so that it can be cancelled
- * individually. If an interceptor sends a second request within one call, that request also becomes a separate call.
+ * <p>To avoid overhead, the first attempt normally runs inside the caller's OkHttp call. Each retry is a
+ * {@linkplain SeparateCall separate OkHttp call}. Within a single call, OkHttp would reuse the connection to the
+ * previous instance. With hedging or an attempt timeout, the first attempt is a separate call too, so that it can be
+ * cancelled individually. If an interceptor sends a second request within one call, that request also becomes a
+ * separate call.
  *
  * <p><em>Concurrency:</em> runs on the call's thread. Hedges start on other threads.
  */
@@ -99,7 +100,8 @@ public final class BalancedCall {
                 return result(attempt, RetryDecision.BODY_IS_CONSUMED);
             }
             attempt.discard();
-            if (time.isOverForTheCall()) { // Check the call timeout here, because OkHttp's timer may fire late on a busy machine.
+            if (time.isOverForTheCall()) { // Check the call timeout here, because OkHttp's timer may fire late on a
+                // busy machine.
                 state.selector().release(next);
                 throw callTimeout();
             }

@@ -23,9 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs an attempt as a separate OkHttp call, with an optional hedge. If the attempt is slow and {@link
- * RetryDecision#hedge} allows it, the hedge sends the same request to another instance. The caller receives the first
- * response that has a non-retryable status. The other attempt is cancelled and does not count against its instance.
+ * Runs an attempt as a separate OkHttp call, with an optional hedge. If the attempt is slow and
+ * {@link RetryDecision#hedge} allows it, the hedge sends the same request to another instance. The caller receives the
+ * first response that has a non-retryable status. The other attempt is cancelled and does not count against its
+ * instance.
  *
  * <p>The first attempt runs on the caller's thread. The hedge runs on one of Rollcall's threads.
  *

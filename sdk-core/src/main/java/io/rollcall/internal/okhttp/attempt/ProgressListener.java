@@ -30,15 +30,15 @@ import org.jspecify.annotations.Nullable;
  * Tracks the progress of an attempt through OkHttp's events.
  *
  * <p>The attempt stays in flight until the response body is fully read or closed. After a protocol upgrade, the attempt
- * stays in flight until the connection is closed. The attempt also completes if the call is cancelled or {@linkplain
- * OpenResponses leaked}.
+ * stays in flight until the connection is closed. The attempt also completes if the call is cancelled or
+ * {@linkplain OpenResponses leaked}.
  *
  * <p>A truncated body counts as a connection failure, unless the reader closed the body or the call was cancelled.
  * Closing an upgraded connection never counts as a failure, because either side may close it first.
  *
- * <p><em>Concurrency:</em> events arrive on any thread and set volatile fields. The body may complete before {@link
- * #responded} is called. To handle that race, {@code responded} writes {@code open} before reading {@code complete},
- * and the body events do the opposite. Completing a selection twice has no effect.
+ * <p><em>Concurrency:</em> events arrive on any thread and set volatile fields. The body may complete before
+ * {@link #responded} is called. To handle that race, {@code responded} writes {@code open} before reading
+ * {@code complete}, and the body events do the opposite. Completing a selection twice has no effect.
  */
 final class ProgressListener extends EventListener {
     private static final int SWITCHING_PROTOCOLS = 101;

@@ -91,7 +91,8 @@ public final class CheckedBody extends RequestBody {
             writeTo(Okio.buffer(Okio.blackhole()));
             return false;
         } catch (IOException | RuntimeException e) {
-            return true; // The body is not replayable: the second write produced different bytes, or the stream is closed.
+            return true; // The body is not replayable: the second write produced different bytes, or the stream is
+            // closed.
         }
     }
 

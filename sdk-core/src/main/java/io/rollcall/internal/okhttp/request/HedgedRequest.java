@@ -105,7 +105,9 @@ public final class HedgedRequest extends EventListener {
             return;
         }
         Headers.Builder headers = model.headers().newBuilder();
-        for (String name : differences(first.headers(), own.headers())) { // Keep the headers that Rollcall sets per attempt, such as the deadline header.
+        for (String name : differences(
+                first.headers(),
+                own.headers())) { // Keep the headers that Rollcall sets per attempt, such as the deadline header.
             headers.removeAll(name);
             own.headers(name).forEach(value -> headers.addUnsafeNonAscii(name, value));
         }

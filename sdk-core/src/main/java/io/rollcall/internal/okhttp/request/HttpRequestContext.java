@@ -16,12 +16,12 @@ import okhttp3.RequestBody;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A view of an OkHttp request that provides its attributes for routing. Attributes of the request's {@link
- * RequestContext} tag take precedence over the method, path, query parameters and headers.
+ * A view of an OkHttp request that provides its attributes for routing. Attributes of the request's
+ * {@link RequestContext} tag take precedence over the method, path, query parameters and headers.
  *
- * <p>Routing also sees the headers that OkHttp adds later, such as {@code Cookie}, {@code Content-Type} and {@code
- * Host}. Multiple values of a header are joined with commas, as in Envoy. A query parameter without a value yields an
- * empty string.
+ * <p>Routing also sees the headers that OkHttp adds later, such as {@code Cookie}, {@code Content-Type} and
+ * {@code Host}. Multiple values of a header are joined with commas, as in Envoy. A query parameter without a value
+ * yields an empty string.
  *
  * @param cookies the client's cookie jar
  */

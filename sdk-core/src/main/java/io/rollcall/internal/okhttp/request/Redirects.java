@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * redirect counts as a complete response of the instance that sent it. The next request is a separate call, which is
  * load-balanced if its target is a service.
  *
- * <p>If OkHttp followed the redirect itself, a failure of the redirect target would count against the instance. {@link
- * #hidden} therefore hides the {@code Location} header from OkHttp, and {@link #restored} puts the header back.
+ * <p>If OkHttp followed the redirect itself, a failure of the redirect target would count against the instance.
+ * {@link #hidden} therefore hides the {@code Location} header from OkHttp, and {@link #restored} puts the header back.
  */
 public final class Redirects {
     private static final String HEADER = "Location";

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * checks therefore all use the service name. Calls to instances bypass proxies, and connect only to addresses in the
  * allowed networks.
  *
- * <p>Changing a setting on a chain copies the chain on every call. To avoid that cost, the {@linkplain
- * InstanceSocketFactory socket factory} and the {@linkplain ServiceProxySelector proxy selector} are set once on the
- * client.
+ * <p>Changing a setting on a chain copies the chain on every call. To avoid that cost, the
+ * {@linkplain InstanceSocketFactory socket factory} and the {@linkplain ServiceProxySelector proxy selector} are set
+ * once on the client.
  *
  * <p>An instance's certificate must match the service name, or the name in the instance's {@value #TLS_NAME} metadata.
  * The certificate is never checked against the instance's address, because any server could be listening at that

@@ -21,7 +21,8 @@ record RegistryEndpoint(HttpUrl base) {
             throw new IllegalArgumentException("registry: " + uri.getScheme() + "://" + uri.getHost()
                     + "… (expected: http://host:port or https://host:port, optionally a path, no query)");
         }
-        if (url.pathSegments().contains("eureka")) { // The user probably copied the URL from eureka.client.service-url.defaultZone.
+        if (url.pathSegments()
+                .contains("eureka")) { // The user probably copied the URL from eureka.client.service-url.defaultZone.
             throw new IllegalArgumentException("registry: " + new RegistryEndpoint(url)
                     + " (expected: a server of Rollcall's own protocol, and this is Eureka's). Next: write eureka://"
                     + uri.getRawAuthority() + ", and add rollcall-backend-eureka.");

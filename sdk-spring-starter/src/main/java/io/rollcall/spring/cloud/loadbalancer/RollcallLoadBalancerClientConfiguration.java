@@ -20,8 +20,8 @@ import org.springframework.core.env.Environment;
 
 /**
  * Configuration for the child context that Spring Cloud LoadBalancer creates for each service. This configuration
- * replaces Spring's round-robin load balancer with Rollcall's load balancer. A custom load balancer or {@link
- * ServiceInstanceListSupplier} takes precedence, regardless of the order of bean registration.
+ * replaces Spring's round-robin load balancer with Rollcall's load balancer. A custom load balancer or
+ * {@link ServiceInstanceListSupplier} takes precedence, regardless of the order of bean registration.
  *
  * <p>This class is public only because AOT-generated code refers to it. Applications should not use this class.
  *

@@ -18,8 +18,8 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
 import org.springframework.core.convert.ConverterNotFoundException;
 
 /**
- * Lets Spring Boot's binder accept the same shorthand values as a rule file. Examples are {@code retry: off}, {@code
- * locality: auto}, {@code slow-start: 30s}, {@code strategy: maglev} and an empty map. Only {@code rollcall.*}
+ * Lets Spring Boot's binder accept the same shorthand values as a rule file. Examples are {@code retry: off},
+ * {@code locality: auto}, {@code slow-start: 30s}, {@code strategy: maglev} and an empty map. Only {@code rollcall.*}
  * properties are affected.
  *
  * <p>A converter would not work here, because Spring Boot ignores converter beans if the application has a bean named

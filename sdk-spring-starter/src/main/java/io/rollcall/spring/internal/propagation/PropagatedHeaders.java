@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * thread-local variable or in a reactive context.
  *
  * <p>Child threads do not inherit the headers, because a pooled thread would keep them long after their request has
- * completed. Micrometer Context Propagation can transfer the headers to other threads through {@link
- * PropagatedHeadersAccessor}. This record is immutable.
+ * completed. Micrometer Context Propagation can transfer the headers to other threads through
+ * {@link PropagatedHeadersAccessor}. This record is immutable.
  *
  * @param values the header values by name
  */

@@ -14,9 +14,9 @@ import org.springframework.aot.hint.TypeReference;
 import org.springframework.util.ClassUtils;
 
 /**
- * Registers the native image hints that Spring's AOT processing cannot infer. The hints cover the accessors of {@link
- * RollcallProperties} and the JDK proxies for {@code @RollcallBalanced} builders and clients. The hints also cover the
- * classes that the migration code looks up by name.
+ * Registers the native image hints that Spring's AOT processing cannot infer. The hints cover the accessors of
+ * {@link RollcallProperties} and the JDK proxies for {@code @RollcallBalanced} builders and clients. The hints also
+ * cover the classes that the migration code looks up by name.
  *
  * <p>Backends and strategies need no hints, because native images include {@code ServiceLoader} providers.
  */

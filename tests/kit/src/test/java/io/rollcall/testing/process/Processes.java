@@ -9,8 +9,9 @@ final class Processes {
 
     static Process start(ProcessBuilder process) throws IOException {
         if ("false".equals(System.getProperty("tests.processes"))) {
-            throw new IllegalStateException("This test starts " + process.command().get(0)
-                    + ", but mvn verify allows no processes. Next: annotate the test with @Tag(\"process\").");
+            throw new IllegalStateException(
+                    "This test starts " + process.command().get(0)
+                            + ", but mvn verify allows no processes. Next: annotate the test with @Tag(\"process\").");
         }
         return process.start();
     }

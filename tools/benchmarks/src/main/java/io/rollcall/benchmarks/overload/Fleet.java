@@ -20,8 +20,8 @@ final class Fleet implements AutoCloseable {
     }
 
     /**
-     * Starts the instances and warms up their JVMs. The first instance responds with 429 to some requests for {@code
-     * /limited} and {@code /every-third}.
+     * Starts the instances and warms up their JVMs. The first instance responds with 429 to some requests for
+     * {@code /limited} and {@code /every-third}.
      *
      * @param work the CPU work for each call
      */

@@ -83,8 +83,8 @@ record Traffic(double perSecond, Duration length) {
     }
 
     /**
-     * Distributes the calls over {@code users} in round-robin order. Each user's results go to the element of {@code
-     * outcomes} with the same index.
+     * Distributes the calls over {@code users} in round-robin order. Each user's results go to the element of
+     * {@code outcomes} with the same index.
      */
     void run(List<Call> users, List<Outcome> outcomes) throws InterruptedException, ExecutionException {
         TimeSource time = TimeSource.system();

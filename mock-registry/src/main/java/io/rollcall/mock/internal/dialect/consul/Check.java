@@ -43,8 +43,8 @@ record Check(String id, String name, String status, String notes, String output,
     }
 
     /**
-     * Parses a check definition. The default check ID is {@code id}, and the default check name is derived from {@code
-     * service}.
+     * Parses a check definition. The default check ID is {@code id}, and the default check name is derived from
+     * {@code service}.
      */
     static Check read(JsonNode definition, String id, String service) {
         String type = type(definition);

@@ -48,8 +48,8 @@ record Ports(Port plain, Port secure) {
     }
 
     /**
-     * @param text the result of {@link #text()}. If the string has another format, the ports are taken from {@code
-     *     instance}.
+     * @param text the result of {@link #text()}. If the string has another format, the ports are taken from
+     *     {@code instance}.
      */
     static Ports of(String text, RegisteredInstance instance) {
         Matcher ports = TEXT.matcher(text);

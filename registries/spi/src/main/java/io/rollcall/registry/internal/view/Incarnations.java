@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Detects when a registry such as Consul or etcd has lost or replaced its data. The registry's index normally only
  * increases. The index decreases if a server restarts without its data directory or restores a snapshot. This class
- * counts such data losses for each service. The count is called the incarnation, and has the values {@code "0"}, {@code
- * "1"} and so on.
+ * counts such data losses for each service. The count is called the incarnation, and has the values {@code "0"},
+ * {@code "1"} and so on.
  *
  * <p>A lower index can also come from a server that lags behind. This class therefore assumes a data loss only after a
  * consistent read has confirmed the lower index.

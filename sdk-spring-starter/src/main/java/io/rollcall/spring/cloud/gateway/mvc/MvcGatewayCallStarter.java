@@ -11,9 +11,9 @@ import org.springframework.cloud.client.loadbalancer.RequestData;
 import org.springframework.cloud.gateway.server.mvc.common.MvcUtils;
 
 /**
- * Starts a load-balanced call when Gateway's {@code lb} filter asks for an instance. Rollcall cannot replace the {@code
- * lb} filter, because the filter is a static method. However, the filter calls Rollcall's load balancer, and the load
- * balancer then invokes this class. This class is stateless.
+ * Starts a load-balanced call when Gateway's {@code lb} filter asks for an instance. Rollcall cannot replace the
+ * {@code lb} filter, because the filter is a static method. However, the filter calls Rollcall's load balancer, and the
+ * load balancer then invokes this class. This class is stateless.
  */
 final class MvcGatewayCallStarter implements GatewayCallStarter {
 

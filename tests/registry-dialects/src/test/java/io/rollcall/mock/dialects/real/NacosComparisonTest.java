@@ -56,8 +56,7 @@ class NacosComparisonTest extends Comparison {
         Variants.of(registration)
                 .forEach((name, fields) -> cases.put(name, List.of(new Message("POST", INSTANCE + query(fields)))));
         cases.keySet()
-                .removeIf(name ->
-                        name.startsWith("ephemeral is")); // Nacos rejects these after ephemeral instances.
+                .removeIf(name -> name.startsWith("ephemeral is")); // Nacos rejects these after ephemeral instances.
         ObjectNode other = registration.deepCopy().put("clusterName", "EAST");
         cases.put("in two clusters", List.of(registers, new Message("POST", INSTANCE + query(other))));
         cases.put("leaves", List.of(registers, new Message("DELETE", INSTANCE + query(registration))));

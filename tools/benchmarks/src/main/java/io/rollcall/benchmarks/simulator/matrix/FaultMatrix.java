@@ -19,8 +19,8 @@ public final class FaultMatrix {
     private FaultMatrix() {}
 
     /**
-     * Runs all situations that apply to {@code strategy}. Situations that set their own strategy run only if {@code
-     * strategy} is the default strategy. The oracle strategy skips situations with routes or weights.
+     * Runs all situations that apply to {@code strategy}. Situations that set their own strategy run only if
+     * {@code strategy} is the default strategy. The oracle strategy skips situations with routes or weights.
      */
     public static Report play(String strategy, long seed) {
         boolean isDefault = strategy.equals(ServicePolicy.defaults().strategy().name());

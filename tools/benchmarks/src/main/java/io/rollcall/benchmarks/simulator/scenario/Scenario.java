@@ -20,8 +20,8 @@ public record Scenario(String name, String title, List<String> strategies, boole
     }
 
     /**
-     * Creates a scenario that supports every real strategy. To support the oracle strategy too, include it in {@code
-     * strategies}.
+     * Creates a scenario that supports every real strategy. To support the oracle strategy too, include it in
+     * {@code strategies}.
      */
     public Scenario(String name, String title, List<String> strategies, Script script) {
         this(name, title, strategies, false, script);
