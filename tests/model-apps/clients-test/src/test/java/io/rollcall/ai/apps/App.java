@@ -27,7 +27,7 @@ import javax.tools.ToolProvider;
 final class App implements Closeable {
     private static final Path PAGE = Path.of("../../..", "docs/integrations/ai-models.md");
     private static final Pattern EXAMPLE =
-            Pattern.compile("(?ms)^## ([^\n]+)\n.*?^(?:~~~|```)(java|yaml)\n(.*?)^(?:~~~|```)$");
+            Pattern.compile("(?ms)^## ([^\n]+)\n(?:(?!## )[^\n]*\n)*?^(?:~~~|```)(java|yaml)\n(.*?)^(?:~~~|```)$");
     private static final JavaCompiler JAVAC = ToolProvider.getSystemJavaCompiler();
 
     private final ClassLoader before = Thread.currentThread().getContextClassLoader();
