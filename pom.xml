@@ -558,8 +558,11 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- mvn -Pall,checks clean compile: checks the format of all sources, and runs Error Prone and NullAway on main code. -->
+      <!-- mvn -Pchecks clean compile: checks the format, and runs Error Prone and NullAway on main code. -->
       <id>checks</id>
+      <modules>
+        <module>tools/benchmarks</module>
+      </modules>
       <properties>
         <!-- Error Prone's warnings are disabled because they fail no build. These ones are promoted to errors. -->
         <errorprone.errors>-Xep:DefaultCharset:ERROR -Xep:DoubleCheckedLocking:ERROR -Xep:FallThrough:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:MissingOverride:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedVariable:ERROR</errorprone.errors>
