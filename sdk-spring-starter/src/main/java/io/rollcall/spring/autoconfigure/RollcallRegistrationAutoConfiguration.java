@@ -142,7 +142,8 @@ public final class RollcallRegistrationAutoConfiguration {
 
     @Bean
     @ConditionalOnBooleanProperty(name = "rollcall.registration.follow-readiness", matchIfMissing = true)
-    ReadinessListener rollcallReadiness(DefaultRollcallRegistration registration, ApplicationContext context) {
+    ReadinessListener rollcallReadiness(
+            ObjectProvider<DefaultRollcallRegistration> registration, ApplicationContext context) {
         return new ReadinessListener(registration, context);
     }
 

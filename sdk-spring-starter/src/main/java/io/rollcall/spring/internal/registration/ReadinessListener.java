@@ -1,6 +1,7 @@
 package io.rollcall.spring.internal.registration;
 
 import io.rollcall.model.InstanceStatus;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationContext;
@@ -18,10 +19,12 @@ public class ReadinessListener implements ApplicationListener<AvailabilityChange
     /** The name of a bean that SpringApplication adds to every context that it starts. */
     private static final String ARGUMENTS = "springApplicationArguments";
 
-    private final DefaultRollcallRegistration registration;
+    /** Provides nothing if a test has replaced the registration with a mock. */
+    private final ObjectProvider<DefaultRollcallRegistration> registration;
+
     private final ApplicationContext context;
 
-    public ReadinessListener(DefaultRollcallRegistration registration, ApplicationContext context) {
+    public ReadinessListener(ObjectProvider<DefaultRollcallRegistration> registration, ApplicationContext context) {
         this.registration = registration;
         this.context = context;
     }
@@ -35,7 +38,7 @@ public class ReadinessListener implements ApplicationListener<AvailabilityChange
     public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
         boolean ofAnotherContext = event.getSource() instanceof ApplicationContext source && source != context;
         if (!ofAnotherContext) {
-            registration.readiness(event.getState() == ReadinessState.ACCEPTING_TRAFFIC);
+            registration.ifAvailable(bean -> bean.readiness(event.getState() == ReadinessState.ACCEPTING_TRAFFIC));
         }
     }
 }

@@ -5,6 +5,7 @@ import static org.springframework.test.web.client.match.MockRestRequestMatchers.
 import static org.springframework.test.web.client.response.MockRestResponseCreators.withSuccess;
 
 import io.rollcall.Rollcall;
+import io.rollcall.spring.RollcallRegistration;
 import java.time.Duration;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,20 @@ class MockedClientsTest {
                     .andRespond(withSuccess("Ada", MediaType.TEXT_PLAIN));
 
             assertThat(users.find("42")).isEqualTo("Ada");
+        }
+    }
+
+    @Nested
+    @SpringBootTest(
+            classes = UsersApplication.class,
+            properties = {"spring.application.name=orders", NO_REGISTRY})
+    class WithAMockedRegistration {
+        @MockitoBean
+        RollcallRegistration registration;
+
+        @Test
+        void applicationStarts(@Autowired RollcallRegistration injected) {
+            assertThat(injected).isSameAs(registration);
         }
     }
 
