@@ -27,6 +27,7 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- Always repackage, because Rollcall is built in the same reactor. Your project does not need this. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>

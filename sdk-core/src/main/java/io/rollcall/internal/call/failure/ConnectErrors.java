@@ -82,7 +82,11 @@ public final class ConnectErrors {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_DEPTH);
     }
 
-    /** Returns whether every address that was tried refused the connection. */
+    /**
+     * Returns whether every address that was tried refused the connection. The JDK has no exception type for a refusal,
+     * so every {@link ConnectException} counts unless its message says "timed out". A timeout of the operating system
+     * whose message is translated therefore counts as a refusal, too.
+     */
     public static boolean isRefusal(Throwable failure) {
         return causes(failure)
                 .filter(ConnectException.class::isInstance)
