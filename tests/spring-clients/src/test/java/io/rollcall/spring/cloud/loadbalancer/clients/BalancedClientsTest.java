@@ -364,6 +364,7 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"HTTP_EXCHANGE", "REACTIVE_HTTP_EXCHANGE", "GATEWAY", "GATEWAY_MVC"})
+    @Order(1) // Runs first, because only the first 200 services are named in observations, and the tests call more.
     void nestsObservationInClientOrGatewayObservation(ClientKind kind) throws Exception {
         Fleet users = fleet(kind, "1.0.0");
 
