@@ -9,6 +9,7 @@ import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
+import io.rollcall.loadbalancer.policy.OutlierDetection;
 import io.rollcall.loadbalancer.strategy.Strategies;
 import io.rollcall.model.RequestContext;
 import java.util.List;
@@ -105,8 +106,9 @@ class RetriesTest {
 
     @Test
     void aRetryWhoseConnectionBreaksCounts() throws Exception {
-        try (GreeterFleet fleet = new GreeterFleet(
-                builder -> builder.defaultPolicy(policy -> policy.strategy(Strategies.roundRobin())))) {
+        // One of the two calls must start at "a". With outlier detection, the first failure would change the rotation.
+        try (GreeterFleet fleet = new GreeterFleet(builder -> builder.defaultPolicy(
+                policy -> policy.strategy(Strategies.roundRobin()).outlierDetection(OutlierDetection.off())))) {
             fleet.server("a").answering("fail", answer -> answer.onError(Status.UNAVAILABLE.asException()));
             fleet.server("b").answering("fail", answer -> answer.onError(Status.CANCELLED.asException()));
             ManagedChannel channel =
