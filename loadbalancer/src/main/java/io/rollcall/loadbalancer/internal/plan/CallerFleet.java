@@ -63,10 +63,15 @@ public record CallerFleet(List<String> ids, Map<String, Double> zoneShares) {
         long seed = Hash.of(caller);
         return candidates.stream()
                 .sorted(Comparator.comparingLong((TrackedCandidate c) ->
-                                Hash.mix(seed ^ Hash.of(c.instance().id())))
+                                affinity(seed, Hash.of(c.instance().id())))
                         .reversed())
                 .limit(size)
                 .toList();
+    }
+
+    /** Returns the rendezvous score of an instance for a caller. The caller prefers instances with higher scores. */
+    private static long affinity(long callerHash, long instanceHash) {
+        return Hash.mix(callerHash ^ instanceHash);
     }
 
     /**
@@ -98,7 +103,7 @@ public record CallerFleet(List<String> ids, Map<String, Double> zoneShares) {
             // them.
             for (int i = 0; i < hashes.length; i++) {
                 if (load[i] < most || round > 0) {
-                    filled = insert(best, chosen, filled, Hash.mix(seed ^ hashes[i]), i);
+                    filled = insert(best, chosen, filled, affinity(seed, hashes[i]), i);
                 }
             }
         }

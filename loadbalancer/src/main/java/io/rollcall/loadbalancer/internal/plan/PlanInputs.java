@@ -30,6 +30,8 @@ public record PlanInputs(
         List<TrackedCandidate> all,
         CallerFleet callers,
         AtomicReference<@Nullable Map<String, Integer>> index) {
+    private static final int MAX_SMALL_SIZE = 100;
+
     /** The instances that belong to no lane (preview environment). */
     static final Subset COMMON = Subset.metadata(Metadata.LANE).absent();
 
@@ -38,7 +40,7 @@ public record PlanInputs(
      * be recompiled after every change.
      */
     public boolean isSmall() {
-        return all.size() <= 100;
+        return all.size() <= MAX_SMALL_SIZE;
     }
 
     public PlanInputs with(ServicePolicy other) {
