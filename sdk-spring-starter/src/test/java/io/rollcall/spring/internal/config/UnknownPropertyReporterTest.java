@@ -66,7 +66,7 @@ class UnknownPropertyReporterTest {
 
     @Test
     void doesNotReportEnvironmentVariables() {
-        StandardEnvironment environment = withoutSystemProperties();
+        StandardEnvironment environment = new StandardEnvironment();
         environment
                 .getPropertySources()
                 .replace(
@@ -105,15 +105,8 @@ class UnknownPropertyReporterTest {
         return new UnknownPropertyReporter(environment(key)).warnings();
     }
 
-    /** Keeps system properties with the prefix {@code rollcall} from affecting the test. */
-    private static StandardEnvironment withoutSystemProperties() {
-        StandardEnvironment environment = new StandardEnvironment();
-        environment.getPropertySources().remove(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
-        return environment;
-    }
-
     private static StandardEnvironment environment(String key) {
-        StandardEnvironment environment = withoutSystemProperties();
+        StandardEnvironment environment = new StandardEnvironment();
         environment.getPropertySources().addFirst(new MapPropertySource("test", Map.of(key, "value")));
         return environment;
     }
