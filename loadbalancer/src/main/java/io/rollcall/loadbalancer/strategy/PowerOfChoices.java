@@ -94,8 +94,8 @@ abstract class PowerOfChoices implements RandomPicker {
     }
 
     /**
-     * Draws a weighted random index other than {@code taken}. If several draws in a row return {@code taken}, the last
-     * draw ignores the weights.
+     * Draws a weighted random index other than {@code taken}. If several consecutive draws return {@code taken}, the
+     * last draw ignores the weights.
      */
     private int otherByWeight(AliasTable byWeight, long bits32, int taken) {
         int drawn = byWeight.at(bits32);

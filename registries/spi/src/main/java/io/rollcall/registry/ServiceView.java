@@ -68,8 +68,8 @@ public record ServiceView(
 
     /**
      * Returns whether this view may replace {@code other}. The result is true if this view has a higher revision. The
-     * result is also true if the registry has lost or replaced its data between the two views, as shown by a different
-     * {@link #incarnation()}.
+     * result is also true if the registry has lost or replaced its data between the two views. In that case, the views
+     * have different {@linkplain #incarnation() incarnations}.
      */
     public boolean supersedes(ServiceView other) {
         return !Objects.equals(incarnation, other.incarnation) || revision > other.revision;

@@ -48,7 +48,7 @@ public final class Scenarios {
                         DeadServers::play),
                 new Scenario(
                         "T12",
-                        "small fleets: one server fails two of three calls, never five in a row",
+                        "small fleets: one server fails two of three calls, never five consecutive calls",
                         List.of("round-robin", "random", "least-request", "peak-ewma"),
                         SmallFleet::play),
                 new Scenario(
