@@ -107,17 +107,18 @@ class CallContractTest {
     @ParameterizedTest
     @MethodSource(CLIENTS)
     void bodyMayPauseLongerThanTimeout(ContractClient client) throws Exception {
+        boolean mayPause = isYes(client.documented("timeouts", "The body may pause longer"));
         users.add("1.0.0", exchange -> {
             exchange.sendResponseHeaders(200, 2);
             exchange.getResponseBody().write('o');
             exchange.getResponseBody().flush();
-            pause(TIMEOUT.multipliedBy(2));
+            pause(mayPause ? TIMEOUT.multipliedBy(2) : SOON);
             exchange.getResponseBody().write('k');
         });
         configure(client, 1, policy -> policy.timeout(TIMEOUT));
         TestedClient caller = client.client().apply(apps);
 
-        if (isYes(client.documented("timeouts", "The body may pause longer"))) {
+        if (mayPause) {
             // On a busy machine, the response headers may arrive too late.
             await().atMost(SOON)
                     .pollDelay(Duration.ZERO)
