@@ -45,8 +45,10 @@ public final class ConnectionFailures {
             // Reactor Netty found that a pooled connection was already closed. Do not add similar messages, because
             // Reactor Netty's server also uses them for incoming connections.
             "Connection has been closed BEFORE send operation", AttemptFailure.NOT_SENT,
-            // The JDK's client received REFUSED_STREAM.
-            "Received RST_STREAM: Stream not processed", AttemptFailure.REFUSED);
+            // The client of JDK 17 received REFUSED_STREAM.
+            "Received RST_STREAM: Stream not processed", AttemptFailure.REFUSED,
+            // Newer JDKs: REFUSED_STREAM, or a GOAWAY whose last stream precedes this one (RFC 9113, section 8.7).
+            "request not processed by peer", AttemptFailure.REFUSED);
 
     private ConnectionFailures() {}
 
