@@ -239,6 +239,26 @@ class OutlierDetectionTest {
     }
 
     @Test
+    void explainsEjectionsIfAllInstancesAreEjected() {
+        LoadBalancer balancer = balancer(5, defaults -> {});
+        for (ServiceInstance instance : balancer.snapshot().instances()) {
+            Selection selection =
+                    balancer.select(RequestContext.empty(), instance).orElseThrow();
+            selection.eject("its circuit breaker opened");
+            selection.complete(Outcome.CANCELLED);
+        }
+
+        assertThat(balancer.explain(RequestContext.empty()).stages())
+                .extracting(Explanation.Stage::name)
+                .endsWith(
+                        "panic: all instances that the route allows are ejected, so they are used anyway",
+                        "i0 ejected for 30 s (its circuit breaker opened)",
+                        "i1 ejected for 30 s (its circuit breaker opened)",
+                        "i2 ejected for 30 s (its circuit breaker opened)",
+                        "2 more instances are ejected");
+    }
+
+    @Test
     void stopsSelectingInstanceBeforeReportingItsEjection() {
         Map<String, Set<String>> calledAt = new LinkedHashMap<>();
         List<LoadBalancer> balancer = new ArrayList<>();

@@ -177,8 +177,15 @@ public final class Pipeline {
         }
     }
 
-    /** Adds the zone, weight and subsetting stages to an explanation. */
+    /** Adds the zone, weight and subsetting stages to an explanation, and the ejections of the remaining instances. */
     public void describe(CandidateFilter narrowing) {
+        List<TrackedCandidate> ejected = TrackedCandidate.filter(narrowing.left(), TrackedCandidate::isEjected);
+        ejected.stream()
+                .limit(MAX_NAMED)
+                .forEach(c -> narrowing.note(c.instance().id() + " " + whyEjected(c)));
+        if (ejected.size() > MAX_NAMED) {
+            narrowing.note(ejected.size() - MAX_NAMED + " more instances are ejected");
+        }
         Locality locality = inputs.policy().locality();
         if (zonesMatter(narrowing.left())) {
             narrowing.note(
