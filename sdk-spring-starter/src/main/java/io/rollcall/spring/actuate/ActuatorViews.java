@@ -11,6 +11,7 @@ import io.rollcall.registry.RegistryException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Converts SDK objects to maps, so that every JSON library serializes them in the same way. */
@@ -59,10 +60,18 @@ final class ActuatorViews {
         putIfAny(view, "require", texts(policy.required()));
         putIfAny(view, "prefer", texts(policy.preferred()));
         putIfAny(view, "routes", texts(policy.routes()));
+        view.put("timeout", Objects.toString(policy.timeout(), "none"));
+        view.put("attemptTimeout", Objects.toString(policy.attemptTimeout(), "none"));
+        view.put("bulkhead", policy.bulkhead().toString());
         view.put("retry", policy.retry().toString());
         view.put("hedging", policy.hedging().toString());
         OutlierDetection detection = policy.outlierDetection();
         view.put("outlierDetection", detection.isOn() ? detection.toString() : "off");
+        view.put("drainingAsLastResort", policy.drainingAsLastResort());
+        view.put("slowStart", policy.slowStart().toString());
+        view.put("loadWeights", policy.loadWeights().toString());
+        view.put("locality", policy.locality().toString());
+        view.put("instancesPerCaller", policy.instancesPerCaller().toString());
         return view;
     }
 

@@ -48,6 +48,8 @@ class RollcallEndpointTest {
                 "rollcall.services.user-service.strategy=round-robin",
                 "rollcall.services.user-service.routes[0].when.x-canary=true",
                 "rollcall.services.user-service.routes[0].to.version=2.x",
+                "rollcall.services.user-service.timeout=2s",
+                "rollcall.services.user-service.bulkhead.max-concurrent-calls=50",
                 "rollcall.rules=classpath:rules/rules.yaml",
                 "management.endpoints.web.exposure.include=rollcall,health,info",
                 "management.endpoint.health.probes.enabled=true",
@@ -112,6 +114,19 @@ class RollcallEndpointTest {
         assertThat(users.path("policy").path("strategy").asString()).isEqualTo("round-robin");
         assertThat(users.path("policy").path("routes").size()).isEqualTo(1);
         assertThat(state.path("rules").path("location").asString()).isEqualTo("classpath:rules/rules.yaml");
+    }
+
+    @Test
+    void showsTimeoutsBulkheadAndBalancingSettingsOfPolicy() throws IOException {
+        app.getBean(Rollcall.class).service("user-service").awaitInstances(2, SOON);
+
+        JsonNode policy = json("/actuator/rollcall").path("services").path(0).path("policy");
+
+        assertThat(policy.path("timeout").asString()).isEqualTo("PT2S");
+        assertThat(policy.path("attemptTimeout").asString()).isEqualTo("none");
+        assertThat(policy.path("bulkhead").asString()).contains("maxConcurrentCalls=50");
+        assertThat(policy.propertyNames())
+                .contains("drainingAsLastResort", "slowStart", "loadWeights", "locality", "instancesPerCaller");
     }
 
     @Test
