@@ -119,8 +119,9 @@ public final class AttemptInterrupter {
             LOG.warn(
                     "A call to {} exceeded its timeout of {}, because its HTTP library ignores interrupts, as Apache"
                             + " HttpClient and HttpURLConnection do. Next: set the library's own timeout with"
-                            + " spring.http.clients.read-timeout (Spring Boot 3: spring.http.client.read-timeout), or"
-                            + " with setReadTimeout on the request factory.",
+                            + " setReadTimeout on the request factory, or with spring.http.clients.read-timeout"
+                            + " (Spring Boot 3: spring.http.client.read-timeout). That property applies to Spring"
+                            + " Boot's builders, not to new RestTemplate() or RestClient.builder().",
                     service,
                     timeout);
         }

@@ -65,7 +65,7 @@ class AttemptInterrupterTest {
 
         await().atMost(Duration.ofSeconds(60)).pollInSameThread().untilAsserted(() -> {
             assertThat(call(deaf)).isEqualTo("late");
-            assertThat(log.getAll()).contains("spring.http.clients.read-timeout");
+            assertThat(log.getAll()).contains("spring.http.clients.read-timeout", "not to new RestTemplate()");
         });
         call(deaf);
 
