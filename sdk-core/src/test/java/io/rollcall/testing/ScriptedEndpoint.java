@@ -114,6 +114,12 @@ public final class ScriptedEndpoint implements RegistryBackend {
     }
 
     @Override
+    public Set<String> unchanged(List<ServiceView> known) {
+        called();
+        return Set.of(name);
+    }
+
+    @Override
     public List<String> services() {
         called();
         return List.of();

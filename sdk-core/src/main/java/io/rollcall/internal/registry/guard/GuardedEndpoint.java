@@ -85,10 +85,10 @@ final class GuardedEndpoint {
     }
 
     /**
-     * Returns whether the circuit breaker allows a watch to start now. The watch does not keep a permit of the breaker.
-     * A watch may close without reporting a result, and its permit would then leak.
+     * Returns whether the circuit breaker allows a request now, without keeping a permit. Use this method for a request
+     * that may not report a result, such as a watch. The permit of such a request would leak.
      */
-    boolean permitsWatch() {
+    boolean isPermitted() {
         boolean permitted = acquire();
         if (permitted) {
             release();

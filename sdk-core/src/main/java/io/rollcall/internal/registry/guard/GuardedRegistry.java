@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li><b>Reads</b> are retried according to {@link ReadRetry} after all endpoints have failed. While all breakers are
  *       open, reads fail without sending a request.
+ *   <li><b>Batch checks</b> try each endpoint once, and do not count toward its breaker. A batch check is a large
+ *       request that may fail although the endpoint can still respond to the fetches that replace the check.
  *   <li><b>Registrations, renewals, removals and watches</b> are not retried here, because their callers have their own
  *       backoff. While all breakers are open, one endpoint is called anyway, and a success closes its breaker.
  * </ul>
@@ -128,7 +130,21 @@ public final class GuardedRegistry implements RegistryBackend {
 
     @Override
     public Set<String> unchanged(List<ServiceView> known) {
-        return observed(Operation.FETCH, null, () -> read("", backend -> backend.unchanged(known)));
+        return observed(Operation.FETCH, null, () -> check(known));
+    }
+
+    private Set<String> check(List<ServiceView> known) {
+        RegistryException last = null;
+        for (GuardedEndpoint endpoint : endpoints) {
+            if (endpoint.isPermitted()) {
+                try {
+                    return endpoint.backend().unchanged(known);
+                } catch (RegistryException e) {
+                    last = e;
+                }
+            }
+        }
+        throw last != null ? last : allOpen();
     }
 
     @Override
@@ -139,7 +155,7 @@ public final class GuardedRegistry implements RegistryBackend {
     @Override
     public Watch watch(Set<String> services, WatchListener listener) {
         GuardedEndpoint endpoint = endpoints.stream()
-                .filter(GuardedEndpoint::permitsWatch)
+                .filter(GuardedEndpoint::isPermitted)
                 .findFirst()
                 .orElseGet(this::nextInTurn);
         return endpoint.backend().watch(services, new WatchedEndpoint(endpoint, listener, time.nanoTime()));

@@ -199,6 +199,30 @@ class GuardedRegistryTest {
         assertThat(guarded.services()).isEmpty();
     }
 
+    @Test
+    void failedBatchChecksDoNotBlockFetches() {
+        GuardedRegistry single = over(a);
+        a.fails(Kind.TIMEOUT);
+        for (int check = 0; check < 2; check++) {
+            assertThatThrownBy(() -> single.unchanged(List.of())).isInstanceOf(RegistryException.class);
+        }
+        a.heals();
+
+        assertThat(single.fetch("orders", null)).isPresent();
+    }
+
+    @Test
+    void batchCheckFailsOverAndSkipsEndpointWithOpenBreaker() {
+        a.fails(Kind.UNAVAILABLE);
+        assertThat(guarded.unchanged(List.of())).containsExactly("b");
+        guarded.renew(ORDERS);
+        guarded.renew(ORDERS);
+        int before = a.calls();
+
+        assertThat(guarded.unchanged(List.of())).containsExactly("b");
+        assertThat(a.calls()).isEqualTo(before);
+    }
+
     private void openBoth() {
         for (int call = 0; call < 3; call++) {
             assertThatThrownBy(() -> guarded.renew(ORDERS)).isInstanceOf(RegistryException.class);
