@@ -50,6 +50,12 @@ public final class BalancedClients implements AutoCloseable {
      */
     private static final int LARGE_DISPATCHER = 1_024;
 
+    /**
+     * The name of the bulkhead for all hosts that are not services. An application may call any number of such hosts,
+     * so a bulkhead per host would not bound the number of threads and sockets.
+     */
+    private static final String ORDINARY_HOSTS = "ordinary hosts";
+
     private static final int FAILURE_THREADS = 8;
     private static final Duration IDLE_THREAD = Duration.ofSeconds(10);
 
@@ -214,7 +220,7 @@ public final class BalancedClients implements AutoCloseable {
     private Target target(HttpUrl url) {
         String service = hosts.serviceOf(url);
         return service == null
-                ? new Target(url.host() + ":" + url.port(), false, ServicePolicy.defaults())
+                ? new Target(ORDINARY_HOSTS, false, ServicePolicy.defaults())
                 : new Target(service, true, balancers.policy(service));
     }
 

@@ -58,12 +58,16 @@ public final class BalancedCall {
         }
     }
 
-    /** Waits for a permit from the service's bulkhead. An asynchronous call already holds a permit. */
+    /**
+     * Waits for a permit from the service's bulkhead. An asynchronous call already holds that permit, unless an
+     * interceptor or a redirect has changed the call's host.
+     */
     private Bulkheads.Ticket enterBulkhead() throws IOException {
         Bulkheads bulkheads = call.calls().bulkheads();
-        Bulkheads.Ticket ticket = time.caller().isAdmitted()
+        String service = state.balancer().service();
+        Bulkheads.Ticket ticket = time.caller().isAdmittedTo(service)
                 ? bulkheads.unlimited()
-                : bulkheads.enter(state.balancer().service(), state.policy().bulkhead());
+                : bulkheads.enter(service, state.policy().bulkhead());
         if (ticket.isAdmitted()) {
             return ticket;
         }

@@ -19,7 +19,7 @@ public final class CallerTag {
     private volatile @Nullable String service;
     private volatile long balancedNanos;
     private volatile boolean balanced;
-    private volatile boolean admitted;
+    private volatile @Nullable String admittedTo;
     private volatile @Nullable Reason abortReason;
     private @Nullable EventListener listener;
     private boolean attempted;
@@ -86,13 +86,14 @@ public final class CallerTag {
         return balancedNanos;
     }
 
-    /** Records that this asynchronous call holds a permit of its service's bulkhead. */
-    void admit() {
-        admitted = true;
+    /** Records that this asynchronous call holds a permit of the bulkhead {@code name}. */
+    void admit(String name) {
+        admittedTo = name;
     }
 
-    public boolean isAdmitted() {
-        return admitted;
+    /** Returns whether this call holds a permit for the service {@code name}. */
+    public boolean isAdmittedTo(String name) {
+        return name.equals(admittedTo);
     }
 
     /** Marks this asynchronous call to fail as soon as it runs. */

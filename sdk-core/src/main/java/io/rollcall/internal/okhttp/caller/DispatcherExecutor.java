@@ -53,7 +53,7 @@ public final class DispatcherExecutor extends AbstractExecutorService {
     private final Function<HttpUrl, Target> targets;
     private final CallEnvironment calls;
 
-    /** The service or plain host that a URL refers to, and its policy. */
+    /** The name of the bulkhead for a URL, and the policy that applies to the URL. */
     public record Target(String name, boolean isService, ServicePolicy policy) {}
 
     /**
@@ -131,7 +131,7 @@ public final class DispatcherExecutor extends AbstractExecutorService {
                 calls.bulkheads().enterWithThread(target.name(), target.policy().bulkhead(), virtual);
         admission(call, ticket, target.policy().timeout(), caller.deadline()).thenAccept(failure -> {
             if (failure == null) {
-                caller.admit();
+                caller.admit(target.name());
                 run(task, ticket, closed);
             } else {
                 ticket.close();

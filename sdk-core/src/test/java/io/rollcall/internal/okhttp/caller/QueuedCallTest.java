@@ -20,9 +20,13 @@ import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import okhttp3.Call;
 import okhttp3.Callback;
+import okhttp3.Dispatcher;
 import okhttp3.OkHttpClient;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
@@ -115,6 +119,39 @@ class QueuedCallTest {
         assertThatThrownBy(newCall()::execute)
                 .isInstanceOfSatisfying(
                         ServiceCallException.class, e -> assertThat(e.reason()).isEqualTo(Reason.BULKHEAD_FULL));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http://localhost/", "http://placeholder/"})
+    void limitAppliesIfInterceptorChoosesService(String placeholder) {
+        change(policy -> policy.bulkhead(ONE.withMaxQueuedCalls(0)));
+        OkHttpClient rewriting = users.clients.like(new OkHttpClient.Builder()
+                .addInterceptor(chain -> chain.proceed(TestedService.request().build()))
+                .build());
+
+        Call call = rewriting.newCall(TestedService.request().url(placeholder).build());
+
+        assertThat(reason(enqueue(call))).isEqualTo(Reason.BULKHEAD_FULL);
+    }
+
+    @Test
+    void callsToManyOrdinaryHostsShareOneLimit() {
+        AtomicInteger threads = new AtomicInteger();
+        ExecutorService counting = new ScheduledThreadPoolExecutor(0) {
+            @Override
+            public void execute(Runnable call) {
+                threads.incrementAndGet();
+            }
+        };
+        OkHttpClient crawler = users.clients.like(
+                new OkHttpClient.Builder().dispatcher(new Dispatcher(counting)).build());
+
+        for (int host = 0; host < 5_000; host++) {
+            enqueue(crawler.newCall(
+                    TestedService.request().url("http://h" + host + ".invalid/").build()));
+        }
+
+        assertThat(threads).hasValue(1_024);
     }
 
     @Test
