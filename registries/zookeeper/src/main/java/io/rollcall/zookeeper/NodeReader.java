@@ -71,6 +71,24 @@ final class NodeReader {
     }
 
     /**
+     * Returns the services in which a node may have been created or deleted since the previous call. Reads only each
+     * service's own node, and compares its {@code pzxid}.
+     */
+    Set<ServiceEntries> withChangedChildren(String operation, Session session, List<ServiceEntries> services) {
+        ReadBatch reads = reads(operation, session);
+        services.forEach(service -> reads.add(Op.getData(root + "/" + service.service()), 0));
+        Iterator<OpResult> results = reads.results().iterator();
+        Set<ServiceEntries> changed = new HashSet<>();
+        for (ServiceEntries service : services) {
+            if (!(results.next() instanceof OpResult.GetDataResult found)
+                    || service.updateChildrenZxid(found.getStat().getPzxid())) {
+                changed.add(service);
+            }
+        }
+        return changed;
+    }
+
+    /**
      * Rereads the nodes of services that have been read before, usually with a single request. If ZooKeeper now denies
      * read access to a service, this method marks the service's cached entries as stale.
      *

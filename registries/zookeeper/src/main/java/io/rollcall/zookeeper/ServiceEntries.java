@@ -22,6 +22,7 @@ final class ServiceEntries {
     private final Map<String, Entry> entries = new TreeMap<>();
 
     private String incarnation = "";
+    private long childrenZxid = -1;
     private boolean listed;
     private boolean changed;
     private @Nullable ServiceView view;
@@ -67,6 +68,13 @@ final class ServiceEntries {
      */
     boolean isListed() {
         return listed;
+    }
+
+    /** Stores the id of the last transaction that created or deleted an entry, and returns whether the id is new. */
+    boolean updateChildrenZxid(long zxid) {
+        boolean isNew = zxid != childrenZxid;
+        childrenZxid = zxid;
+        return isNew;
     }
 
     /** Marks the entries as stale because read access was denied. */

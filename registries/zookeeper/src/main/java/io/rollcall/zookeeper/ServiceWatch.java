@@ -9,6 +9,8 @@ import io.rollcall.registry.internal.watch.StreamWatches;
 import io.rollcall.registry.internal.watch.WatchEvents;
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,8 +21,10 @@ import org.apache.zookeeper.Watcher;
 /**
  * A watch that subscribes to the nodes of its services, lists the nodes, and then reads each node that changes.
  *
- * <p>The watch periodically lists all nodes again, because ZooKeeper does not report every change. For example,
- * ZooKeeper sends no event when an ACL change makes a node readable.
+ * <p>The watch periodically checks its services, because ZooKeeper does not report every change. For example, ZooKeeper
+ * sends no event when an ACL change makes a node readable. A check rereads each service whose children have changed. No
+ * revision covers the data and the ACLs of the children, so each check also rereads {@value #REREADS_PER_CHECK}
+ * services in rotation.
  *
  * <p>The watch ends when the connection is lost, even if the session survives, because ZooKeeper does not replay missed
  * events. A new watch starts with complete lists. If read access to one service is denied, only that service is
@@ -31,11 +35,13 @@ import org.apache.zookeeper.Watcher;
  */
 final class ServiceWatch implements StreamWatches.Stream, Watcher {
     private static final String OPERATION = "watching";
+    private static final int REREADS_PER_CHECK = 50;
 
     private final Sessions sessions;
     private final NodeReader lists;
     private final String root;
     private final Map<String, ServiceEntries> services;
+    private final List<ServiceEntries> rotation;
     private final Duration idleTimeout;
     private final TimeSource time;
     private final WatchEvents events;
@@ -47,8 +53,8 @@ final class ServiceWatch implements StreamWatches.Stream, Watcher {
      *
      * @param root the path of the parent node of all services
      * @param services the services to watch, by name
-     * @param idleTimeout the idle time after which the watch checks the connection. The watch also lists all nodes
-     *     again at intervals of two to three times this value
+     * @param idleTimeout the idle time after which the watch checks the connection. The watch checks its services
+     *     at intervals of two to three times this value
      */
     ServiceWatch(
             Sessions sessions,
@@ -62,6 +68,7 @@ final class ServiceWatch implements StreamWatches.Stream, Watcher {
         this.lists = lists;
         this.root = root;
         this.services = Map.copyOf(services);
+        this.rotation = new ArrayList<>(services.values());
         this.idleTimeout = idleTimeout;
         this.time = time;
         this.events = new WatchEvents(listener);
@@ -82,12 +89,12 @@ final class ServiceWatch implements StreamWatches.Stream, Watcher {
         session.listen(this);
         try {
             paths.stream().map(session::follow).toList().forEach(answer -> sessions.await(OPERATION, answer));
-            long listedNanos = time.nanoTime();
+            long checkedNanos = time.nanoTime();
             while (!events.isOver()) {
                 read(session, changes.take(shortened(idleTimeout)));
-                if (time.nanoTime() - listedNanos >= 2 * idleTimeout.toNanos()) {
-                    listAgain(session);
-                    listedNanos = time.nanoTime();
+                if (time.nanoTime() - checkedNanos >= 2 * idleTimeout.toNanos()) {
+                    check(session);
+                    checkedNanos = time.nanoTime();
                 }
                 events.alive();
             }
@@ -103,14 +110,17 @@ final class ServiceWatch implements StreamWatches.Stream, Watcher {
         return Duration.ofNanos((long) (longest.toNanos() * (1 - randomness.unit() / 5)));
     }
 
-    private void listAgain(Session session) {
-        lists.listAgain(
-                        OPERATION,
-                        session,
-                        services.values().stream()
-                                .filter(ServiceEntries::isListed)
-                                .toList())
-                .forEach(this::publish);
+    private void check(Session session) {
+        List<ServiceEntries> listed = rotation.stream().filter(ServiceEntries::isListed).toList();
+        Collections.rotate(rotation, -REREADS_PER_CHECK);
+        Set<ServiceEntries> reread = lists.withChangedChildren(OPERATION, session, listed);
+        reread.addAll(listed.subList(0, Math.min(REREADS_PER_CHECK, listed.size())));
+        lists.listAgain(OPERATION, session, reread).forEach(this::publish);
+        for (ServiceEntries service : listed) {
+            if (!reread.contains(service)) {
+                events.confirmed(service.service());
+            }
+        }
     }
 
     private void publish(ServiceEntries service, ServiceView view) {

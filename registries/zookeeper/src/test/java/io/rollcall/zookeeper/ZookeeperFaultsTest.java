@@ -24,11 +24,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.ACL;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -300,6 +304,67 @@ class ZookeeperFaultsTest {
 
             listener.awaitView(view -> view.instances().size() == 2);
             listener.awaitConfirmed("users", 1);
+        }
+    }
+
+    /** Creates 200 services. Each has one node with 2,000 bytes of data and the given ACL. */
+    private static Set<String> createManyServices(List<ACL> acl) {
+        Set<String> names = IntStream.range(0, 200).mapToObj(i -> "s" + i).collect(Collectors.toSet());
+        asAnn(client -> {
+            List<Op> nodes = new ArrayList<>();
+            nodes.add(Op.create("/services", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
+            for (String name : names) {
+                String path = "/services/" + name;
+                nodes.add(Op.create(path, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
+                nodes.add(Op.create(path + "/a", new byte[2_000], acl, CreateMode.PERSISTENT));
+            }
+            return client.multi(nodes);
+        });
+        return names;
+    }
+
+    @Test
+    void periodicCheckDoesNotReadTheDataOfAllServices() {
+        Set<String> services = createManyServices(ZooDefs.Ids.OPEN_ACL_UNSAFE);
+        List<Long> bytesAfterCheck = new CopyOnWriteArrayList<>();
+        try (TcpProxy proxy = TcpProxy.to(ZOOKEEPER.uri());
+                ZookeeperRegistry connected = connect(through(proxy), CONTEXT)) {
+            RecordingListener listener = new RecordingListener() {
+                @Override
+                public void confirmed(String service) {
+                    if (service.equals("s0")) {
+                        bytesAfterCheck.add(proxy.bytes());
+                    }
+                    super.confirmed(service);
+                }
+            };
+            try (Watch watch = connected.watch(services, listener)) {
+                listener.awaitConfirmed("s0", 2);
+            }
+        }
+
+        assertThat(bytesAfterCheck.get(1) - bytesAfterCheck.get(0)).isLessThan(services.size() * 2_000 / 2);
+    }
+
+    @Test
+    void periodicCheckFindsAclChangesInAllServices() {
+        Set<String> services = createManyServices(ZooDefs.Ids.CREATOR_ALL_ACL);
+        RecordingListener listener = new RecordingListener();
+        try (Watch watch = backend.watch(services, listener)) {
+            listener.awaitConfirmed("s0", 1);
+
+            asAnn(client -> {
+                for (String service : services) {
+                    client.setACL("/services/" + service + "/a", ZooDefs.Ids.OPEN_ACL_UNSAFE, -1);
+                }
+                return client;
+            });
+
+            // The entries are now readable, and are rejected for their content instead of their ACL.
+            await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> assertThat(listener.views())
+                    .filteredOn(view -> !view.refused().toString().contains("read access denied"))
+                    .extracting(ServiceView::service)
+                    .containsAll(services));
         }
     }
 
