@@ -4,6 +4,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ public final class BuilderProxy<B> implements InvocationHandler {
     private static final Set<String> LIBRARY_SETTERS = Set.of("requestFactory", "clientConnector");
 
     private final Class<B> type;
+    private final Class<?> clientType;
     private final Object target;
     private final Hooks<B> hooks;
 
@@ -38,6 +40,7 @@ public final class BuilderProxy<B> implements InvocationHandler {
 
     private BuilderProxy(Class<B> type, Object target, Hooks<B> hooks) {
         this.type = type;
+        this.clientType = Objects.requireNonNull(type.getEnclosingClass());
         this.target = target;
         this.hooks = hooks;
     }
@@ -79,7 +82,7 @@ public final class BuilderProxy<B> implements InvocationHandler {
             return proxy;
         }
         Class<?> returned = method.getReturnType();
-        boolean isBuilderOrClient = returned == type || returned == type.getEnclosingClass();
+        boolean isBuilderOrClient = returned == type || returned == clientType;
         return isBuilderOrClient && result != null ? new BuilderProxy<>(type, result, hooks).as(returned) : result;
     }
 }
