@@ -288,6 +288,8 @@ public final class CachedService {
                     || !view.isSteady()
                     || !before.equals(balancer.snapshot().instances())) {
                 activity.resume();
+            } else {
+                activity.reschedule(view.schedule.nextNanos());
             }
         }
         // Notify the listeners of a pushed change on this thread. Handing the notification to another thread would take

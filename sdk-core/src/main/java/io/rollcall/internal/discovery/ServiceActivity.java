@@ -61,6 +61,11 @@ final class ServiceActivity {
         suspended = true;
     }
 
+    /** Changes when the suspension ends. Has no effect on a service that is not suspended. */
+    void reschedule(long nanos) {
+        dueNanos = nanos;
+    }
+
     void resume() {
         suspended = false;
     }

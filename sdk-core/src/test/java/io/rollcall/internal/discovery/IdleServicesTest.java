@@ -48,7 +48,7 @@ class IdleServicesTest {
 
         fixture.advance(Duration.ofMinutes(5));
 
-        assertThat(ticks).isLessThan(20);
+        assertThat(ticks).isZero();
     }
 
     @Test
