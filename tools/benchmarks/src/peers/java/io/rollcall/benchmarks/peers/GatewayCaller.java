@@ -1,6 +1,7 @@
 package io.rollcall.benchmarks.peers;
 
 import com.sun.management.OperatingSystemMXBean;
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.rollcall.Rollcall;
 import io.rollcall.benchmarks.machine.Delay;
 import io.rollcall.benchmarks.machine.Heap;
@@ -33,6 +34,7 @@ final class GatewayCaller {
     static final int INSTANCES = 5;
     static final int IDLE_SERVICES = 1_000;
     static final int CHECKED_SERVICES = 200;
+    static final int KUBERNETES_SERVICES = 50;
     private static final int SLOW_CALLS = 10_000;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -43,7 +45,8 @@ final class GatewayCaller {
         WARM_JDK,
         IDLE,
         IDLE_CURATOR,
-        CHECKS
+        CHECKS,
+        CHECKS_KUBERNETES
     }
 
     private interface Step {
@@ -81,7 +84,8 @@ final class GatewayCaller {
                 idle(service -> rollcall.service("s" + service), service -> awaitInstances(rollcall, service));
             }
             case IDLE_CURATOR -> idleCurator(target);
-            case CHECKS -> checks(connect(target));
+            case CHECKS -> checks(connect(target), CHECKED_SERVICES);
+            case CHECKS_KUBERNETES -> checks(connect(target), KUBERNETES_SERVICES);
         }
     }
 
@@ -104,22 +108,24 @@ final class GatewayCaller {
         return services.toString();
     }
 
-    /** Prints the calls in flight and the threads, once no more calls arrive. */
+    /** Prints the calls in flight and the threads. */
     private static void slowCalls(HttpClient client, IntFunction<String> host, List<String> addresses)
             throws Exception {
-        int before = count(addresses, "/held");
+        long filesBefore = openFiles();
         for (int call = 1; call <= SLOW_CALLS; call++) {
             var unused = client.sendAsync(get(host.apply(call), "/hold"), BodyHandlers.discarding());
             if (call % 100 == 0) {
                 Delay.of(Duration.ofMillis(100)); // Start 1,000 calls per second.
             }
         }
-        int held = -1;
-        for (int now = count(addresses, "/held"); now != held; now = count(addresses, "/held")) {
-            held = now;
-            Delay.of(Duration.ofSeconds(12)); // Wait for the threads that only opened connections to exit.
-        }
-        print(held - before, ManagementFactory.getThreadMXBean().getThreadCount());
+        Delay.of(Duration.ofSeconds(25)); // Wait for the threads that only opened connections to exit.
+        // The instances also count calls that have timed out since, so the open sockets are the upper limit.
+        long inFlight = Math.min(openFiles() - filesBefore, count(addresses, "/held"));
+        print(inFlight, ManagementFactory.getThreadMXBean().getThreadCount());
+    }
+
+    private static long openFiles() {
+        return ((UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getOpenFileDescriptorCount();
     }
 
     /** Prints the new connections of 2,500 warm calls, and the microseconds of CPU time per call after 60,000 calls. */
@@ -166,17 +172,17 @@ final class GatewayCaller {
     }
 
     /** Prints a line at the start and at the end of the time in which the parent counts requests. */
-    private static void checks(Rollcall rollcall) throws Exception {
-        repeat(CHECKED_SERVICES, service -> rollcall.service("s" + service));
-        repeat(CHECKED_SERVICES, service -> awaitInstances(rollcall, service));
-        Delay.of(Duration.ofSeconds(5));
+    private static void checks(Rollcall rollcall, int services) throws Exception {
+        repeat(services, service -> rollcall.service("s" + service));
+        repeat(services, service -> awaitInstances(rollcall, service));
+        Delay.of(Duration.ofSeconds(8));
         print(0, 0);
         Delay.of(Duration.ofSeconds(65));
         print(0, 0);
     }
 
     private static void awaitInstances(Rollcall rollcall, int service) {
-        rollcall.service("s" + service).awaitInstances(INSTANCES, TIMEOUT);
+        rollcall.service("s" + service).awaitInstances(1, TIMEOUT);
     }
 
     private static void repeat(int times, Step step) throws Exception {

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,7 @@ public final class GatewayExperiment implements PeerExperiment {
         if (otherLibraries != null && !Files.isDirectory(otherLibraries)) {
             throw new IOException(otherLibraries + " does not exist. Next: build that checkout, see --help.");
         }
+        System.setProperty("org.jboss.logging.provider", "slf4j"); // Undertow then logs only warnings.
         List<MeasuredValue> values = new ArrayList<>();
         progress.accept("gateway: slow calls");
         slowCalls(values);
@@ -63,6 +65,8 @@ public final class GatewayExperiment implements PeerExperiment {
         idleInZookeeper(values);
         progress.accept("gateway: idle services in Rollcall's registry");
         idleInOwnRegistry(values);
+        progress.accept("gateway: idle services in Kubernetes");
+        idleInKubernetes(values);
         return values;
     }
 
@@ -118,14 +122,32 @@ public final class GatewayExperiment implements PeerExperiment {
                         .build());
             }
             Process caller = start(libraries, Scenario.CHECKS, registry.uri().toString());
-            try {
-                readValues(caller);
-                int before = registry.requests().size();
-                readValues(caller);
-                return registry.requests().size() - before;
-            } finally {
-                caller.destroyForcibly().waitFor();
-            }
+            return countWhileIdle(caller, () -> registry.requests().size());
+        }
+    }
+
+    private void idleInKubernetes(List<MeasuredValue> values) throws Exception {
+        values.add(atMost(10, "50 idle services in Kubernetes, lists in 65 s", listsOfIdleCaller(null), ""));
+        if (otherLibraries != null) {
+            values.add(reported("  " + BESIDE, listsOfIdleCaller(otherLibraries), ""));
+        }
+    }
+
+    private static int listsOfIdleCaller(@Nullable Path libraries) throws Exception {
+        try (GatewayKubernetes api = new GatewayKubernetes(GatewayCaller.KUBERNETES_SERVICES)) {
+            return countWhileIdle(start(libraries, Scenario.CHECKS_KUBERNETES, api.url()), api::lists);
+        }
+    }
+
+    /** Returns how much {@code counter} grows between the caller's two lines of output, and stops the caller. */
+    private static int countWhileIdle(Process caller, IntSupplier counter) throws Exception {
+        try {
+            readValues(caller);
+            int before = counter.getAsInt();
+            readValues(caller);
+            return counter.getAsInt() - before;
+        } finally {
+            caller.destroyForcibly().waitFor();
         }
     }
 
