@@ -53,8 +53,8 @@ final class ServiceWatch implements StreamWatches.Stream, Watcher {
      *
      * @param root the path of the parent node of all services
      * @param services the services to watch, by name
-     * @param idleTimeout the idle time after which the watch checks the connection. The watch checks its services
-     *     at intervals of two to three times this value
+     * @param idleTimeout the idle time after which the watch checks the connection. The watch checks its services at
+     *     intervals of two to three times this value
      */
     ServiceWatch(
             Sessions sessions,
@@ -111,7 +111,8 @@ final class ServiceWatch implements StreamWatches.Stream, Watcher {
     }
 
     private void check(Session session) {
-        List<ServiceEntries> listed = rotation.stream().filter(ServiceEntries::isListed).toList();
+        List<ServiceEntries> listed =
+                rotation.stream().filter(ServiceEntries::isListed).toList();
         Collections.rotate(rotation, -REREADS_PER_CHECK);
         Set<ServiceEntries> reread = lists.withChangedChildren(OPERATION, session, listed);
         reread.addAll(listed.subList(0, Math.min(REREADS_PER_CHECK, listed.size())));

@@ -361,10 +361,11 @@ class ZookeeperFaultsTest {
             });
 
             // The entries are now readable, and are rejected for their content instead of their ACL.
-            await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> assertThat(listener.views())
-                    .filteredOn(view -> !view.refused().toString().contains("read access denied"))
-                    .extracting(ServiceView::service)
-                    .containsAll(services));
+            await().atMost(AWAIT_TIMEOUT)
+                    .untilAsserted(() -> assertThat(listener.views())
+                            .filteredOn(view -> !view.refused().toString().contains("read access denied"))
+                            .extracting(ServiceView::service)
+                            .containsAll(services));
         }
     }
 
