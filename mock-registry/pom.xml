@@ -55,6 +55,15 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
           <execution>
+            <id>default-compile</id>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <!-- Undertow is on the class path. module-info.java explains why. -->
+                <arg>--add-reads=io.rollcall.mock=ALL-UNNAMED</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+          <execution>
             <id>default-testCompile</id>
             <configuration>
               <!-- Tests run on the class path, so they are compiled on it. -->
@@ -62,6 +71,13 @@
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <additionalOptions>--add-reads=io.rollcall.mock=ALL-UNNAMED</additionalOptions>
+        </configuration>
       </plugin>
       <!-- Shares the raw connection helpers, which let tests send arbitrary bytes, with tests/registry-faults. -->
       <plugin>

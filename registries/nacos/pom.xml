@@ -47,13 +47,6 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Tests check that the official Nacos client and this module find each other's registrations. -->
-    <dependency>
-      <groupId>com.alibaba.nacos</groupId>
-      <artifactId>nacos-client</artifactId>
-      <version>${nacos-client.version}</version>
-      <scope>test</scope>
-    </dependency>
     <!-- Simulates malicious servers, and servers that lack the newest API. -->
     <dependency>
       <groupId>org.wiremock</groupId>
@@ -166,7 +159,46 @@
           <artifactId>rollcall-mock-registry</artifactId>
           <scope>test</scope>
         </dependency>
+        <!-- Tests check that the official Nacos client and this module find each other's registrations. -->
+        <dependency>
+          <groupId>com.alibaba.nacos</groupId>
+          <artifactId>nacos-client</artifactId>
+          <version>${nacos-client.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>com.alibaba.nacos</groupId>
+              <artifactId>nacos-logback-adapter-12</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
       </dependencies>
+      <build>
+        <plugins>
+          <!--
+            The client's jar lists a service provider that it does not contain, and the compiler plugin warns about such a jar in
+            every build. The tests therefore use the unpacked jar.
+          -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>nacos-client</id>
+                <phase>generate-test-resources</phase>
+                <goals>
+                  <goal>unpack</goal>
+                </goals>
+                <configuration>
+                  <artifact>com.alibaba.nacos:nacos-client:${nacos-client.version}</artifact>
+                  <outputDirectory>${project.build.testOutputDirectory}</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

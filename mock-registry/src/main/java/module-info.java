@@ -2,12 +2,10 @@
  * An in-memory registry server for tests.
  *
  * <p>Run this library on the class path. Undertow's libraries access each other by reflection and do not yet work on
- * the module path.
+ * the module path. They also have no stable module names, so this descriptor does not require them.
  */
 module io.rollcall.mock {
     requires static org.jspecify;
-    requires undertow.core;
-    requires xnio.api;
     requires tools.jackson.core;
     requires tools.jackson.databind;
     requires java.logging;
