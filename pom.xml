@@ -323,7 +323,7 @@
             <!-- Tests run on the class path, so that they can use package-private classes. -->
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
-            <!-- The console shows only failures. Test logs go to target/surefire-reports/CLASS-output.txt. -->
+            <!-- Test logs go to target/surefire-reports. FailureLogs in tests/kit prints the log of a failed test. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <printSummary>false</printSummary>
             <excludedGroups>${surefire.excludedGroups}</excludedGroups>
@@ -554,6 +554,11 @@
         <dependency>
           <groupId>org.assertj</groupId>
           <artifactId>assertj-core</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.awaitility</groupId>
+          <artifactId>awaitility</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -167,11 +167,6 @@
           <artifactId>mockwebserver3</artifactId>
           <scope>test</scope>
         </dependency>
-        <dependency>
-          <groupId>org.awaitility</groupId>
-          <artifactId>awaitility</artifactId>
-          <scope>test</scope>
-        </dependency>
         <!-- Tests the client against the contract's WireMock mappings. -->
         <dependency>
           <groupId>io.rollcall</groupId>

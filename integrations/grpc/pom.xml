@@ -127,11 +127,6 @@
       <artifactId>spring-boot-starter-actuator</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
     <!-- Creates test certificates. -->
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>

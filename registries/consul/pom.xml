@@ -45,11 +45,6 @@
       <artifactId>wiremock-standalone</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
     <!-- Creates certificates for a Consul agent that uses TLS. -->
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>

@@ -39,11 +39,6 @@
       <groupId>com.squareup.okio</groupId>
       <artifactId>okio-jvm</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
     <!-- Creates certificates for a server that uses TLS. -->
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>

@@ -42,11 +42,6 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
     <!-- Simulates malicious servers, and servers that lack the newest API. -->
     <dependency>
       <groupId>org.wiremock</groupId>

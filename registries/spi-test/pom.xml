@@ -36,6 +36,7 @@
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
+      <scope>compile</scope>
     </dependency>
 
     <!-- The database that the example in docs/registries/custom.md uses as its registry. -->
@@ -67,4 +68,25 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>tested</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <!-- Prints the log of a failed test. -->
+        <dependency>
+          <groupId>io.rollcall</groupId>
+          <artifactId>rollcall-testing</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -62,11 +62,6 @@
       </exclusions>
     </dependency>
 
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
     <!-- Creates certificates for a server that uses TLS. -->
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
