@@ -4,8 +4,6 @@ module io.rollcall.wasm {
     requires com.dylibso.chicory.compiler;
     requires com.dylibso.chicory.runtime;
     requires com.dylibso.chicory.wasm;
-    requires org.objectweb.asm;
-    requires org.objectweb.asm.commons;
 
     exports io.rollcall.wasm;
 

@@ -1,12 +1,18 @@
 package io.rollcall.wasm;
 
+import com.dylibso.chicory.runtime.ChicoryInterruptedException;
+import com.dylibso.chicory.runtime.GlobalInstance;
+import com.dylibso.chicory.runtime.Instance;
+import com.dylibso.chicory.runtime.Machine;
 import java.util.concurrent.CancellationException;
+import java.util.function.Function;
 
 /**
- * An executable instance of a WebAssembly module, with its functions, memory and globals. {@link InstructionMetering}
- * adds one global, which holds the instruction budget. This class is not thread-safe.
+ * An executable instance of a WebAssembly module, with its functions, memory and globals. If the thread is interrupted
+ * during a call, the call throws {@link CancellationException}. An interrupt from before the call has no effect on the
+ * call. The thread's interrupt status is always preserved. This class is not thread-safe.
  */
-abstract class Code {
+final class Code {
     /**
      * The number of instructions that a module may execute while it starts. The same number is the base allowance for
      * processing a new candidate table.
@@ -14,30 +20,75 @@ abstract class Code {
     static final int TABLE_BUDGET = 2_000_000;
 
     final GuestMemory memory;
+    private final Machine machine;
+    private final GlobalInstance budget;
+    private final GlobalInstance picked;
+    private final int pick;
+    private final long[] pickArguments = new long[2];
     private int allowed;
 
-    Code(GuestMemory memory) {
-        this.memory = memory;
+    private Code(Instance instance, InstructionMetering.Additions added) {
+        this.memory = (GuestMemory) instance.memory();
+        this.machine = instance.getMachine();
+        this.budget = instance.global(added.budget());
+        this.picked = instance.global(added.picked());
+        this.pick = added.pick();
+    }
+
+    /** Creates an instance that runs on {@code engine}, and runs the module's start function. */
+    static Code of(ParsedModule parsed, Function<Instance, Machine> engine) throws ModuleException {
+        boolean interrupted = Thread.interrupted();
+        try {
+            Instance instance = Instance.builder(parsed.module())
+                    .withMachineFactory(engine)
+                    .withMemoryFactory(GuestMemory::new)
+                    .withStart(false)
+                    .build();
+            return new Code(instance, parsed.added());
+        } catch (ChicoryInterruptedException e) {
+            interrupted = true;
+            throw new CancellationException("interrupted");
+        } catch (RuntimeException e) {
+            throw new ModuleException("module: does not start: " + unlessOverflow(e).getMessage());
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     /** Calls {@code rc_pick}. Any exception except {@link CancellationException} means that the module has trapped. */
-    abstract int pick(long random, long key);
+    int pick(long random, long key) {
+        pickArguments[0] = random;
+        pickArguments[1] = key;
+        run(pick, pickArguments);
+        return (int) picked.getValue();
+    }
 
-    abstract long[] run(int function, long... arguments);
-
-    /** Returns the remaining instruction budget, which is negative if the budget was exceeded. */
-    abstract int budget();
-
-    abstract void setBudget(int instructions);
+    private long[] run(int function, long[] arguments) {
+        boolean interrupted = Thread.interrupted();
+        try {
+            return machine.call(function, arguments);
+        } catch (ChicoryInterruptedException e) {
+            interrupted = true;
+            throw new CancellationException("interrupted");
+        } catch (RuntimeException e) {
+            throw unlessOverflow(e);
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
 
     /** Sets the total instruction budget for the following calls. */
-    final void allow(int instructions) {
+    void allow(int instructions) {
         allowed = instructions;
-        setBudget(instructions);
+        budget.setValue(instructions);
     }
 
     /** Calls an exported function and returns its result, or 0 if the function returns nothing. */
-    final int call(String name, int function, long... arguments) throws ModuleException {
+    int call(String name, int function, long... arguments) throws ModuleException {
         try {
             long[] results = run(function, arguments);
             return results == null || results.length == 0 ? 0 : (int) results[0];
@@ -53,7 +104,7 @@ abstract class Code {
      * because it would exceed its instruction budget first. A stack overflow therefore means that the calling thread
      * had almost no stack left.
      */
-    static <E extends Exception> E unlessOverflow(E e) {
+    private static RuntimeException unlessOverflow(RuntimeException e) {
         for (Throwable cause = e; cause != null; cause = cause.getCause()) {
             if (cause instanceof StackOverflowError overflow) {
                 throw overflow;
@@ -63,8 +114,8 @@ abstract class Code {
     }
 
     /** Returns an error message for the exception from the last call. */
-    final String fault(RuntimeException thrown) {
-        return budget() < 0
+    String fault(RuntimeException thrown) {
+        return (int) budget.getValue() < 0
                 ? "too many instructions (expected: at most " + allowed + "). Next: look for an endless loop"
                 : "trap: " + thrown.getMessage() + ". Next: ./rollcall wasm check FILE";
     }

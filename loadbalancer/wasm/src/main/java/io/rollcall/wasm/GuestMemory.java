@@ -49,15 +49,6 @@ final class GuestMemory implements Memory {
 
     private int reads;
 
-    /** Creates a memory with the initial content of {@code image}. */
-    GuestMemory(ModuleImage image) {
-        this.initialPages = image.pages();
-        this.maximumPages = image.maxPages();
-        this.size = initialPages * PAGE_SIZE;
-        this.bytes = image.memory().clone();
-        this.segments = image.segments().clone();
-    }
-
     GuestMemory(MemoryLimits limits) {
         this.initialPages = limits.initialPages();
         this.maximumPages = Math.min(limits.maximumPages(), ModuleAbi.MAX_PAGES);
@@ -82,20 +73,6 @@ final class GuestMemory implements Memory {
         }
         read = new int[liveBytes / 8];
         reads = 0;
-    }
-
-    /** Returns a copy of the memory without trailing zeros. */
-    byte[] content() {
-        int end = bytes.length;
-        while (end > 0 && bytes[end - 1] == 0) {
-            end--;
-        }
-        return Arrays.copyOf(bytes, end);
-    }
-
-    /** Returns the data segments that {@code memory.init} can copy. */
-    byte[][] segments() {
-        return segments;
     }
 
     /** Grows the backing array to cover the given range. If the range is out of bounds, the later access throws. */

@@ -45,29 +45,50 @@ final class InstructionMetering {
     private static final int MAX_COST = 1_000_000_000;
 
     private static final int I32 = 0x7f;
+    private static final int I64 = 0x7e;
+
+    /**
+     * The indices of the globals and the function that are added to a module.
+     *
+     * @param budget the global that holds the remaining instruction budget, which is negative if it was exceeded
+     * @param picked the global that holds the result of the last pick
+     * @param pick the function that calls {@code rc_pick} and stores its result in {@code picked}. This function exists
+     *     only if the module picks. It returns nothing, because Chicory allocates an array for each returned value.
+     */
+    record Additions(int budget, int picked, int pick) {}
 
     private InstructionMetering() {}
 
-    /** Returns the binary of {@code parsed} with metering added. */
-    static byte[] added(ModuleSections sections, WasmModule parsed) throws ModuleException {
-        int budget = parsed.globalSection().globalCount();
-        sections.replace(SectionId.GLOBAL, appended(sections.contents(SectionId.GLOBAL), 1, variable(bytes())));
-        sections.replace(SectionId.CODE, new Bodies(parsed, budget).rewritten(sections.contents(SectionId.CODE)));
-        return sections.toBytes();
+    /** Adds metering to {@code sections}, which must contain the module {@code parsed}. */
+    static Additions add(ModuleSections sections, WasmModule parsed, ModuleExports exports) throws ModuleException {
+        int globals = parsed.globalSection().globalCount();
+        Additions added = new Additions(globals, globals + 1, parsed.functionSection().functionCount());
+        append(sections, SectionId.GLOBAL, variable());
+        append(sections, SectionId.GLOBAL, variable());
+        sections.replace(SectionId.CODE, new Bodies(parsed, added.budget()).rewritten(sections.contents(SectionId.CODE)));
+        if (exports.picks()) {
+            // The function is: (param i64 i64) local.get 0, local.get 1, call rc_pick, global.set picked.
+            ByteArrayOutputStream body = number(bytes(0, 0x20, 0, 0x20, 1, 0x10), exports.pick());
+            number(with(body, 0x24), added.picked()).write(0x0b);
+            append(sections, SectionId.TYPE, bytes(0x60, 2, I64, I64, 0));
+            append(sections, SectionId.FUNCTION, number(bytes(), parsed.typeSection().typeCount()));
+            append(sections, SectionId.CODE, sized(body.toByteArray()));
+        }
+        return added;
     }
 
     /** Writes a global with the initial value 1,000,000, which is the budget for the module's start function. */
-    private static ByteArrayOutputStream variable(ByteArrayOutputStream to) {
-        return with(signed(with(to, I32, 1, 0x41), 1_000_000), 0x0b);
+    private static ByteArrayOutputStream variable() {
+        return with(signed(bytes(I32, 1, 0x41), 1_000_000), 0x0b);
     }
 
-    /** Returns {@code section} with {@code more} entries appended. */
-    private static byte[] appended(byte[] section, int more, ByteArrayOutputStream entries) throws ModuleException {
-        ByteReader reader = new ByteReader(section);
-        ByteArrayOutputStream longer = number(bytes(), (int) reader.number() + more);
+    /** Appends one entry to the section with the given id. */
+    private static void append(ModuleSections sections, int id, ByteArrayOutputStream entry) throws ModuleException {
+        ByteReader reader = new ByteReader(sections.contents(id));
+        ByteArrayOutputStream longer = number(bytes(), (int) reader.number() + 1);
         longer.writeBytes(reader.rest());
-        longer.writeBytes(entries.toByteArray());
-        return longer.toByteArray();
+        longer.writeBytes(entry.toByteArray());
+        sections.replace(id, longer.toByteArray());
     }
 
     private static ByteArrayOutputStream bytes(int... values) {

@@ -1,45 +1,35 @@
 package io.rollcall.wasm;
 
 import com.dylibso.chicory.runtime.Instance;
-import com.dylibso.chicory.runtime.TableInstance;
+import com.dylibso.chicory.runtime.Machine;
 import com.dylibso.chicory.wasm.Parser;
 import com.dylibso.chicory.wasm.WasmModule;
-import java.util.stream.IntStream;
+import java.util.function.Function;
 
 /**
  * A parsed module that has passed ABI validation and has instruction metering added.
  *
  * @param exports the functions that the host calls
- * @param budget the index of the global that holds the instruction budget
+ * @param added the globals and the function that metering has added
  * @param module the metered module
  */
-record ParsedModule(ModuleExports exports, int budget, WasmModule module) {
+record ParsedModule(ModuleExports exports, InstructionMetering.Additions added, WasmModule module) {
 
     static ParsedModule of(byte[] file) throws ModuleException {
         ModuleSections sections = ModuleSections.of(file);
         try {
             WasmModule parsed = Parser.parse(sections.toBytes());
             ModuleExports exports = ModuleAbi.exports(parsed);
-            WasmModule bounded = Parser.parse(InstructionMetering.added(sections, parsed));
-            return new ParsedModule(exports, parsed.globalSection().globalCount(), bounded);
+            InstructionMetering.Additions added = InstructionMetering.add(sections, parsed, exports);
+            return new ParsedModule(exports, added, Parser.parse(sections.toBytes()));
         } catch (RuntimeException | StackOverflowError | LinkageError e) {
             throw new ModuleException("module: " + e.getMessage() + " (expected: valid WebAssembly)");
         }
     }
 
     /** Starts a new instance, verifies its ABI version, and assigns its metadata columns. */
-    InterpretedCode start() throws ModuleException {
-        InterpretedCode code;
-        try {
-            Instance instance = Instance.builder(module)
-                    .withMemoryFactory(GuestMemory::new)
-                    .withStart(false)
-                    .build();
-            code = new InterpretedCode(instance, budget, exports.pick());
-        } catch (RuntimeException e) {
-            throw new ModuleException(
-                    "module: does not start: " + Code.unlessOverflow(e).getMessage());
-        }
+    Code start(Function<Instance, Machine> engine) throws ModuleException {
+        Code code = Code.of(this, engine);
         code.allow(Code.TABLE_BUDGET);
         int version = code.call("rc_abi_version", exports.version());
         if (version != ModuleAbi.VERSION) {
@@ -52,41 +42,5 @@ record ParsedModule(ModuleExports exports, int budget, WasmModule module) {
             column += 2;
         }
         return code;
-    }
-
-    /**
-     * Starts the first instance while the module loads. During loading, a stack overflow counts as the module's fault.
-     */
-    InterpretedCode tried() throws ModuleException {
-        try {
-            return start();
-        } catch (StackOverflowError e) {
-            throw new ModuleException("module: its calls nest too deeply while it starts");
-        }
-    }
-
-    /** Compiles the module and captures the state of a freshly started instance. */
-    ModuleImage compiled() throws ModuleException {
-        Instance started = tried().instance();
-        GuestMemory memory = (GuestMemory) started.memory();
-        long[] globals = new long[started.globalCount()];
-        for (int i = 0; i < globals.length; i++) {
-            globals[i] = started.global(i).getValue();
-        }
-        int[][] tables = new int[started.tableCount()][];
-        for (int i = 0; i < tables.length; i++) {
-            TableInstance table = started.table(i);
-            tables[i] = IntStream.range(0, table.size()).map(table::ref).toArray();
-        }
-        return new ModuleImage(
-                exports,
-                budget,
-                memory.pages(),
-                memory.maximumPages(),
-                memory.content(),
-                memory.segments(),
-                globals,
-                tables,
-                ModuleCompiler.compile(module, exports.pick()));
     }
 }

@@ -1,7 +1,12 @@
 package io.rollcall.wasm;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.reflect.Constructor;
+import com.dylibso.chicory.compiler.InterpreterFallback;
+import com.dylibso.chicory.compiler.MachineFactoryCompiler;
+import com.dylibso.chicory.runtime.Instance;
+import com.dylibso.chicory.runtime.InterpreterMachine;
+import com.dylibso.chicory.runtime.Machine;
+import java.util.concurrent.CancellationException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,53 +18,43 @@ final class StrategyModule {
     /** The maximum size of a module file. */
     static final int MAX_BYTES = 1 << 20;
 
-    private final ModuleExports exports;
-    private final Start start;
+    private final ParsedModule parsed;
+    private final Function<Instance, Machine> engine;
     private volatile @Nullable String failure;
 
-    private interface Start {
-        Code code() throws ModuleException;
-    }
-
-    private StrategyModule(ModuleExports exports, Start start) {
-        this.exports = exports;
-        this.start = start;
+    /** Starts a first instance to validate the module. During loading, a stack overflow is the module's fault. */
+    private StrategyModule(ParsedModule parsed, Function<Instance, Machine> engine) throws ModuleException {
+        this.parsed = parsed;
+        this.engine = engine;
+        try {
+            parsed.start(engine);
+        } catch (StackOverflowError e) {
+            throw new ModuleException("module: its calls nest too deeply while it starts");
+        }
     }
 
     /** Loads a module and compiles it to Java bytecode. */
     static StrategyModule compiled(byte[] file) throws ModuleException {
-        ModuleCompiler.checkChicoryVersion(ModuleCompiler.chicoryVersion());
         checkSize(file);
+        ParsedModule parsed = ParsedModule.of(file);
         try {
-            return linked(ParsedModule.of(file).compiled());
-        } catch (RuntimeException | ReflectiveOperationException | LinkageError e) {
+            return new StrategyModule(
+                    parsed,
+                    MachineFactoryCompiler.builder(parsed.module())
+                            .withInterpreterFallback(InterpreterFallback.FAIL)
+                            .compile());
+        } catch (CancellationException e) {
+            throw e;
+        } catch (RuntimeException | LinkageError e) {
             throw new ModuleException(
-                    "module: " + e.getMessage() + " (expected: functions within the JVM's size limit, and Chicory "
-                            + ModuleCompiler.CHICORY_VERSION + ")");
+                    "module: " + e.getMessage() + " (expected: functions within the JVM's size limit)");
         }
-    }
-
-    private static StrategyModule linked(ModuleImage image) throws ReflectiveOperationException {
-        Constructor<? extends CompiledCode> constructor = MethodHandles.lookup()
-                .defineHiddenClass(image.classFile(), true)
-                .lookupClass()
-                .asSubclass(CompiledCode.class)
-                .getDeclaredConstructor(ModuleImage.class);
-        return new StrategyModule(image.exports(), () -> {
-            try {
-                return constructor.newInstance(image);
-            } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException(Code.unlessOverflow(e)); // This constructor is not expected to fail.
-            }
-        });
     }
 
     /** Loads a module for the interpreter, which is 20 to 80 times slower but does not define classes at run time. */
     static StrategyModule interpreted(byte[] file) throws ModuleException {
         checkSize(file);
-        ParsedModule parsed = ParsedModule.of(file);
-        parsed.tried();
-        return new StrategyModule(parsed.exports(), parsed::start);
+        return new StrategyModule(ParsedModule.of(file), InterpreterMachine::new);
     }
 
     private static void checkSize(byte[] file) throws ModuleException {
@@ -71,11 +66,11 @@ final class StrategyModule {
 
     /** Starts a new instance with a separate memory. */
     Code start() throws ModuleException {
-        return start.code();
+        return parsed.start(engine);
     }
 
     ModuleExports exports() {
-        return exports;
+        return parsed.exports();
     }
 
     /** Returns whether the module is disabled because a call failed. */

@@ -9,6 +9,9 @@ import io.rollcall.model.RequestContext;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -68,6 +71,21 @@ class BrokenModulesTest {
 
         assertThat(balancer.choose().id()).startsWith("u-");
         assertThat(strategy.failure()).isNull();
+    }
+
+    /** The module has a start function, and Chicory aborts any function if the thread is interrupted. */
+    @Test
+    void startsInstanceOnInterruptedThread() throws Exception {
+        byte[] file = Files.readAllBytes(Path.of("src/test/modules/ring.wasm"));
+
+        for (StrategyModule module : List.of(StrategyModule.interpreted(file), StrategyModule.compiled(file))) {
+            Thread.currentThread().interrupt();
+            try {
+                module.start();
+            } finally {
+                assertThat(Thread.interrupted()).isTrue();
+            }
+        }
     }
 
     @Test
