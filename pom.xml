@@ -439,7 +439,6 @@
         <module>sdk-spring-starter/test</module>
         <module>integrations/grpc</module>
         <module>integrations/ai</module>
-        <module>examples</module>
       </modules>
       <build>
         <plugins>
@@ -567,6 +566,7 @@
       <!-- mvn -Pchecks clean compile: checks the format, and runs Error Prone and NullAway on main code. -->
       <id>checks</id>
       <modules>
+        <module>examples</module>
         <module>tools/benchmarks</module>
       </modules>
       <properties>
@@ -718,10 +718,11 @@
       </properties>
     </profile>
     <profile>
-      <!-- mvn -Pall verify: adds the tests that start processes, the large test matrices, the benchmarks and the modules in tests/. -->
+      <!-- mvn -Pall verify: adds the tests that start processes, the large test matrices, the examples, the benchmarks and the modules in tests/. -->
       <id>all</id>
       <modules>
         <module>registries/eureka/test-server</module>
+        <module>examples</module>
         <module>tools/benchmarks</module>
         <module>tests</module>
       </modules>
@@ -750,8 +751,16 @@
       <id>peers</id>
       <modules>
         <module>registries/eureka/test-server</module>
+        <module>examples</module>
         <module>tools/benchmarks</module>
         <module>tests</module>
+      </modules>
+    </profile>
+    <profile>
+      <!-- Builds the applications for examples/run. -->
+      <id>examples</id>
+      <modules>
+        <module>examples</module>
       </modules>
     </profile>
     <profile>
