@@ -4,8 +4,9 @@
 
   <parent>
     <groupId>io.rollcall</groupId>
-    <artifactId>rollcall-model-apps</artifactId>
+    <artifactId>rollcall-tests</artifactId>
     <version>${revision}</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>rollcall-model-apps-test</artifactId>

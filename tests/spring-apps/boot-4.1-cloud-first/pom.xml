@@ -3,26 +3,16 @@
   <modelVersion>4.0.0</modelVersion>
 
   <parent>
-    <groupId>org.springframework.boot</groupId>
-    <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.1.3</version>
-    <relativePath/>
+    <groupId>com.example</groupId>
+    <artifactId>spring-apps</artifactId>
+    <version>1</version>
   </parent>
 
-  <groupId>com.example</groupId>
   <artifactId>boot-4.1-cloud-first</artifactId>
-  <version>1</version>
   <description>
     An application that imports Spring Cloud's BOM first. Spring Cloud's OkHttp 4.12 comes after Rollcall's OkHttp on
     the class path.
   </description>
-
-  <properties>
-    <maven.deploy.skip>true</maven.deploy.skip>
-    <maven.install.skip>true</maven.install.skip>
-    <!-- Always repackage. Otherwise, an unchanged application would keep the Rollcall jars of the previous build. -->
-    <maven.jar.forceCreation>true</maven.jar.forceCreation>
-  </properties>
 
   <dependencyManagement>
     <dependencies>
@@ -61,15 +51,4 @@
       <artifactId>okhttp</artifactId>
     </dependency>
   </dependencies>
-
-  <build>
-    <finalName>app</finalName>
-    <sourceDirectory>../src/main/java</sourceDirectory>
-    <plugins>
-      <plugin>
-        <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot-maven-plugin</artifactId>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -3,25 +3,18 @@
   <modelVersion>4.0.0</modelVersion>
 
   <parent>
-    <groupId>org.springframework.boot</groupId>
-    <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.1.3</version>
-    <relativePath/>
+    <groupId>com.example</groupId>
+    <artifactId>spring-apps</artifactId>
+    <version>1</version>
   </parent>
 
-  <groupId>com.example</groupId>
   <artifactId>boot-4.1-cloud</artifactId>
-  <version>1</version>
   <description>
     An application with Spring Boot and Spring Cloud that imports Rollcall's BOM first. It is also built with Spring
     AOT.
   </description>
 
   <properties>
-    <maven.deploy.skip>true</maven.deploy.skip>
-    <maven.install.skip>true</maven.install.skip>
-    <!-- Always repackage. Otherwise, an unchanged application would keep the Rollcall jars of the previous build. -->
-    <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <!-- The application starts briefly to generate code, and exits before the C2 compiler would pay off. -->
     <spring-boot.aot.jvmArguments>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</spring-boot.aot.jvmArguments>
   </properties>
@@ -69,8 +62,6 @@
   </dependencies>
 
   <build>
-    <finalName>app</finalName>
-    <sourceDirectory>../src/main/java</sourceDirectory>
     <plugins>
       <plugin>
         <groupId>org.springframework.boot</groupId>

@@ -3,25 +3,19 @@
   <modelVersion>4.0.0</modelVersion>
 
   <parent>
-    <groupId>org.springframework.boot</groupId>
-    <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.1.3</version>
-    <relativePath/>
+    <groupId>com.example</groupId>
+    <artifactId>spring-apps</artifactId>
+    <version>1</version>
   </parent>
 
-  <groupId>com.example</groupId>
   <artifactId>boot-4.1-estate</artifactId>
-  <version>1</version>
   <description>
     An application that adds Rollcall to an existing setup with Eureka, Consul, ZooKeeper and Nacos clients, a config
     server and Spring Boot Admin.
   </description>
 
   <properties>
-    <maven.deploy.skip>true</maven.deploy.skip>
-    <maven.install.skip>true</maven.install.skip>
-    <!-- Always repackage. Otherwise, an unchanged application would keep the Rollcall jars of the previous build. -->
-    <maven.jar.forceCreation>true</maven.jar.forceCreation>
+    <spring-boot.repackage.skip>true</spring-boot.repackage.skip>
   </properties>
 
   <dependencyManagement>
@@ -105,8 +99,6 @@
   </dependencies>
 
   <build>
-    <finalName>app</finalName>
-    <sourceDirectory>../src/main/java</sourceDirectory>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

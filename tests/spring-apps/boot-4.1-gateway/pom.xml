@@ -3,26 +3,16 @@
   <modelVersion>4.0.0</modelVersion>
 
   <parent>
-    <groupId>org.springframework.boot</groupId>
-    <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.1.3</version>
-    <relativePath/>
+    <groupId>com.example</groupId>
+    <artifactId>spring-apps</artifactId>
+    <version>1</version>
   </parent>
 
-  <groupId>com.example</groupId>
   <artifactId>boot-4.1-gateway</artifactId>
-  <version>1</version>
   <description>
     A gateway that also makes its own calls, using either Spring Cloud LoadBalancer or Rollcall. The clients and restart
     scenarios of ./rollcall measure compare the two.
   </description>
-
-  <properties>
-    <maven.deploy.skip>true</maven.deploy.skip>
-    <maven.install.skip>true</maven.install.skip>
-    <!-- Always repackage. Otherwise, an unchanged application would keep the Rollcall jars of the previous build. -->
-    <maven.jar.forceCreation>true</maven.jar.forceCreation>
-  </properties>
 
   <dependencyManagement>
     <dependencies>
@@ -72,12 +62,6 @@
   </dependencies>
 
   <build>
-    <finalName>app</finalName>
-    <plugins>
-      <plugin>
-        <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot-maven-plugin</artifactId>
-      </plugin>
-    </plugins>
+    <sourceDirectory>src/main/java</sourceDirectory>
   </build>
 </project>

@@ -3,26 +3,16 @@
   <modelVersion>4.0.0</modelVersion>
 
   <parent>
-    <groupId>org.springframework.boot</groupId>
-    <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.1.3</version>
-    <relativePath/>
+    <groupId>com.example</groupId>
+    <artifactId>spring-apps</artifactId>
+    <version>1</version>
   </parent>
 
-  <groupId>com.example</groupId>
   <artifactId>boot-4.1-old-okhttp</artifactId>
-  <version>1</version>
   <description>
     An application in which OkHttp 4.12 comes before Rollcall's OkHttp. Its load-balanced RestClient uses a different
     HTTP library.
   </description>
-
-  <properties>
-    <maven.deploy.skip>true</maven.deploy.skip>
-    <maven.install.skip>true</maven.install.skip>
-    <!-- Always repackage. Otherwise, an unchanged application would keep the Rollcall jars of the previous build. -->
-    <maven.jar.forceCreation>true</maven.jar.forceCreation>
-  </properties>
 
   <dependencyManagement>
     <dependencies>
@@ -57,12 +47,6 @@
   </dependencies>
 
   <build>
-    <finalName>app</finalName>
-    <plugins>
-      <plugin>
-        <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot-maven-plugin</artifactId>
-      </plugin>
-    </plugins>
+    <sourceDirectory>src/main/java</sourceDirectory>
   </build>
 </project>

@@ -3,23 +3,13 @@
   <modelVersion>4.0.0</modelVersion>
 
   <parent>
-    <groupId>org.springframework.boot</groupId>
-    <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.1.3</version>
-    <relativePath/>
+    <groupId>com.example</groupId>
+    <artifactId>spring-apps</artifactId>
+    <version>1</version>
   </parent>
 
-  <groupId>com.example</groupId>
   <artifactId>boot-4.1</artifactId>
-  <version>1</version>
   <description>An application with Spring Boot and the newest resilience4j, without Spring Cloud.</description>
-
-  <properties>
-    <maven.deploy.skip>true</maven.deploy.skip>
-    <maven.install.skip>true</maven.install.skip>
-    <!-- Always repackage. Otherwise, an unchanged application would keep the Rollcall jars of the previous build. -->
-    <maven.jar.forceCreation>true</maven.jar.forceCreation>
-  </properties>
 
   <dependencyManagement>
     <dependencies>
@@ -53,8 +43,6 @@
   </dependencies>
 
   <build>
-    <finalName>app</finalName>
-    <sourceDirectory>../src/main/java</sourceDirectory>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -64,10 +52,6 @@
             <exclude>com/example/orders/cloud/**</exclude>
           </excludes>
         </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot-maven-plugin</artifactId>
       </plugin>
     </plugins>
   </build>

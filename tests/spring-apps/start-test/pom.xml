@@ -4,8 +4,9 @@
 
   <parent>
     <groupId>io.rollcall</groupId>
-    <artifactId>rollcall-spring-apps</artifactId>
+    <artifactId>rollcall-tests</artifactId>
     <version>${revision}</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>rollcall-spring-apps-start-test</artifactId>

@@ -62,7 +62,7 @@ class DocumentedAppsTest {
     private static SortedSet<String> versionsOf(String artifact) throws IOException {
         Pattern version = Pattern.compile("<artifactId>" + artifact + "</artifactId>\\s*<version>([^<]+)<");
         SortedSet<String> versions = new TreeSet<>();
-        try (Stream<Path> modules = Files.list(APPS)) {
+        try (Stream<Path> modules = Files.walk(APPS, 1)) {
             for (Path pom : modules.map(module -> module.resolve("pom.xml"))
                     .filter(Files::exists)
                     .toList()) {
