@@ -54,6 +54,7 @@ import org.springframework.boot.webclient.autoconfigure.WebClientAutoConfigurati
 import org.springframework.boot.webclient.autoconfigure.service.ReactiveHttpServiceClientAutoConfiguration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.http.HttpMethod;
+import org.springframework.http.client.ReactorResourceFactory;
 import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.support.RestClientHttpServiceGroupConfigurer;
@@ -351,8 +352,12 @@ class RollcallHttpClientsTest {
         try (ServerSocket silent = new ServerSocket(0, 100, InetAddress.getLoopbackAddress())) {
             registry.register(RegistrationRequest.of("report-service", "127.0.0.1", silent.getLocalPort())
                     .build());
+            // By default, closing the context would stop the global event loops, which concurrent tests use.
+            ReactorResourceFactory resources = new ReactorResourceFactory();
+            resources.setUseGlobalResources(false);
             app.withConfiguration(AutoConfigurations.of(
                             HttpClientAutoConfiguration.class, ReactiveHttpClientAutoConfiguration.class))
+                    .withBean(ReactorResourceFactory.class, () -> resources)
                     .withPropertyValues("spring.http.clients.read-timeout=100ms")
                     .run(context -> {
                         Object client = context.getBean(builder);

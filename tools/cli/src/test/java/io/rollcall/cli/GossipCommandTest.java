@@ -19,7 +19,7 @@ class GossipCommandTest {
             try (Terminal.Running gossip = terminal.start("gossip", "--join", "127.0.0.1:" + port)) {
                 terminal.awaitOut("2 members; orders: 1");
                 first.close();
-                terminal.awaitOut("no service");
+                terminal.awaitOut(" left ");
 
                 assertThat(gossip.end()).isZero();
                 assertThat(terminal.out())
