@@ -42,7 +42,6 @@ final class PickCases {
             pick("select", "peak-ewma", EWMA_CALL),
             keyed("maglev"),
             keyed("maglev-bounded"),
-            keyed("ring-hash"),
             keyed("rendezvous"),
             routed("canary"),
             routed("zone"),
@@ -60,12 +59,8 @@ final class PickCases {
      * The cases that a quick run skips to save time. The result for {@code select/least-request} is reliable only in a
      * full run. A quick run may end before the JIT compiler has optimized that case.
      */
-    private static final Set<String> SLOW = Set.of(
-            "choose/random",
-            "choose/smooth-weighted-round-robin",
-            "select/peak-ewma",
-            "choose/ring-hash",
-            "choose/rendezvous");
+    private static final Set<String> SLOW =
+            Set.of("choose/random", "choose/smooth-weighted-round-robin", "select/peak-ewma", "choose/rendezvous");
 
     private PickCases() {}
 
