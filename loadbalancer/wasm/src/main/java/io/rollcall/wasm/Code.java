@@ -49,7 +49,8 @@ final class Code {
             interrupted = true;
             throw new CancellationException("interrupted");
         } catch (RuntimeException e) {
-            throw new ModuleException("module: does not start: " + unlessOverflow(e).getMessage());
+            throw new ModuleException(
+                    "module: does not start: " + unlessOverflow(e).getMessage());
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

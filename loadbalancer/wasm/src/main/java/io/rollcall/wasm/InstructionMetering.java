@@ -62,16 +62,21 @@ final class InstructionMetering {
     /** Adds metering to {@code sections}, which must contain the module {@code parsed}. */
     static Additions add(ModuleSections sections, WasmModule parsed, ModuleExports exports) throws ModuleException {
         int globals = parsed.globalSection().globalCount();
-        Additions added = new Additions(globals, globals + 1, parsed.functionSection().functionCount());
+        Additions added =
+                new Additions(globals, globals + 1, parsed.functionSection().functionCount());
         append(sections, SectionId.GLOBAL, variable());
         append(sections, SectionId.GLOBAL, variable());
-        sections.replace(SectionId.CODE, new Bodies(parsed, added.budget()).rewritten(sections.contents(SectionId.CODE)));
+        sections.replace(
+                SectionId.CODE, new Bodies(parsed, added.budget()).rewritten(sections.contents(SectionId.CODE)));
         if (exports.picks()) {
             // The function is: (param i64 i64) local.get 0, local.get 1, call rc_pick, global.set picked.
             ByteArrayOutputStream body = number(bytes(0, 0x20, 0, 0x20, 1, 0x10), exports.pick());
             number(with(body, 0x24), added.picked()).write(0x0b);
             append(sections, SectionId.TYPE, bytes(0x60, 2, I64, I64, 0));
-            append(sections, SectionId.FUNCTION, number(bytes(), parsed.typeSection().typeCount()));
+            append(
+                    sections,
+                    SectionId.FUNCTION,
+                    number(bytes(), parsed.typeSection().typeCount()));
             append(sections, SectionId.CODE, sized(body.toByteArray()));
         }
         return added;

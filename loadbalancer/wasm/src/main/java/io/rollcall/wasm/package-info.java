@@ -1,6 +1,4 @@
-/**
- * Runs load balancing strategies that are written as WebAssembly modules. Start with {@code WasmStrategies}.
- */
+/** Runs load balancing strategies that are written as WebAssembly modules. Start with {@code WasmStrategies}. */
 @NullMarked
 package io.rollcall.wasm;
 

@@ -19,10 +19,10 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
 
 /**
- * Prints the log and the stack trace of a failed test on the console. The log is everything that the JVM wrote to standard output and
- * standard error during the test and its setup, so it can include lines of concurrent tests. Surefire's own log files
- * are not sufficient, because Surefire assigns each line to the class that started last. The JUnit launcher discovers
- * this listener in each module that depends on this jar. Thread-safe.
+ * Prints the log and the stack trace of a failed test on the console. The log is everything that the JVM wrote to
+ * standard output and standard error during the test and its setup, so it can include lines of concurrent tests.
+ * Surefire's own log files are not sufficient, because Surefire assigns each line to the class that started last. The
+ * JUnit launcher discovers this listener in each module that depends on this jar. Thread-safe.
  */
 public final class FailureLogs implements TestExecutionListener {
     private static final int MAX_CHARACTERS = 10_000;
