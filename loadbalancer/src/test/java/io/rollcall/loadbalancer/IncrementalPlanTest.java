@@ -18,6 +18,7 @@ import io.rollcall.model.ServiceInstance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,6 +28,7 @@ class IncrementalPlanTest {
 
     @ParameterizedTest
     @CsvSource({"1, false", "2, false", "3, false", "4, true", "5, true"})
+    @Tag("extended")
     void incrementalPlanEqualsPlanBuiltFromScratch(long seed, boolean allServe) {
         ServicePolicy.Builder policy = ServicePolicy.builder()
                 .strategy(Strategies.maglev(options -> options.tableSize(1_021)))

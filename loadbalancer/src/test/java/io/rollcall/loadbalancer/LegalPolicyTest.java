@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -46,6 +47,7 @@ class LegalPolicyTest {
 
     @Seeds(400)
     @DisplayName("F48 a legal policy always compiles")
+    @Tag("extended")
     void aLegalPolicyAlwaysCompiles(Seeds.Case it) {
         List<String> names = List.copyOf(Strategies.names());
         ServicePolicy.Builder policy = ServicePolicy.builder()

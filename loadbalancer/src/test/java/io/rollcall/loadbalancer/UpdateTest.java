@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -100,6 +101,7 @@ class UpdateTest {
     @ParameterizedTest
     @MethodSource("strategies")
     @DisplayName("F29 ten thousand instances come and go and nothing of them stays")
+    @Tag("extended")
     void retainsNoStateOfRemovedInstances(String strategy) {
         LoadBalancer balancer = Balancers.of(Strategies.named(strategy), List.of());
         List<WeakReference<ServiceInstance>> gone = new ArrayList<>();

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -151,6 +152,7 @@ class PreservationTest {
 
     @Test
     @DisplayName("F36 leases of one service that run out one by one are preserved once they are more than half")
+    @Tag("extended")
     void leasesOfAServiceThatRunOutOneByOneArePreserved() {
         register("orders", 3);
         register("users", 40);

@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -116,6 +117,7 @@ class LoadShedderTest {
 
     @ParameterizedTest
     @ValueSource(doubles = {0.005, 0.04, 0.2})
+    @Tag("extended")
     void anOverloadOfAnHourDoesNotBecomeNormal(double work) {
         SimulatedServer server = new SimulatedServer(2, 2 / work, Need.about(0, work));
         server.run(60, 0.8);

@@ -30,6 +30,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ChannelTest {
@@ -207,6 +208,7 @@ class ChannelTest {
 
     /** Each connection wakes all calls that wait. */
     @Test
+    @Tag("extended")
     void newChannelHandlesThousandsOfConcurrentCalls() throws Exception {
         try (GreeterFleet hashed =
                 new GreeterFleet(builder -> builder.defaultPolicy(policy -> policy.strategy(Strategies.ringHash())))) {

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests connections that are closed while their instances stay registered. */
@@ -90,6 +91,7 @@ class ClosedConnectionsTest {
     }
 
     @Test
+    @Tag("extended")
     void eachOfManyChannelsIsBalanced() throws Exception {
         fleet.server("a");
         fleet.server("b");

@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a channel resolves {@code rollcall:///greeter}. */
@@ -65,6 +66,7 @@ class TargetTest {
     }
 
     @Test
+    @Tag("extended")
     void oneInstanceThatStatesAPortForGrpcIsFoundAmongMany() throws Exception {
         GreeterServer server = fleet.add(GreeterServer.start("a"));
         fleet.rollcall.register(instance("a").port("grpc", server.port()).build());

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class GuestPoolTest {
@@ -50,6 +51,7 @@ class GuestPoolTest {
     }
 
     @Test
+    @Tag("extended")
     void keepsGuestIfCallerStackIsNearlyFull() throws Exception {
         for (int run = 0; run < 50; run++) {
             GuestPool guests = new GuestPool(1);

@@ -2,8 +2,10 @@ package io.rollcall.consul;
 
 import io.rollcall.registry.test.ForeignResponsesContract;
 import java.net.URI;
+import org.junit.jupiter.api.Tag;
 
 /** Tests responses from a server that is not Consul. */
+@Tag("extended")
 class ConsulForeignAnswersTest extends ForeignResponsesContract {
     @Override
     protected URI uri(String authority) {

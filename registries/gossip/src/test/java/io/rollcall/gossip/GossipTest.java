@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -81,6 +82,7 @@ class GossipTest {
 
     @ParameterizedTest
     @ValueSource(doubles = {0.05, 0.15, 0.3})
+    @Tag("extended")
     void packetLossRemovesNoMember(double loss) {
         List<Node> fleet = network.fleet(50);
         fleet.forEach(node -> node.changes.clear());
@@ -93,6 +95,7 @@ class GossipTest {
 
     @Test
     @DisplayName("F83 members that are slow have no others removed")
+    @Tag("extended")
     void slowMembersHaveNoOthersRemoved() {
         int withoutLifeguard = SlowMembers.in(1, 3, false, 1).falseAlarms();
 
@@ -129,6 +132,7 @@ class GossipTest {
 
     @ParameterizedTest
     @ValueSource(ints = {20, 600, 7200})
+    @Tag("extended")
     void halvesOfASplitFleetMeetAgainWithoutSeeds(int seconds) {
         List<Node> fleet = network.fleet(20);
         List<Node> left = fleet.subList(0, 10);

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Random;
 import okio.Buffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the messages are compatible with the classes of the Nacos client. */
@@ -45,6 +46,7 @@ class GrpcMessageTest {
     }
 
     @Test
+    @Tag("extended")
     void aDamagedMessageIsAFailureOfTheStream() {
         Random random = new Random(1);
         for (int i = 0; i < 20_000; i++) {

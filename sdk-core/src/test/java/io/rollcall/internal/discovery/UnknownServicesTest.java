@@ -9,6 +9,7 @@ import io.rollcall.registry.RegistryException;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests services that are requested repeatedly but never registered. */
@@ -73,6 +74,7 @@ class UnknownServicesTest {
 
     @Test
     @DisplayName("F29 after a flood of names the registry receives few requests for them, and soon none")
+    @Tag("extended")
     void boundsRequestsForManyDistinctNames() {
         storm(FLOOD);
         assertThat(registry.fetches).hasSizeLessThanOrEqualTo(FLOOD + MAX_EMPTY);
@@ -90,6 +92,7 @@ class UnknownServicesTest {
 
     @Test
     @DisplayName("F20 a flood of names does not open a watch for each")
+    @Tag("extended")
     void manyDistinctNamesOpenFewWatches() {
         IntStream.range(0, 3_000).forEach(i -> {
             fixture.discovery.follow("unknown-" + i);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -50,6 +51,7 @@ class AccessLogTest {
     }
 
     @Test
+    @Tag("extended")
     void blockedOutputDoesNotBlockRequests() {
         CountDownLatch goesOn = new CountDownLatch(1);
         OutputStream stuck = new OutputStream() {
