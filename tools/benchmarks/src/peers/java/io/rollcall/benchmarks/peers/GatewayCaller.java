@@ -34,7 +34,7 @@ final class GatewayCaller {
     static final int INSTANCES = 5;
     static final int IDLE_SERVICES = 1_000;
     static final int CHECKED_SERVICES = 200;
-    static final int KUBERNETES_SERVICES = 50;
+    private static final int KUBERNETES_SERVICES = 50;
     private static final int SLOW_CALLS = 10_000;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 

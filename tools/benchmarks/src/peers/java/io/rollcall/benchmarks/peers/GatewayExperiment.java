@@ -134,7 +134,7 @@ public final class GatewayExperiment implements PeerExperiment {
     }
 
     private static int listsOfIdleCaller(@Nullable Path libraries) throws Exception {
-        try (GatewayKubernetes api = new GatewayKubernetes(GatewayCaller.KUBERNETES_SERVICES)) {
+        try (GatewayKubernetes api = new GatewayKubernetes()) {
             return countWhileIdle(start(libraries, Scenario.CHECKS_KUBERNETES, api.url()), api::lists);
         }
     }

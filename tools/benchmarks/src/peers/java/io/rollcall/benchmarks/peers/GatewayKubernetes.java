@@ -7,6 +7,8 @@ import io.undertow.util.Headers;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
@@ -15,6 +17,8 @@ import java.util.stream.Collectors;
 /** Simulates a Kubernetes API server whose services never change, and counts its list requests. Thread-safe. */
 final class GatewayKubernetes implements AutoCloseable {
     private static final Pattern SERVICE = Pattern.compile("\\bs(\\d+)");
+    private static final String LIST = """
+            {"kind": "EndpointSliceList", "metadata": {"resourceVersion": "100"}, "items": [%s]}""";
     private static final String SLICE = """
             {"metadata": {"name": "s%1$d-a", "namespace": "default", "labels": {"kubernetes.io/service-name": "s%1$d"}},
              "addressType": "IPv4", "ports": [{"name": "http", "port": 8080, "protocol": "TCP"}],
@@ -24,13 +28,13 @@ final class GatewayKubernetes implements AutoCloseable {
             """;
 
     private final AtomicInteger lists = new AtomicInteger();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Undertow server;
 
-    GatewayKubernetes(int services) {
+    GatewayKubernetes() {
         server = Undertow.builder()
-                .setWorkerThreads(4 * services) // Each watch blocks a thread.
                 .addHttpListener(0, "127.0.0.1")
-                .setHandler(exchange -> exchange.dispatch(this::handle))
+                .setHandler(exchange -> exchange.dispatch(threads, this::handle))
                 .build();
         server.start();
     }
@@ -66,7 +70,7 @@ final class GatewayKubernetes implements AutoCloseable {
                 .results()
                 .map(service -> SLICE.formatted(Integer.valueOf(service.group(1))))
                 .collect(Collectors.joining(","));
-        return "{\"metadata\": {\"resourceVersion\": \"100\"}, \"items\": [" + items + "]}";
+        return LIST.formatted(items);
     }
 
     private static String parameter(HttpServerExchange exchange, String name) {
@@ -77,7 +81,7 @@ final class GatewayKubernetes implements AutoCloseable {
 
     @Override
     public void close() {
-        server.getWorker().shutdownNow();
+        threads.shutdownNow();
         server.stop();
     }
 }
