@@ -117,14 +117,16 @@ public final class Pipeline {
 
     /** Summarizes the instances that belong to any of the {@code allowed} subsets. */
     public Scope scope(List<Subset> allowed) {
+        if (allServe) {
+            return Scope.ALL_SERVE;
+        }
         ServicePolicy policy = inputs.policy();
         CandidateFilter members = new CandidateFilter(inputs.all(), false);
         policy.required().forEach(required -> members.keep("", required));
         if (!allowed.contains(Subset.all())) {
             members.keep("", c -> isInAny(allowed, c), c -> "");
         }
-        int size = members.left().size();
-        return allServe ? Scope.ofServing(size) : Scope.of(members.left(), policy.drainingAsLastResort());
+        return Scope.of(members.left(), policy.drainingAsLastResort());
     }
 
     private static boolean isInAny(List<Subset> subsets, TrackedCandidate candidate) {
@@ -163,7 +165,7 @@ public final class Pipeline {
         }
         narrowing.keep(
                 scope.draining() ? "no instance is up: draining, weight > 0" : "eligible: up, weight > 0",
-                scope::isEligible,
+                c -> Scope.isEligible(c, scope.draining()),
                 Pipeline::whyNoTraffic);
         keepHealthy(narrowing, scope);
         keepSharing(narrowing);
@@ -235,7 +237,7 @@ public final class Pipeline {
         }
         if (scope.unreachable()) {
             narrowing.note("no instance is reachable, so all instances are used");
-        } else if (scope.healthy() == 0) {
+        } else if (!scope.anyHealthy()) {
             narrowing.note("panic: all instances that the route allows are ejected, so they are used anyway");
         } else {
             narrowing.keep(
@@ -256,11 +258,8 @@ public final class Pipeline {
             narrowing.replace("all shares are very small, so they are rescaled", c -> c.relativeTo(share));
         }
         double least = NOTHING * greatest(narrowing.left());
-        for (TrackedCandidate candidate : narrowing.left()) {
-            if (candidate.weight() <= least) {
-                narrowing.keep("a share above 0", c -> c.weight() > least, this::whyNoShare);
-                return;
-            }
+        if (narrowing.left().stream().anyMatch(c -> c.weight() <= least)) {
+            narrowing.keep("a share above 0", c -> c.weight() > least, this::whyNoShare);
         }
     }
 

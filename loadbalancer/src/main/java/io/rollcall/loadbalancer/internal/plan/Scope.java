@@ -11,47 +11,25 @@ import java.util.List;
  * @param unreachable whether all eligible instances are unreachable. In that case the balancer uses them all, because
  *     the client's network is the likely cause.
  * @param draining whether draining instances are used because no instance is up
- * @param eligible the number of instances that may receive traffic
- * @param healthy the number of eligible instances that are not ejected
+ * @param anyHealthy whether any instance that may receive traffic is not ejected
  */
-public record Scope(boolean unreachable, boolean draining, int eligible, int healthy) {
+public record Scope(boolean unreachable, boolean draining, boolean anyHealthy) {
+    /** The scope of every request while all instances of the service are up and not ejected. */
+    static final Scope ALL_SERVE = new Scope(false, false, true);
 
-    /** Returns a scope in which all instances are eligible and healthy. */
-    static Scope ofServing(int instances) {
-        return new Scope(false, false, instances, instances);
+    static Scope of(List<TrackedCandidate> members, boolean drainingAsLastResort) {
+        List<TrackedCandidate> reachable = TrackedCandidate.filter(members, c -> !c.isUnreachable());
+        boolean unreachable = reachable.size() < members.size()
+                && reachable.stream().noneMatch(c -> c.takesTraffic() || (drainingAsLastResort && c.isDraining()));
+        List<TrackedCandidate> usable = unreachable ? members : reachable;
+        boolean draining = drainingAsLastResort
+                && usable.stream().noneMatch(TrackedCandidate::takesTraffic)
+                && usable.stream().anyMatch(TrackedCandidate::isDraining);
+        boolean anyHealthy = usable.stream().anyMatch(c -> isEligible(c, draining) && !c.isEjected());
+        return new Scope(unreachable, draining, anyHealthy);
     }
 
-    public static Scope of(List<TrackedCandidate> members, boolean drainingAsLastResort) {
-        List<TrackedCandidate> reachable = TrackedCandidate.filter(members, member -> !member.isUnreachable());
-        Scope scope = of(false, reachable, drainingAsLastResort);
-        return scope.eligible > 0 || reachable.size() == members.size()
-                ? scope
-                : of(true, members, drainingAsLastResort);
-    }
-
-    private static Scope of(boolean unreachable, List<TrackedCandidate> members, boolean drainingAsLastResort) {
-        boolean draining = drainingAsLastResort && !anyTakesTraffic(members);
-        int eligible = 0;
-        int healthy = 0;
-        for (TrackedCandidate member : members) {
-            if (draining ? member.isDraining() : member.takesTraffic()) {
-                eligible++;
-                healthy += member.isEjected() ? 0 : 1;
-            }
-        }
-        return new Scope(unreachable, draining && eligible > 0, eligible, healthy);
-    }
-
-    private static boolean anyTakesTraffic(List<TrackedCandidate> members) {
-        for (TrackedCandidate member : members) {
-            if (member.takesTraffic()) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    boolean isEligible(TrackedCandidate candidate) {
+    static boolean isEligible(TrackedCandidate candidate, boolean draining) {
         return draining ? candidate.isDraining() : candidate.takesTraffic();
     }
 }
