@@ -5,7 +5,6 @@ import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
 import io.rollcall.loadbalancer.policy.InstancesPerCaller;
 import io.rollcall.model.ServiceInstance;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,8 +20,8 @@ public record CallerFleet(List<String> ids, Map<String, Double> zoneShares) {
     public static final CallerFleet UNKNOWN = new CallerFleet(List.of(), Map.of());
     /**
      * The limit on the number of callers multiplied by the number of instances. Up to this limit, callers are spread
-     * evenly over the instances, which takes at most about 20 ms. Above the limit, a cheaper and less even method is
-     * used.
+     * evenly over the instances, which takes at most about 20 ms. Above the limit, each caller ignores the other
+     * callers.
      */
     private static final long MAX_PAIRS = 4_000_000;
     /** An instance is assigned at most this multiple of the average number of callers. */
@@ -42,58 +41,37 @@ public record CallerFleet(List<String> ids, Map<String, Double> zoneShares) {
         return new CallerFleet(fleet.stream().map(ServiceInstance::id).sorted().toList(), shares);
     }
 
-    /** Returns the subset of {@code candidates} to which this caller sends its calls. */
+    /**
+     * Returns the subset of {@code candidates} to which this caller sends its calls. A caller chooses its instances by
+     * rendezvous hashing, as in gRPC A68. When an instance joins or leaves, most callers therefore keep their
+     * instances.
+     *
+     * <p>With hashing alone, some instances get more callers than others by chance. If the callers are known, this
+     * method first simulates the choices of the callers with a lower id. Each caller skips the instances that already
+     * have enough callers. Every caller runs the same simulation and gets the same result.
+     */
     public List<TrackedCandidate> subset(List<TrackedCandidate> candidates, InstancesPerCaller instancesPerCaller) {
         String caller = instancesPerCaller.caller();
-        if (caller == null || candidates.size() <= instancesPerCaller.size()) {
+        int size = instancesPerCaller.size();
+        int n = candidates.size();
+        if (caller == null || n <= size) {
             return candidates;
         }
-        boolean known = ids.contains(caller);
-        return known && (long) ids.size() * candidates.size() <= MAX_PAIRS
-                ? fairShare(candidates, caller, instancesPerCaller.size())
-                : nearest(candidates, caller, instancesPerCaller.size());
-    }
-
-    /**
-     * Selects this caller's instances by rendezvous hashing, as in gRPC A68. The method needs no knowledge of other
-     * callers. When an instance joins or leaves, most callers keep their instances. The drawback is that some instances
-     * get more callers than others by chance.
-     */
-    private static List<TrackedCandidate> nearest(List<TrackedCandidate> candidates, String caller, int size) {
-        long seed = Hash.of(caller);
-        return candidates.stream()
-                .sorted(Comparator.comparingLong((TrackedCandidate c) ->
-                                affinity(seed, Hash.of(c.instance().id())))
-                        .reversed())
-                .limit(size)
-                .toList();
-    }
-
-    /** Returns the rendezvous score of an instance for a caller. The caller prefers instances with higher scores. */
-    private static long affinity(long callerHash, long instanceHash) {
-        return Hash.mix(callerHash ^ instanceHash);
-    }
-
-    /**
-     * Selects this caller's instances so that every instance gets about the same number of callers. The method
-     * simulates the choices of all callers in the order of their ids. Each caller chooses by rendezvous hashing, but
-     * skips instances that already have enough callers. Every caller runs the same simulation and gets the same result.
-     */
-    private List<TrackedCandidate> fairShare(List<TrackedCandidate> candidates, String own, int size) {
-        int n = candidates.size();
-        int most = (int) Math.ceil(MAX_LOAD * ids.size() * size / n);
+        int callersBefore = (long) ids.size() * n <= MAX_PAIRS ? ids.indexOf(caller) : 0;
+        int most = Math.max(1, (int) Math.ceil(MAX_LOAD * ids.size() * size / n));
         int[] load = new int[n];
         long[] hashes =
                 candidates.stream().mapToLong(c -> Hash.of(c.instance().id())).toArray();
-        for (String caller : ids) {
-            int[] chosen = choose(Hash.of(caller), hashes, load, most, size);
-            if (caller.equals(own)) {
-                return Arrays.stream(chosen).sorted().mapToObj(candidates::get).toList();
-            }
+        for (int i = 0; i < callersBefore; i++) {
+            choose(Hash.of(ids.get(i)), hashes, load, most, size);
         }
-        throw new IllegalStateException("caller: " + own + " (expected: one of the fleet)");
+        int[] chosen = choose(Hash.of(caller), hashes, load, most, size);
+        return Arrays.stream(chosen).sorted().mapToObj(candidates::get).toList();
     }
 
+    /**
+     * Returns the indices of the instances with the highest scores for one caller, and adds the caller to their load.
+     */
     private static int[] choose(long seed, long[] hashes, int[] load, int most, int size) {
         long[] best = new long[size];
         int[] chosen = new int[size];
@@ -103,7 +81,7 @@ public record CallerFleet(List<String> ids, Map<String, Double> zoneShares) {
             // them.
             for (int i = 0; i < hashes.length; i++) {
                 if (load[i] < most || round > 0) {
-                    filled = insert(best, chosen, filled, affinity(seed, hashes[i]), i);
+                    filled = insert(best, chosen, filled, Hash.mix(seed ^ hashes[i]), i);
                 }
             }
         }
