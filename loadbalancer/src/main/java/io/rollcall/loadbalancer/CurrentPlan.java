@@ -105,7 +105,8 @@ final class CurrentPlan {
         carried = carried.successor();
         SlowStart slowStart = inputs.policy().slowStart();
         long now = clock.nanoTime();
-        List<TrackedCandidate> all = TrackedCandidate.at(inputs.all(), slowStart, now);
+        List<TrackedCandidate> all =
+                inputs.all().stream().map(c -> c.at(slowStart, now)).toList();
         Plan compiled = new PlanCompiler(inputs.with(all), carried, randomness, clock, listener).compile();
         outdated = false;
         all.forEach(candidate -> candidate.stats().leaving(false));

@@ -240,7 +240,7 @@ final class Feedback {
     }
 
     void reportedWait(Selection selection, Duration wait) {
-        overloaded.wait(selection.candidate().stats().refusals(), wait, clock.nanoTime());
+        selection.candidate().stats().refusals().retryAfter(wait, clock.nanoTime());
     }
 
     void eject(TrackedCandidate failing, String reason) {

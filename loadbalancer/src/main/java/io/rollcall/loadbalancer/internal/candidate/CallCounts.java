@@ -1,6 +1,7 @@
 package io.rollcall.loadbalancer.internal.candidate;
 
 import io.rollcall.loadbalancer.internal.algorithm.LeadingPadding;
+import io.rollcall.model.Outcome;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
@@ -17,6 +18,7 @@ public abstract class CallCounts extends LeadingPadding {
     private static final long ONE_LEFT = -1;
     private static final long ONE_RESPONDED = 1L << 32;
     private static final long NOT_REPORTED = -1;
+    private static final long REPORT_VALID_NANOS = 1_000_000_000L;
     private static final VarHandle CALLS;
 
     static {
@@ -35,6 +37,8 @@ public abstract class CallCounts extends LeadingPadding {
      */
     private volatile long report = NOT_REPORTED;
 
+    private volatile long reportedAt;
+
     public int inFlight() {
         return (int) (long) CALLS.getOpaque(this);
     }
@@ -50,13 +54,20 @@ public abstract class CallCounts extends LeadingPadding {
     }
 
     /** Counts an in-flight call as completed. */
-    final void countEnded() {
-        add(ONE_ENDED);
+    public final void ended(Outcome outcome) {
+        add(isAccepted(outcome) ? ONE_ENDED : ONE_LEFT);
     }
 
     /** Counts a call as completed, but leaves the in-flight count unchanged because the response body is still open. */
-    final void countResponded() {
-        add(ONE_RESPONDED);
+    public final void responded(Outcome outcome) {
+        if (isAccepted(outcome)) {
+            add(ONE_RESPONDED);
+        }
+    }
+
+    /** Returns false for cancelled and overloaded calls, which say nothing about the instance's failure rate. */
+    private static boolean isAccepted(Outcome outcome) {
+        return outcome != Outcome.CANCELLED && outcome != Outcome.OVERLOADED;
     }
 
     /** Decrements the in-flight count without changing the number of completed calls. */
@@ -69,16 +80,16 @@ public abstract class CallCounts extends LeadingPadding {
         return (long) CALLS.getOpaque(this) >>> 32;
     }
 
-    public final void report(int requestsInFlight) {
+    public final void reported(int requestsInFlight, long now) {
+        reportedAt = now;
         report = (long) requestsInFlight << 32 | inFlight();
     }
 
-    final boolean hasReport() {
-        return report != NOT_REPORTED;
-    }
-
-    final void forgetReport() {
-        report = NOT_REPORTED;
+    /** Discards the reported load if the report is more than one second old. */
+    public final void forgetOldReport(long now) {
+        if (report != NOT_REPORTED && now - reportedAt > REPORT_VALID_NANOS) {
+            report = NOT_REPORTED;
+        }
     }
 
     private void add(long delta) {

@@ -12,13 +12,11 @@ public final class EarnedShare {
     private final AtomicInteger credit = new AtomicInteger();
     private volatile double share = 1;
     private int total;
-    private long sinceNanos;
 
     /** Restarts the slow start, so that the instance's traffic share begins at 0 again. */
-    public void reset(long now) {
+    void reset() {
         credit.set(0);
         total = 0;
-        sinceNanos = now;
         share = 0;
     }
 
@@ -41,11 +39,6 @@ public final class EarnedShare {
     /** Returns whether most responses so far were slow, which suggests that the instance is still cold. */
     public boolean isSlow() {
         return total < 0;
-    }
-
-    /** Returns the nanoseconds since the slow start began. */
-    public long age(long now) {
-        return now - sinceNanos;
     }
 
     /** Keeps the instance's traffic share between {@code least} and 1. */

@@ -1,6 +1,6 @@
 package io.rollcall.loadbalancer.internal.candidate;
 
-import io.rollcall.loadbalancer.internal.candidate.CandidateStats.Window;
+import java.time.Duration;
 import java.util.Locale;
 
 /**
@@ -15,6 +15,8 @@ public final class RefusedCalls {
      */
     private static final int REMEMBERED = 64;
 
+    private static final Duration MAX_WAIT = Duration.ofMinutes(5);
+
     private int counted;
     private long acceptedBefore;
     private long askedAt;
@@ -26,10 +28,10 @@ public final class RefusedCalls {
         counted++;
     }
 
-    /** Records that the instance asked not to be called for {@code nanos} nanoseconds. */
-    public synchronized void wait(long nanos, long now) {
+    /** Records a {@code Retry-After} delay, capped at five minutes. */
+    public synchronized void retryAfter(Duration wait, long now) {
         askedAt = now;
-        waitNanos = nanos;
+        waitNanos = wait.compareTo(MAX_WAIT) < 0 ? wait.toNanos() : MAX_WAIT.toNanos();
     }
 
     /** Returns the remaining {@code Retry-After} delay in nanoseconds, or 0 if there is none. */
@@ -43,8 +45,8 @@ public final class RefusedCalls {
      */
     public synchronized Window update(long accepted) {
         long taken = (accepted - acceptedBefore) & 0xffff_ffffL;
-        long refused = Math.max(0, latest.failures() + counted);
-        latest = new Window(latest.calls() - latest.failures() + taken + refused, refused);
+        long refused = latest.refused() + counted;
+        latest = new Window(latest.calls() - latest.refused() + taken + refused, refused);
         acceptedBefore = accepted;
         counted = 0;
         while (latest.calls() > REMEMBERED) {
@@ -65,7 +67,7 @@ public final class RefusedCalls {
      */
     public synchronized boolean fade() {
         latest = share == 0 ? latest : latest.halved();
-        return share < 1 || latest.failures() + counted > 0;
+        return share < 1 || latest.refused() + counted > 0;
     }
 
     /** Returns the factor that scales the instance's weight, from 0 to 1. */
@@ -82,6 +84,42 @@ public final class RefusedCalls {
     public String toString() {
         Window known = latest();
         return String.format(
-                Locale.ROOT, "refused %.0f%% of its latest %d calls", 100 * known.failureShare(), known.calls());
+                Locale.ROOT, "refused %.0f%% of its latest %d calls", 100 * known.refusedShare(), known.calls());
+    }
+
+    /** The number of recent calls, and how many of them were rejected. */
+    public record Window(long calls, long refused) {
+        public static final Window NONE = new Window(0, 0);
+
+        public Window with(Window other) {
+            return new Window(calls + other.calls, refused + other.refused);
+        }
+
+        public Window without(Window part) {
+            return new Window(calls - part.calls, refused - part.refused);
+        }
+
+        Window halved() {
+            return new Window(calls / 2, refused / 2);
+        }
+
+        public double refusedShare() {
+            return (double) refused / calls;
+        }
+
+        /**
+         * Returns how strongly the counts suggest that this window's rejection rate is higher than the rate in
+         * {@code others}. The result is a log-likelihood ratio.
+         */
+        public double evidenceAgainst(Window others) {
+            boolean worse = refused > 0 && others.calls > 0 && refusedShare() > others.refusedShare();
+            return worse ? likelihood() + others.likelihood() - with(others).likelihood() : 0;
+        }
+
+        private double likelihood() {
+            return refused == 0 || refused == calls
+                    ? 0
+                    : refused * Math.log(refusedShare()) + (calls - refused) * Math.log(1 - refusedShare());
+        }
     }
 }

@@ -41,16 +41,6 @@ public record TrackedCandidate(
         return byValue;
     }
 
-    /** Returns the candidates with their current shares. The same list is returned if no share has changed. */
-    public static List<TrackedCandidate> at(List<TrackedCandidate> all, SlowStart slowStart, long now) {
-        for (TrackedCandidate candidate : all) {
-            if (candidate.isStale(slowStart, now)) {
-                return all.stream().map(c -> c.at(slowStart, now)).toList();
-            }
-        }
-        return all;
-    }
-
     /**
      * Returns true if the only changes are that instances were removed or stopped taking calls. As a side effect, marks
      * those instances as leaving, so that picks skip them.
@@ -109,7 +99,8 @@ public record TrackedCandidate(
         return updated;
     }
 
-    private TrackedCandidate at(SlowStart slowStart, long now) {
+    /** Returns this candidate with its current share. The same object is returned if the share has not changed. */
+    public TrackedCandidate at(SlowStart slowStart, long now) {
         double current = stats.share(slowStart, now);
         return current == share ? this : new TrackedCandidate(instance, stats, current, null);
     }

@@ -101,11 +101,12 @@ public final class NewInstances {
         if (passed >= STEP_NANOS) {
             steppedAt = now;
             count(all, passed);
+            long limit = callsPerSecond == UNREPORTED ? STEP_NANOS : LIMIT_NANOS;
             boolean any = false;
             for (TrackedCandidate candidate : all) {
                 EarnedShare earned = candidate.stats().earned();
                 if (!earned.isComplete()) {
-                    earned.step(earned.age(now) > (callsPerSecond == UNREPORTED ? STEP_NANOS : LIMIT_NANOS));
+                    earned.step(!candidate.stats().startedWithin(limit, now));
                     any = true;
                 }
             }

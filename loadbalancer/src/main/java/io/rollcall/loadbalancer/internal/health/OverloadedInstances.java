@@ -1,7 +1,7 @@
 package io.rollcall.loadbalancer.internal.health;
 
-import io.rollcall.loadbalancer.internal.candidate.CandidateStats.Window;
 import io.rollcall.loadbalancer.internal.candidate.RefusedCalls;
+import io.rollcall.loadbalancer.internal.candidate.RefusedCalls.Window;
 import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +39,6 @@ public final class OverloadedInstances {
      */
     private static final int MIN_CALLS = 10;
 
-    private static final Duration MAX_WAIT = Duration.ofMinutes(5);
     private static final long FADE_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final AtomicInteger refusals = new AtomicInteger();
@@ -79,11 +78,6 @@ public final class OverloadedInstances {
         }
     }
 
-    /** Records a {@code Retry-After} delay, capped at five minutes. */
-    public void wait(RefusedCalls calls, Duration wait, long now) {
-        calls.wait(wait.compareTo(MAX_WAIT) < 0 ? wait.toNanos() : MAX_WAIT.toNanos(), now);
-    }
-
     /** Adjusts the share of each instance. Returns true if any share changed. */
     public boolean adjust(List<TrackedCandidate> all, long now) {
         Window total = Window.NONE;
@@ -109,7 +103,7 @@ public final class OverloadedInstances {
         if (own.evidenceAgainst(others) < CERTAIN) {
             return 1;
         }
-        double share = (1 - own.failureShare()) / (1 - others.failureShare());
+        double share = (1 - own.refusedShare()) / (1 - others.refusedShare());
         if (share >= NEARLY_NOTHING) {
             return share;
         }
