@@ -3,7 +3,7 @@ package io.rollcall.loadbalancer.strategy;
 import org.jspecify.annotations.Nullable;
 
 /** Sends equal keys to the same instance, using a {@linkplain MaglevTable Maglev lookup table}. */
-record Maglev(int tableSize, double boundedLoad) implements TableStrategy<MaglevTable> {
+record Maglev(int tableSize, double boundedLoad) implements TableStrategy {
     Maglev(MaglevOptions options) {
         this(options.tableSize, options.boundedLoad);
     }
@@ -11,11 +11,6 @@ record Maglev(int tableSize, double boundedLoad) implements TableStrategy<Maglev
     @Override
     public String name() {
         return "maglev";
-    }
-
-    @Override
-    public Class<MaglevTable> table() {
-        return MaglevTable.class;
     }
 
     @Override

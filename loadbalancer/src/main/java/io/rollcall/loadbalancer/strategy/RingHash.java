@@ -3,7 +3,7 @@ package io.rollcall.loadbalancer.strategy;
 import org.jspecify.annotations.Nullable;
 
 /** Sends equal keys to the same instance, using a {@linkplain HashRing consistent hash ring}. */
-record RingHash(int minPoints, int maxPoints, double boundedLoad) implements TableStrategy<HashRing> {
+record RingHash(int minPoints, int maxPoints, double boundedLoad) implements TableStrategy {
     RingHash(RingHashOptions options) {
         this(options.minPoints, options.maxPoints, options.boundedLoad);
     }
@@ -11,11 +11,6 @@ record RingHash(int minPoints, int maxPoints, double boundedLoad) implements Tab
     @Override
     public String name() {
         return "ring-hash";
-    }
-
-    @Override
-    public Class<HashRing> table() {
-        return HashRing.class;
     }
 
     @Override

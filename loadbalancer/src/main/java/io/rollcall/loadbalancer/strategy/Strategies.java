@@ -7,7 +7,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Factory methods for the built-in load balancing strategies. Start with {@link #leastRequest()}, which is the default.
@@ -152,12 +151,12 @@ public final class Strategies {
         if (colon >= 0) {
             return provider(name, name.substring(0, colon)).create(name);
         }
-        Map<String, Supplier<Strategy>> known = known();
-        Supplier<Strategy> found = known.get(name);
+        Map<String, Strategy> known = known();
+        Strategy found = known.get(name);
         if (found == null) {
             throw new IllegalArgumentException("strategy: \"" + name + "\" (expected: one of " + known.keySet() + ")");
         }
-        return found.get();
+        return found;
     }
 
     private static StrategyProvider provider(String name, String scheme) {
@@ -176,27 +175,24 @@ public final class Strategies {
     }
 
     /** Returns all strategies by name. A built-in strategy takes precedence over a custom strategy of the same name. */
-    private static Map<String, Supplier<Strategy>> known() {
-        Map<String, Supplier<Strategy>> known = new TreeMap<>();
-        for (ServiceLoader.Provider<Strategy> provider :
-                ServiceLoader.load(Strategy.class).stream().toList()) {
-            known.put(provider.get().name(), provider);
-        }
-        builtIn().forEach(strategy -> known.put(strategy.get().name(), strategy));
+    private static Map<String, Strategy> known() {
+        Map<String, Strategy> known = new TreeMap<>();
+        ServiceLoader.load(Strategy.class).forEach(custom -> known.put(custom.name(), custom));
+        builtIn().forEach(strategy -> known.put(strategy.name(), strategy));
         return known;
     }
 
-    private static List<Supplier<Strategy>> builtIn() {
+    private static List<Strategy> builtIn() {
         return List.of(
-                Strategies::roundRobin,
-                Strategies::smoothWeightedRoundRobin,
-                Strategies::random,
-                Strategies::weightedRandom,
-                Strategies::leastRequest,
-                Strategies::peakEwma,
-                Strategies::ringHash,
-                Strategies::maglev,
-                Strategies::rendezvous);
+                roundRobin(),
+                smoothWeightedRoundRobin(),
+                random(),
+                weightedRandom(),
+                leastRequest(),
+                peakEwma(),
+                ringHash(),
+                maglev(),
+                rendezvous());
     }
 
     private static <T> T with(Consumer<? super T> options, T defaults) {

@@ -8,13 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A hashing strategy that uses a precomputed {@link Placement}. The table is rebuilt only when the instances or their
  * weights change.
- *
- * @param <T> the type of the table
  */
-interface TableStrategy<T extends Placement> extends Strategy {
-
-    /** Returns the class of the table that {@link #build} creates. */
-    Class<T> table();
+interface TableStrategy extends Strategy {
 
     /** Returns the bounded load factor, or {@link BoundedLoad#OFF}. */
     double boundedLoad();
@@ -24,7 +19,7 @@ interface TableStrategy<T extends Placement> extends Strategy {
      *
      * @param before a previous table that may speed up the build, or null
      */
-    T build(Members members, @Nullable Object before);
+    Placement build(Members members, @Nullable Object before);
 
     @Override
     default boolean hashesKeys() {
@@ -35,7 +30,8 @@ interface TableStrategy<T extends Placement> extends Strategy {
     default Picker compile(Candidates candidates) {
         Members members = Members.of(candidates);
         TableCache kept = TableCache.of(candidates);
-        T table = kept.get(table(), this, members.ids(), members.weights(), () -> build(members, kept.latest()));
+        Placement table =
+                kept.get(Placement.class, this, members.ids(), members.weights(), () -> build(members, kept.latest()));
         return boundedLoad() == BoundedLoad.OFF
                 ? new TablePicker(candidates, members.all(), table)
                 : new BoundedPicker(

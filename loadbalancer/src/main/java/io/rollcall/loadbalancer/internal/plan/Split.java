@@ -35,23 +35,20 @@ final class Split {
      * keys are spread over the available destinations. All other keys keep their destination.
      *
      * @param shares all destinations
-     * @param served the available destinations
+     * @param served the available destinations. A strict route passes all destinations, so that no key is moved.
      * @param keyless the target for requests without a key
      */
     static RouteTarget byKey(List<Share> shares, List<Share> served, String attribute, RouteTarget keyless) {
         ByWeight all = ByWeight.of(shares);
         ByWeight others = ByWeight.of(served);
-        boolean[] isServed = new boolean[shares.size()];
-        for (int i = 0; i < isServed.length; i++) {
-            isServed[i] = served.contains(shares.get(i));
-        }
+        boolean allAreServed = served.size() == shares.size();
         return (request, takesTurn) -> {
             String key = CandidateList.key(attribute, request);
             if (key == null) {
                 return keyless.poolFor(request, takesTurn);
             }
-            int i = all.indexOf(Hash.ofKey(key, SALT));
-            return isServed[i] ? all.pools[i] : others.pools[others.indexOf(Hash.ofKey(key, OTHER_SALT))];
+            Pool own = all.poolAt(Hash.ofKey(key, SALT));
+            return own != null || allAreServed ? own : others.poolAt(Hash.ofKey(key, OTHER_SALT));
         };
     }
 
@@ -70,13 +67,14 @@ final class Split {
             return new ByWeight(ends, pools);
         }
 
-        int indexOf(long hash) {
+        @Nullable
+        Pool poolAt(long hash) {
             int position = Hash.below(hash, ends[ends.length - 1]);
             int i = 0;
             while (position >= ends[i]) {
                 i++;
             }
-            return i;
+            return pools[i];
         }
     }
 }
