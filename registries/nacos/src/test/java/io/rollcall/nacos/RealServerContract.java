@@ -8,6 +8,7 @@ import com.alibaba.nacos.api.exception.NacosException;
 import com.alibaba.nacos.api.naming.NamingFactory;
 import com.alibaba.nacos.api.naming.NamingService;
 import com.alibaba.nacos.api.naming.pojo.Instance;
+import io.rollcall.Rollcall;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.BackendContext;
@@ -163,7 +164,14 @@ abstract class RealServerContract extends RegistryBackendContract {
             backend().register(orders());
 
             await().atMost(AWAIT_TIMEOUT).until(() -> found("orders").contains(orders()));
-            assertThat(found("orders")).hasSize(1);
+            await().atMost(AWAIT_TIMEOUT).until(() -> found("orders").size() == 2);
+
+            try (Rollcall caller =
+                    Rollcall.connect(server().uri("namespace=" + namespace).toString())) {
+                assertThat(caller.service("orders").snapshot().instances())
+                        .extracting(ServiceInstance::id)
+                        .containsExactly(orders().id());
+            }
         } finally {
             client.shutDown();
         }
