@@ -17,10 +17,12 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import javax.net.ssl.SSLParameters;
+import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,7 @@ public final class HttpInstance implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<HttpExchange> requests = new Latest<>();
     private final HttpServer server;
+    /** Keeps the reservation from being garbage collected. */
     private @Nullable HeldPort port;
 
     private HttpInstance(String service, String id, HttpServer server, HttpHandler handler) {
@@ -120,16 +123,23 @@ public final class HttpInstance implements AutoCloseable {
         return List.copyOf(requests);
     }
 
-    /** Simulates a kill by closing the socket and all connections immediately. The port stays reserved. */
+    /** Simulates a kill by closing the socket and all connections immediately. Reserves the port if it can. */
     @Override
     public void close() {
-        if (port != null) {
+        if (threads.isShutdown()) {
             return;
         }
         server.stop(0);
         threads.shutdownNow();
-        // On a busy machine, the server thread releases the port a moment later.
-        port = await().ignoreExceptionsInstanceOf(BindException.class)
-                .until(() -> HeldPort.at(server.getAddress()), held -> true);
+        try {
+            // On a busy machine, the server thread releases the port a moment later.
+            port = await().pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofMillis(5))
+                    .atMost(Duration.ofSeconds(10))
+                    .ignoreExceptionsInstanceOf(BindException.class)
+                    .until(() -> HeldPort.at(server.getAddress()), held -> true);
+        } catch (ConditionTimeoutException e) {
+            // The server of a concurrent test took the port first. Most tests never call a closed instance.
+        }
     }
 }

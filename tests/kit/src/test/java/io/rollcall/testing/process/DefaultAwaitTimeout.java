@@ -9,7 +9,7 @@ import org.junit.platform.launcher.TestPlan;
  * Raises Awaitility's default timeout to one minute, because other programs may keep all CPUs busy. The JUnit launcher
  * discovers this listener in each module that depends on this jar.
  */
-public final class Patience implements TestExecutionListener {
+public final class DefaultAwaitTimeout implements TestExecutionListener {
 
     @Override
     public void testPlanExecutionStarted(TestPlan plan) {
