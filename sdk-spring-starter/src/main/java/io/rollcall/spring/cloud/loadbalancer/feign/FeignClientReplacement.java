@@ -27,8 +27,19 @@ class FeignClientReplacement implements BeanPostProcessor {
         this.beans = beans;
     }
 
+    /** Replaces the client before Spring creates proxies, so that the application's aspects apply to it. */
+    @Override
+    public Object postProcessBeforeInitialization(Object bean, String name) {
+        return replaced(bean);
+    }
+
+    /** Replaces a client that another post-processor or a factory bean has created. */
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
+        return replaced(bean);
+    }
+
+    private Object replaced(Object bean) {
         if (bean instanceof FeignBlockingLoadBalancerClient springDelegate && !(bean instanceof RollcallFeignClient)) {
             return balanced(springDelegate, springDelegate.getDelegate());
         }

@@ -35,7 +35,7 @@ import org.springframework.http.HttpStatus;
  * through Spring Cloud's client. OpenFeign uses the {@linkplain #getDelegate() delegate} directly for clients that have
  * a fixed URL. This class is thread-safe.
  */
-final class RollcallFeignClient extends FeignBlockingLoadBalancerClient {
+class RollcallFeignClient extends FeignBlockingLoadBalancerClient {
     private static final Logger LOG = LoggerFactory.getLogger(RollcallFeignClient.class);
 
     private final BalancedServices services;

@@ -16,11 +16,17 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
+import org.springframework.aop.support.RootClassFilter;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cloud.client.discovery.simple.SimpleDiscoveryClientAutoConfiguration;
@@ -73,6 +79,26 @@ class RollcallFeignTest {
                 assertThat(text(context.getBean(Users.class).get())).isEqualTo("u-2");
             }
         });
+    }
+
+    @Test
+    void aspectOnTheClientRunsOncePerCall() {
+        List<String> advised = new ArrayList<>();
+        NameMatchMethodPointcutAdvisor aspect = new NameMatchMethodPointcutAdvisor((MethodInterceptor) call -> {
+            advised.add(call.getMethod().getName());
+            return call.proceed();
+        });
+        aspect.setClassFilter(new RootClassFilter(Client.class));
+        aspect.setMappedName("execute");
+        users.kill(1);
+        app.withConfiguration(AutoConfigurations.of(AopAutoConfiguration.class))
+                .withBean(Advisor.class, () -> aspect, bean -> bean.setRole(BeanDefinition.ROLE_INFRASTRUCTURE))
+                .run(context -> {
+                    assertThat(text(context.getBean(Users.class).get())).isEqualTo("u-2");
+                    assertThat(text(context.getBean(Users.class).get())).isEqualTo("u-2");
+
+                    assertThat(advised).hasSize(2);
+                });
     }
 
     @Test
