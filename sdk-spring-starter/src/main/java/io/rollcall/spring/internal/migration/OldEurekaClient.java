@@ -126,7 +126,8 @@ final class OldEurekaClient extends OldClient {
                 .map(zone -> from.text(CLIENT + "service-url." + zone))
                 .filter(Objects::nonNull)
                 .collect(Collectors.joining(","));
-        return urls.isEmpty() ? from.text(CLIENT + "service-url.default-zone", "http://localhost:8761/eureka/") : urls;
+        // Without a dash in "defaultzone", the key also matches EUREKA_CLIENT_SERVICE_URL_DEFAULTZONE.
+        return urls.isEmpty() ? from.text(CLIENT + "service-url.defaultzone", "http://localhost:8761/eureka/") : urls;
     }
 
     @Override

@@ -73,6 +73,7 @@ class PropertyTranslationTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             EUREKA_CLIENT_SERVICEURL_DEFAULTZONE | http://shop:a$1:%40%25b@e:8761/eureka/ | eureka://shop:a$1:%40%25b@e:8761/eureka/
+            EUREKA_CLIENT_SERVICE_URL_DEFAULTZONE | http://e:8761/eureka/                 | eureka://e:8761/eureka/
             EUREKA_PORT                          | tcp://10.0.0.1:8761                    |
             """)
     void readsEnvironmentVariablesOfOldClient(String name, String value, String registry) {
