@@ -3,6 +3,7 @@ package io.rollcall.spring.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.mock.MockRegistry;
+import io.rollcall.spring.OwnEventLoops;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.webclient.autoconfigure.WebClientAutoConfiguration;
 import org.springframework.boot.webclient.autoconfigure.service.ReactiveHttpServiceClientAutoConfiguration;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.support.RestClientHttpServiceGroupConfigurer;
 import org.springframework.web.reactive.function.client.WebClient;
@@ -40,6 +42,7 @@ class ServiceUrlsTest {
      */
     private ApplicationContextRunner without(String classes) {
         return new ApplicationContextRunner()
+                .withInitializer(context -> new OwnEventLoops().initialize((GenericApplicationContext) context))
                 .withClassLoader(new FilteredClassLoader(classes))
                 .withConfiguration(AutoConfigurations.of(
                         RollcallAutoConfiguration.class,
