@@ -78,7 +78,14 @@ public final class RequestContent {
     /** Sends {@code request} with this body through {@code library}, within the timeout of {@code attempt}. */
     public ClientHttpResponse send(ClientHttpRequestFactory library, HttpRequest request, SpringAttempt attempt)
             throws IOException {
-        return AttemptInterrupter.send(attempt, () -> send(library, request, attempt::body));
+        try {
+            return AttemptInterrupter.send(attempt, () -> send(library, request, attempt::body));
+        } finally {
+            if (!isReplayable()) {
+                // Even if the library only buffered the body, a retry would send only the unread rest of it.
+                attempt.body(SpringAttempt.Body.WRITTEN);
+            }
+        }
     }
 
     private ClientHttpResponse send(

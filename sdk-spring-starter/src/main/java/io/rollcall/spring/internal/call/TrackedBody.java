@@ -8,7 +8,6 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.http.client.reactive.ClientHttpRequest;
 import org.springframework.http.client.reactive.ClientHttpRequestDecorator;
 import org.springframework.web.reactive.function.BodyInserter;
-import org.springframework.web.reactive.function.BodyInserters;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -43,7 +42,7 @@ final class TrackedBody {
             Tracked tracked = new Tracked(request, attempt);
             byte[] known = kept;
             if (known == null) {
-                read = body != BodyInserters.empty();
+                read = true;
                 return body.insert(tracked, context);
             }
             headers.forEach(request.getHeaders()::putIfAbsent);
@@ -53,6 +52,7 @@ final class TrackedBody {
 
     private final class Tracked extends ClientHttpRequestDecorator {
         private final SpringAttempt attempt;
+        private volatile boolean streamed;
 
         private Tracked(ClientHttpRequest request, SpringAttempt attempt) {
             super(request);
@@ -67,9 +67,11 @@ final class TrackedBody {
         }
 
         private Mono<Void> write(byte[] bytes) {
-            if (bytes.length > 0) {
-                attempt.body(SpringAttempt.Body.UNTOUCHED);
+            if (bytes.length == 0) {
+                // An empty buffer can leave a connection of the JDK's client unusable for the next request.
+                return super.setComplete();
             }
+            attempt.body(SpringAttempt.Body.UNTOUCHED);
             return super.writeWith(Mono.fromSupplier(() -> {
                 attempt.body(SpringAttempt.Body.WRITTEN);
                 return bufferFactory().wrap(bytes);
@@ -91,7 +93,17 @@ final class TrackedBody {
             return super.writeAndFlushWith(unread(values));
         }
 
+        /** An inserter that only completes the request has an empty body, which can be replayed. */
+        @Override
+        public Mono<Void> setComplete() {
+            if (!streamed) {
+                read = false;
+            }
+            return super.setComplete();
+        }
+
         private <T> Flux<T> unread(Publisher<T> values) {
+            streamed = true;
             read = false;
             return Flux.from(values).doOnSubscribe(started -> {
                 read = true;

@@ -2,17 +2,21 @@ package io.rollcall.spring.cloud.loadbalancer.clients;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.rollcall.DiscoveredService;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.loadbalancer.strategy.Strategies;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.testing.HttpInstance;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -20,6 +24,7 @@ import java.util.stream.Stream;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -31,14 +36,20 @@ import org.springframework.core.io.buffer.DataBufferUtils;
 import org.springframework.core.io.buffer.NettyDataBufferFactory;
 import org.springframework.http.MediaType;
 import org.springframework.http.StreamingHttpOutputMessage;
+import org.springframework.http.client.BufferingClientHttpRequestFactory;
+import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.HttpComponentsClientHttpRequestFactory;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
+import org.springframework.http.client.JettyClientHttpRequestFactory;
 import org.springframework.http.client.ReactorClientHttpRequestFactory;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.http.client.reactive.ClientHttpRequest;
+import org.springframework.http.client.reactive.ClientHttpRequestDecorator;
 import org.springframework.http.client.reactive.JdkClientHttpConnector;
 import org.springframework.http.client.reactive.ReactorClientHttpConnector;
 import org.springframework.util.MultiValueMap;
+import org.springframework.util.StreamUtils;
+import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.BodyInserter;
 import org.springframework.web.reactive.function.BodyInserters;
@@ -57,6 +68,7 @@ class SpringUploadsTest {
     private static final AtomicInteger SERVICES = new AtomicInteger();
 
     private final AtomicBoolean busy = new AtomicBoolean();
+    private final List<Integer> received = new CopyOnWriteArrayList<>();
     private final BalancedApps apps;
     private final Fleet files;
 
@@ -66,6 +78,7 @@ class SpringUploadsTest {
         for (int i = 0; i < 2; i++) {
             files.add("1.0.0", exchange -> {
                 String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+                received.add(body.length());
                 boolean first = busy.getAndSet(false);
                 String found = body.contains(CONTENT) ? "whole" : "only " + body.length() + " bytes";
                 HttpInstance.answer(exchange, first ? 429 : 200, first ? "busy" : found);
@@ -78,6 +91,7 @@ class SpringUploadsTest {
         DiscoveredService service = apps.rollcall(kind).service(files.service());
         service.awaitInstances(2, SOON);
         service.setPolicy(ServicePolicy.builder()
+                .strategy(Strategies.roundRobin())
                 .retry(retry -> retry.minPerSecond(1_000))
                 .build());
     }
@@ -137,6 +151,71 @@ class SpringUploadsTest {
         }
         return request.exchange((sent, response) -> response.getStatusCode().value() + " "
                 + new String(response.getBody().readAllBytes(), UTF_8));
+    }
+
+    @Test
+    void streamThatJettyReadBeforeConnectingIsNotSentAgain() throws Exception {
+        JettyClientHttpRequestFactory jetty = new JettyClientHttpRequestFactory();
+        jetty.afterPropertiesSet();
+        try {
+            assertFailsAtDeadInstance(jetty, CONTENT.length());
+        } finally {
+            jetty.destroy();
+        }
+    }
+
+    @Test
+    void largeStreamThatWasBufferedIsNotSentAgain() {
+        assertFailsAtDeadInstance(
+                new BufferingClientHttpRequestFactory(new SimpleClientHttpRequestFactory()), 1_100_000);
+    }
+
+    /** With round robin, one of two calls starts at the dead instance. */
+    private void assertFailsAtDeadInstance(ClientHttpRequestFactory library, int length) {
+        files.kill(1);
+
+        Throwable failure = catchThrowable(() -> {
+            post(library, length);
+            post(library, length);
+        });
+
+        assertThat(received).isSubsetOf(length);
+        assertThat(failure).isInstanceOf(ResourceAccessException.class);
+    }
+
+    private void post(ClientHttpRequestFactory library, int length) {
+        InputStream in = new ByteArrayInputStream(new byte[length]);
+        apps.ownRestClient()
+                .clone()
+                .requestFactory(library)
+                .build()
+                .post()
+                .uri(url())
+                .body(out -> StreamUtils.copyRange(in, out, 0, length - 1))
+                .retrieve()
+                .toBodilessEntity();
+    }
+
+    /** Filters that log or sign a body wrap it, even if it is empty. */
+    @Test
+    void webClientRetriesEmptyBodies() {
+        BodyInserter<Object, ClientHttpRequest> wrapped =
+                (request, context) -> BodyInserters.empty().insert(new ClientHttpRequestDecorator(request), context);
+
+        assertThat(put(apps.webClient(), wrapped)).isEqualTo("200 only 0 bytes");
+        assertThat(put(apps.webClient(), BodyInserters.fromPublisher(Mono.empty(), Map.class)))
+                .isEqualTo("200 only 0 bytes");
+    }
+
+    @Test
+    void webClientSendsEmptyValueWithoutChunks() {
+        WebClient.Builder jdk = apps.webClient().clone().clientConnector(new JdkClientHttpConnector());
+
+        assertThat(put(jdk, BodyInserters.fromValue(""))).isEqualTo("200 only 0 bytes");
+        assertThat(files.instance(1).requests())
+                .singleElement()
+                .satisfies(sent -> assertThat(sent.getRequestHeaders().get("Transfer-Encoding"))
+                        .isNull());
     }
 
     static Stream<Arguments> inserters() {
