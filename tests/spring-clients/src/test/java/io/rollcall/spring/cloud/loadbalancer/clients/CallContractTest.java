@@ -94,10 +94,14 @@ class CallContractTest {
     @MethodSource(CLIENTS)
     void attemptTimeoutMovesGetToAnotherInstance(ContractClient client) throws Exception {
         boolean stops = isYes(client.documented("timeouts", "Stops at the timeout"));
-        AtomicInteger requests = new AtomicInteger();
+        AtomicInteger requests = new AtomicInteger(1);
         HttpHandler firstHangs = exchange -> respondAfter(
                 requests.incrementAndGet() > 1 ? Duration.ZERO : stops ? SOON : TIMEOUT.multipliedBy(2), exchange);
         Stream.generate(() -> firstHangs).limit(5).forEach(handler -> users.add("1.0.0", handler));
+        // On a busy machine, a client's first call can take longer than all five attempts together.
+        configure(client, 5, policy -> policy);
+        client.client().apply(apps).get(service);
+        requests.set(0);
         configure(client, 5, policy -> policy.attemptTimeout(TIMEOUT).retry(retry -> retry.attempts(5)));
 
         assertThat(client.client().apply(apps).get(service).status()).isEqualTo(200);
