@@ -6,7 +6,8 @@ import java.util.function.Supplier;
 
 /** Measures the heap usage of this process. */
 public final class Heap {
-    private static final int COLLECTIONS = 3;
+    /** The serial collector leaves some dead objects in place, except in every fourth full collection. */
+    private static final int COLLECTIONS = 4;
 
     private Heap() {}
 
