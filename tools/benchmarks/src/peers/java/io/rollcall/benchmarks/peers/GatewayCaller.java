@@ -81,11 +81,13 @@ final class GatewayCaller {
             }
             case IDLE -> {
                 Rollcall rollcall = connect("zookeeper://" + target);
-                idle(service -> rollcall.service("s" + service), service -> awaitInstances(rollcall, service));
+                idle(
+                        service -> rollcall.service("s" + service),
+                        service -> awaitInstances(rollcall, service, INSTANCES));
             }
             case IDLE_CURATOR -> idleCurator(target);
-            case CHECKS -> checks(connect(target), CHECKED_SERVICES);
-            case CHECKS_KUBERNETES -> checks(connect(target), KUBERNETES_SERVICES);
+            case CHECKS -> checks(connect(target), CHECKED_SERVICES, INSTANCES);
+            case CHECKS_KUBERNETES -> checks(connect(target), KUBERNETES_SERVICES, 1);
         }
     }
 
@@ -172,17 +174,17 @@ final class GatewayCaller {
     }
 
     /** Prints a line at the start and at the end of the time in which the parent counts requests. */
-    private static void checks(Rollcall rollcall, int services) throws Exception {
+    private static void checks(Rollcall rollcall, int services, int instances) throws Exception {
         repeat(services, service -> rollcall.service("s" + service));
-        repeat(services, service -> awaitInstances(rollcall, service));
+        repeat(services, service -> awaitInstances(rollcall, service, instances));
         Delay.of(Duration.ofSeconds(8));
         print(0, 0);
         Delay.of(Duration.ofSeconds(65));
         print(0, 0);
     }
 
-    private static void awaitInstances(Rollcall rollcall, int service) {
-        rollcall.service("s" + service).awaitInstances(1, TIMEOUT);
+    private static void awaitInstances(Rollcall rollcall, int service, int instances) {
+        rollcall.service("s" + service).awaitInstances(instances, TIMEOUT);
     }
 
     private static void repeat(int times, Step step) throws Exception {
