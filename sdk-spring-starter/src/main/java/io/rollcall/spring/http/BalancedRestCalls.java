@@ -1,6 +1,7 @@
 package io.rollcall.spring.http;
 
 import io.rollcall.internal.library.Library;
+import io.rollcall.spring.internal.call.AttemptInterrupter;
 import io.rollcall.spring.internal.call.BalancedService;
 import io.rollcall.spring.internal.call.BuilderProxy;
 import io.rollcall.spring.internal.call.CollectingRequest;
@@ -96,7 +97,7 @@ record BalancedRestCalls(BalancedCalls calls, ClientHttpRequestFactory library, 
                 (request, content) ->
                         RestExchange.execute(service.get(), request, content::isReplayable, (own, attempt) -> {
                             calls.customize(attempt.instance(), method, own.getURI(), own.getHeaders());
-                            return content.send(library, own, attempt);
+                            return AttemptInterrupter.send(attempt, () -> content.send(library, own, attempt));
                         }));
     }
 }

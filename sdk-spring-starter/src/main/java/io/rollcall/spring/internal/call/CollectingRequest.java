@@ -56,7 +56,8 @@ public final class CollectingRequest extends AbstractClientHttpRequest implement
 
     @Override
     protected ClientHttpResponse executeInternal(HttpHeaders headers) throws IOException {
-        return handler.execute(
-                this, body == null ? RequestContent.of(written.toByteArray()) : RequestContent.of(body, headers));
+        RequestContent content =
+                body == null ? RequestContent.of(written.toByteArray()) : RequestContent.of(body, headers);
+        return content.execute(handler, this);
     }
 }

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 
 /**
- * Reads HTTP headers. The Spring Boot 3 starter has its own version of this class, because {@code HttpHeaders.get} has
- * a different signature in Spring Framework 6.
+ * Reads and removes HTTP headers. The Spring Boot 3 starter has its own version of this class, because
+ * {@code HttpHeaders.get} and {@code remove} have different signatures in Spring Framework 6.
  */
 public final class HeaderValues {
     private HeaderValues() {}
@@ -14,5 +14,10 @@ public final class HeaderValues {
     /** Returns all values of a header, or null if the header is absent. */
     public static @Nullable List<String> of(HttpHeaders headers, String name) {
         return headers.get(name);
+    }
+
+    /** Removes all values of a header. */
+    public static void remove(HttpHeaders headers, String name) {
+        headers.remove(name);
     }
 }

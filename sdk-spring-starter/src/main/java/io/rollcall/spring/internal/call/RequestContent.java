@@ -1,14 +1,15 @@
 package io.rollcall.spring.internal.call;
 
 import io.rollcall.internal.call.BodyRecorder;
-import java.io.ByteArrayOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpRequest;
+import org.springframework.http.HttpStatusCode;
 import org.springframework.http.StreamingHttpOutputMessage;
 import org.springframework.http.StreamingHttpOutputMessage.Body;
 import org.springframework.http.client.ClientHttpRequest;
@@ -16,8 +17,8 @@ import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.ClientHttpResponse;
 
 /**
- * The body of a blocking request. A body of up to {@link BodyRecorder#MAX_BYTES} bytes is buffered in memory for
- * retries. A larger body is streamed, and can be replayed only if its source is repeatable, such as a file.
+ * The body of a blocking request. The application's code that produces the body runs only once, unless Spring reports
+ * that the body is repeatable and has a known length, as for a file.
  *
  * <p><em>Concurrency:</em> attempts run sequentially, but the HTTP library may write the body on another thread.
  */
@@ -37,24 +38,33 @@ public final class RequestContent {
     }
 
     /**
-     * Wraps a streaming body. If the body is small, this method copies it into a buffer immediately. A body of unknown
-     * length may turn out too large for the buffer, and must then be written a second time. Such a body is therefore
-     * buffered only if its source is repeatable.
+     * Wraps a streaming body, and copies it immediately if it is small or only claims to be repeatable. Spring calls
+     * every JSON body repeatable, even one that is read from an Iterator.
      */
     static RequestContent of(Body body, HttpHeaders headers) throws IOException {
         long length = headers.getContentLength();
         if (length > BodyRecorder.MAX_BYTES || (length < 0 && !body.repeatable())) {
             return new RequestContent(null, body);
         }
-        BoundedBuffer buffer = new BoundedBuffer();
-        try {
-            body.writeTo(buffer);
-        } catch (IOException | RuntimeException e) { // A message converter may wrap the buffer's overflow exception.
-            if (!buffer.overflowed || !body.repeatable()) {
-                throw e;
-            }
+        SpooledBody copy = SpooledBody.of(body);
+        byte[] small = copy.bytes();
+        return small == null ? new RequestContent(null, copy) : of(small);
+    }
+
+    /**
+     * Passes this body to {@code handler}. A temporary file is deleted when the call fails or its response is closed.
+     */
+    ClientHttpResponse execute(CollectingRequest.Handler handler, HttpRequest request) throws IOException {
+        if (!(body instanceof SpooledBody copy)) {
+            return handler.execute(request, this);
         }
-        return buffer.overflowed ? new RequestContent(null, body) : of(buffer.bytes.toByteArray());
+        try {
+            // An instance may respond while the HTTP library is still sending the body.
+            return new ResponseWithCopy(handler.execute(request, this), copy);
+        } catch (Throwable e) {
+            copy.close();
+            throw e;
+        }
     }
 
     /** Returns the buffered body, or an empty array if the body is streamed. */
@@ -75,11 +85,11 @@ public final class RequestContent {
         return send(library, request, state -> {});
     }
 
-    /** Sends {@code request} with this body through {@code library}, within the timeout of {@code attempt}. */
+    /** Sends {@code request} with this body through {@code library}, and reports the progress to {@code attempt}. */
     public ClientHttpResponse send(ClientHttpRequestFactory library, HttpRequest request, SpringAttempt attempt)
             throws IOException {
         try {
-            return AttemptInterrupter.send(attempt, () -> send(library, request, attempt::body));
+            return send(library, request, attempt::body);
         } finally {
             if (!isReplayable()) {
                 // Even if the library only buffered the body, a retry would send only the unread rest of it.
@@ -97,20 +107,28 @@ public final class RequestContent {
         if (bytes != null && bytes.length == 0) {
             return sent.execute();
         }
-        if (bytes != null) {
-            sent.getHeaders().setContentLength(bytes.length);
+        long length = bytes != null ? bytes.length : body instanceof SpooledBody copy ? copy.length() : -1;
+        if (length >= 0) {
+            sent.getHeaders().setContentLength(length);
+            HeaderValues.remove(sent.getHeaders(), HttpHeaders.TRANSFER_ENCODING);
         }
-        if (sent instanceof StreamingHttpOutputMessage streaming) {
-            progress.accept(SpringAttempt.Body.UNTOUCHED);
-            streaming.setBody(new TrackedBody(progress));
-        } else {
+        if (!(sent instanceof StreamingHttpOutputMessage streaming)) {
+            consumed = true;
             write(sent.getBody());
+            return sent.execute();
         }
-        return sent.execute();
+        progress.accept(SpringAttempt.Body.UNTOUCHED);
+        TrackedBody tracked = new TrackedBody(progress);
+        streaming.setBody(tracked);
+        try {
+            return sent.execute();
+        } catch (IOException | RuntimeException e) {
+            tracked.abandon();
+            throw e;
+        }
     }
 
     private void write(OutputStream out) throws IOException {
-        consumed = true;
         if (isRepeatable()) {
             body.writeTo(out);
         } else {
@@ -121,6 +139,7 @@ public final class RequestContent {
     /** Reports whether the HTTP library has started to write the body. */
     private final class TrackedBody implements Body {
         private final Consumer<SpringAttempt.Body> progress;
+        private boolean abandoned;
 
         TrackedBody(Consumer<SpringAttempt.Body> progress) {
             this.progress = progress;
@@ -131,8 +150,21 @@ public final class RequestContent {
             return isRepeatable();
         }
 
+        /** Keeps a library's thread that starts late from consuming the body that the retry needs. */
+        synchronized void abandon() {
+            abandoned = true;
+        }
+
+        private synchronized void consume() throws IOException {
+            if (abandoned) {
+                throw new IOException("The attempt failed before its body was written.");
+            }
+            consumed = true;
+        }
+
         @Override
         public void writeTo(OutputStream out) throws IOException {
+            consume();
             // Jetty asks for the body before it connects, so this call does not prove that a connection exists. Report
             // the body as written only after a flush has succeeded.
             progress.accept(SpringAttempt.Body.UNKNOWN);
@@ -152,22 +184,32 @@ public final class RequestContent {
         }
     }
 
-    private static final class BoundedBuffer extends OutputStream {
-        private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        private boolean overflowed;
-
+    private record ResponseWithCopy(ClientHttpResponse response, SpooledBody copy) implements ClientHttpResponse {
         @Override
-        public void write(int b) throws IOException {
-            write(new byte[] {(byte) b}, 0, 1);
+        public HttpStatusCode getStatusCode() throws IOException {
+            return response.getStatusCode();
         }
 
         @Override
-        public void write(byte[] part, int offset, int length) throws IOException {
-            if (length > BodyRecorder.MAX_BYTES - bytes.size()) {
-                overflowed = true;
-                throw new IOException("The request's body is longer than its Content-Length.");
+        public String getStatusText() throws IOException {
+            return response.getStatusText();
+        }
+
+        @Override
+        public HttpHeaders getHeaders() {
+            return response.getHeaders();
+        }
+
+        @Override
+        public InputStream getBody() throws IOException {
+            return response.getBody();
+        }
+
+        @Override
+        public void close() {
+            try (copy) {
+                response.close();
             }
-            bytes.write(part, offset, length);
         }
     }
 }

@@ -91,8 +91,9 @@ class AttemptInterrupterTest {
                                 BalancedService.of(caller.service("uploads")),
                                 post,
                                 () -> true,
-                                (request, attempt) ->
-                                        RequestContent.of(new byte[1]).send(library, request, attempt))
+                                (request, attempt) -> AttemptInterrupter.send(
+                                        attempt,
+                                        () -> RequestContent.of(new byte[1]).send(library, request, attempt)))
                         .close();
                 assertThat(log.getAll()).contains("A call to uploads exceeded its timeout");
             });

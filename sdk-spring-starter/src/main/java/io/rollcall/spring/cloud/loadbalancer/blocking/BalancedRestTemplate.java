@@ -1,5 +1,6 @@
 package io.rollcall.spring.cloud.loadbalancer.blocking;
 
+import io.rollcall.spring.internal.call.AttemptInterrupter;
 import io.rollcall.spring.internal.call.BalancedService;
 import io.rollcall.spring.internal.call.CollectingRequest;
 import io.rollcall.spring.internal.call.RequestContent;
@@ -84,6 +85,10 @@ class BalancedRestTemplate implements ClientHttpRequestInterceptor {
                 content::isReplayable,
                 (own, attempt) -> balancer.get()
                         .transformed(
-                                own, content.bytes(), attempt, (sent, bytes) -> content.send(library, sent, attempt)));
+                                own,
+                                content.bytes(),
+                                attempt,
+                                (sent, bytes) ->
+                                        AttemptInterrupter.send(attempt, () -> content.send(library, sent, attempt))));
     }
 }

@@ -1,0 +1,150 @@
+package io.rollcall.spring.internal.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import io.rollcall.internal.call.BodyRecorder;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.ConnectException;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.http.HttpMethod;
+import org.springframework.http.StreamingHttpOutputMessage;
+import org.springframework.http.StreamingHttpOutputMessage.Body;
+import org.springframework.http.client.ClientHttpRequest;
+import org.springframework.http.client.ClientHttpResponse;
+import org.springframework.mock.http.client.MockClientHttpRequest;
+import org.springframework.mock.http.client.MockClientHttpResponse;
+
+class RequestContentTest {
+    private static final URI URL = URI.create("http://archive/");
+    private static final int LIMIT = BodyRecorder.MAX_BYTES;
+
+    private final List<MockClientHttpRequest> sent = new ArrayList<>();
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, LIMIT, LIMIT + 1, 3 * LIMIT + 17})
+    void everyAttemptSendsWholeBodyThatOnlyClaimsToBeRepeatable(int size) throws IOException {
+        byte[] bytes = random(size);
+
+        post(cursor(bytes), (request, content) -> {
+                    content.send(this::library, request).close();
+                    assertThat(content.isReplayable()).isTrue();
+                    return content.send(this::library, request);
+                })
+                .close();
+
+        assertThat(sent).hasSize(2).allSatisfy(request -> {
+            assertThat(request.getBodyAsBytes()).isEqualTo(bytes);
+            assertThat(request.getHeaders().getContentLength()).isEqualTo(size);
+        });
+    }
+
+    @Test
+    void temporaryFileIsReadableUntilResponseIsClosed() throws IOException {
+        List<RequestContent> contents = new ArrayList<>();
+        ClientHttpResponse response = post(cursor(random(2 * LIMIT)), (request, content) -> {
+            contents.add(content);
+            return new MockClientHttpResponse();
+        });
+        ClientHttpRequest late = library(URL, HttpMethod.POST);
+
+        contents.get(0).send(this::library, late).close();
+        response.close();
+
+        assertThatIOException().isThrownBy(() -> contents.get(0).send(this::library, late));
+    }
+
+    @Test
+    void interruptDoesNotDestroyTemporaryFile() throws IOException {
+        byte[] bytes = random(2 * LIMIT);
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+        Thread.currentThread().interrupt();
+        try (SpooledBody copy = SpooledBody.of(cursor(bytes))) {
+            copy.writeTo(out);
+        } finally {
+            Thread.interrupted();
+        }
+
+        assertThat(out.toByteArray()).isEqualTo(bytes);
+    }
+
+    @Test
+    void writerOfFailedAttemptCannotConsumeStreamLater() throws IOException {
+        List<Body> bodies = new ArrayList<>();
+        InputStream stream = new ByteArrayInputStream(random(10));
+
+        post(stream::transferTo, (request, content) -> {
+                    assertThatIOException().isThrownBy(() -> content.send((url, method) -> refused(bodies), request));
+                    assertThatIOException().isThrownBy(() -> bodies.get(0).writeTo(OutputStream.nullOutputStream()));
+                    return content.send(this::library, request);
+                })
+                .close();
+
+        assertThat(sent.get(0).getBodyAsBytes()).isEqualTo(random(10));
+    }
+
+    /** Returns a request that fails before it writes its body, and adds that body to {@code bodies}. */
+    private static ClientHttpRequest refused(List<Body> bodies) {
+        class Refused extends MockClientHttpRequest implements StreamingHttpOutputMessage {
+            @Override
+            public void setBody(Body body) {
+                bodies.add(body);
+            }
+
+            @Override
+            protected ClientHttpResponse executeInternal() throws IOException {
+                throw new ConnectException();
+            }
+        }
+        return new Refused();
+    }
+
+    private ClientHttpRequest library(URI url, HttpMethod method) {
+        MockClientHttpRequest request = new MockClientHttpRequest(method, url);
+        request.setResponse(new MockClientHttpResponse());
+        sent.add(request);
+        return request;
+    }
+
+    private static ClientHttpResponse post(Body body, CollectingRequest.Handler handler) throws IOException {
+        CollectingRequest request = new CollectingRequest(URL, HttpMethod.POST, handler);
+        request.setBody(body);
+        return request.execute();
+    }
+
+    /** Returns a body that behaves like JSON from an Iterator. */
+    private static Body cursor(byte[] bytes) {
+        InputStream in = new ByteArrayInputStream(bytes);
+        return new Body() {
+            @Override
+            public boolean repeatable() {
+                return true;
+            }
+
+            @Override
+            public void writeTo(OutputStream out) throws IOException {
+                for (byte[] part = in.readNBytes(8_000); part.length > 0; part = in.readNBytes(8_000)) {
+                    out.write(part);
+                }
+                out.close();
+            }
+        };
+    }
+
+    private static byte[] random(int size) {
+        byte[] bytes = new byte[size];
+        new Random(size).nextBytes(bytes);
+        return bytes;
+    }
+}
