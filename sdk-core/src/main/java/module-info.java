@@ -13,7 +13,9 @@ module io.rollcall.core {
     requires transitive io.github.resilience4j.retry;
     requires transitive okhttp3;
     requires transitive java.net.http;
+    requires java.management;
     requires jdk.httpserver;
+    requires jdk.net;
     requires okio;
     requires org.slf4j;
     requires static org.snakeyaml.engine;

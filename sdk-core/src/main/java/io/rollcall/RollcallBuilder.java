@@ -15,6 +15,7 @@ import io.rollcall.internal.call.shared.CallConfig;
 import io.rollcall.internal.health.HealthConfig;
 import io.rollcall.internal.lease.RegistrationConfig;
 import io.rollcall.internal.runtime.SdkThreads;
+import io.rollcall.internal.tcp.TcpTable;
 import io.rollcall.loadbalancer.policy.ServicePolicies;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.ServiceInstance;
@@ -570,6 +571,19 @@ public final class RollcallBuilder {
      */
     public RollcallBuilder keepAlive(Duration idle) {
         calls = calls.withKeepAlive(DurationChecks.positive("keepAlive", idle));
+        return this;
+    }
+
+    /**
+     * Sets whether the built-in clients give up a connection whose host acknowledges nothing. The default is true.
+     *
+     * <p>After 30 s without a TCP acknowledgment, the connection counts as lost. An HTTP/1.1 request that can be
+     * retried moves earlier, after three retransmissions, if another instance accepts a connection. A slow instance
+     * still acknowledges data, so its calls are not affected. Only Linux reveals retransmissions. On other systems,
+     * only TCP keepalive applies. Disable the detection if calls must survive network outages of more than 20 s.
+     */
+    public RollcallBuilder detectVanishedHosts(boolean detect) {
+        calls = calls.withTcpTable(detect ? TcpTable.system() : null);
         return this;
     }
 

@@ -221,11 +221,13 @@ public record RollcallProperties(
      * @param keepAlive How long an idle connection is kept open. Default: 15s.
      * @param portInUrl How to handle a request URL that contains an explicit port. Default: socket.
      * @param deadlineHeaders Request headers in which the remaining timeout is sent to the instance, in milliseconds.
+     * @param detectVanishedHosts Whether the built-in clients give up a connection whose host acknowledges nothing.
      */
     public record Http(
             @Nullable Duration keepAlive,
             @Nullable PortInUrl portInUrl,
-            @DefaultValue(Deadline.HEADER) List<String> deadlineHeaders) {}
+            @DefaultValue(Deadline.HEADER) List<String> deadlineHeaders,
+            @DefaultValue("true") boolean detectVanishedHosts) {}
 
     /**
      * Settings of the per-instance resilience4j circuit breakers, which complement outlier detection.

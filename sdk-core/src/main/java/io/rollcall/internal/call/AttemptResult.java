@@ -63,6 +63,11 @@ public interface AttemptResult {
     /** Returns whether the attempt failed to connect. Such an attempt causes no load on the server. */
     boolean isUnconnected();
 
+    /** Returns whether the connection was given up because the host stopped acknowledging data. */
+    default boolean hasHostVanished() {
+        return false;
+    }
+
     /** Returns the exception of an attempt without a response. */
     Throwable failure();
 

@@ -10,6 +10,8 @@ import io.rollcall.model.Outcome;
 import io.rollcall.model.ServiceInstance;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class InstanceSelector {
     private final CallState call;
+
+    /** The selection for the next retry, if that was chosen while the previous attempt was still waiting. */
+    private final AtomicReference<@Nullable Selection> reserved = new AtomicReference<>();
+
+    private volatile boolean closed;
 
     InstanceSelector(CallState call) {
         this.call = call;
@@ -67,8 +74,33 @@ public final class InstanceSelector {
      */
     @Nullable
     Selection other(Selection tried) {
+        Selection chosen = reserved.getAndSet(null);
+        if (chosen != null) {
+            return chosen;
+        }
         Optional<Selection> next = call.request().isPinned() ? Optional.empty() : tried.next();
         return next.isEmpty() ? null : firstAdmitted(next.get());
+    }
+
+    /**
+     * Makes {@code next} the selection for the next retry, and then ends the running attempt with {@code abort}.
+     * Releases the selection if {@code abort} returns false.
+     */
+    public void reserve(Selection next, BooleanSupplier abort) {
+        if (!reserved.compareAndSet(null, next)) {
+            release(next);
+        } else if ((closed || !abort.getAsBoolean()) && reserved.compareAndSet(next, null)) {
+            release(next);
+        }
+    }
+
+    /** Releases a reserved selection that the call has not used. Call this method after the last attempt. */
+    public void close() {
+        closed = true;
+        Selection unused = reserved.getAndSet(null);
+        if (unused != null) {
+            release(unused);
+        }
     }
 
     /** Selects the same instance again. Returns null if its circuit breaker is open. */

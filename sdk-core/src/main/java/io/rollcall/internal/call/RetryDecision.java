@@ -3,6 +3,7 @@ package io.rollcall.internal.call;
 import io.rollcall.call.AttemptFailure;
 import io.rollcall.call.CallRequest;
 import io.rollcall.internal.call.failure.ConnectErrors;
+import io.rollcall.internal.call.failure.ConnectionFailures;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.loadbalancer.policy.RetryPolicy;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
@@ -27,13 +28,14 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Attempt limit.</b> The policy limits the number of attempts. A refused connection does not count toward the
  *       limit as long as another instance may be reachable.
  *   <li><b>Target.</b> A retry goes to another instance if there is one. If there is no other instance, the same
- *       instance may be retried after a delay. For such a retry, the instance must have rejected the request or sent a
- *       short enough {@code Retry-After}. {@code Retry-After} never delays a retry on another instance.
+ *       instance may be retried after a delay. For such a retry, the instance must have rejected the request, lost the
+ *       connection, or sent a short enough {@code Retry-After}. {@code Retry-After} never delays a retry on another
+ *       instance.
  *   <li><b>Time.</b> The call must have time left.
  *   <li><b>Retry budget.</b> There is no retry if similar requests {@linkplain Selection#isFailingEverywhere fail on
  *       all instances} or the retry budget is exhausted. The budget is checked last, because checking also consumes
  *       budget. A retry after a failure to connect needs no budget, because the failed attempt caused no load on a
- *       server.
+ *       server. The same applies if the host has vanished.
  * </ol>
  *
  * @param next the selection for the next attempt, which must be used or released; null if there is no retry
@@ -72,7 +74,7 @@ public record RetryDecision(
         if (other == null) {
             return attempt.kindOfFailure() == AttemptFailure.REFUSED
                     ? onSameInstance(attempt, call)
-                    : fail("there is no other instance");
+                    : onNewConnection(attempt, call);
         }
         if (refused && !other.isUnreachable()) {
             call.uncount();
@@ -80,7 +82,9 @@ public record RetryDecision(
             call.selector().release(other);
             return tooManyAttempts(call);
         }
-        return attempt.isUnconnected() || isGranted(other, attempt.kindOfFailure() != AttemptFailure.TIMED_OUT, call)
+        return attempt.isUnconnected()
+                        || attempt.hasHostVanished()
+                        || isGranted(other, attempt.kindOfFailure() != AttemptFailure.TIMED_OUT, call)
                 ? new RetryDecision(other, Duration.ZERO, null)
                 : fail(
                         attempt.selection().isFailingEverywhere()
@@ -98,6 +102,64 @@ public record RetryDecision(
         return again != null && isGranted(again, false, call)
                 ? new RetryDecision(again, wait, null)
                 : fail("there is no other instance");
+    }
+
+    /**
+     * Decides whether to return to an instance that lost its connection, because there is no other instance. A server
+     * or a NAT gateway may only have dropped an idle connection.
+     */
+    private static RetryDecision onNewConnection(AttemptResult attempt, CallState call) {
+        AttemptResult lost = attempt.isUnconnected() ? lastConnected(call) : attempt;
+        Selection again = lost != null && hasLostConnection(lost) && hasAttemptsLeft(call)
+                ? call.selector().again(lost.selection())
+                : null;
+        return again != null && isGranted(again, true, call)
+                ? new RetryDecision(again, Duration.ZERO, null)
+                : fail("there is no other instance");
+    }
+
+    /** Returns the last attempt that got a connection, unless its instance has become unreachable since then. */
+    private static @Nullable AttemptResult lastConnected(CallState call) {
+        AttemptResult connected = null;
+        for (AttemptResult earlier : call.results()) {
+            if (!earlier.isUnconnected()) {
+                connected = earlier;
+            } else if (connected != null && idOf(connected).equals(idOf(earlier))) {
+                connected = null;
+            }
+        }
+        return connected;
+    }
+
+    private static String idOf(AttemptResult attempt) {
+        return attempt.selection().instance().id();
+    }
+
+    /** A failure to connect to a redirect's target is also classified as broken, but a retry would not cure it. */
+    private static boolean hasLostConnection(AttemptResult attempt) {
+        return !attempt.hasResponse()
+                && attempt.kindOfFailure() == AttemptFailure.BROKEN
+                && !attempt.hasHostVanished()
+                && ConnectionFailures.of(attempt.failure()) != AttemptFailure.NOT_SENT;
+    }
+
+    /** Returns whether the request would be retried if its running attempt lost the connection now. */
+    public static boolean mayRetryEarly(CallState call) {
+        return call.request().isIdempotent() && hasAttemptsLeft(call);
+    }
+
+    /**
+     * Selects an instance to which a request could move while it still waits for its host. Returns null if there is
+     * none. The caller must check that the body can be replayed.
+     *
+     * @param previous the last result of this method, whose instance is skipped; or null
+     */
+    public static @Nullable Selection early(@Nullable Selection previous, CallState call) {
+        if (!mayRetryEarly(call)) {
+            return null;
+        }
+        Selection other = previous == null ? null : call.selector().other(previous);
+        return other != null ? other : call.selector().other(call.last());
     }
 
     private static RetryDecision tooManyAttempts(CallState call) {

@@ -169,7 +169,7 @@ public final class BalancedClients implements AutoCloseable {
                 .addInterceptor(interceptor)
                 .dispatcher(withoutDefaultLimits(base.dispatcher()))
                 .connectionPool(pools.shared())
-                .socketFactory(new InstanceSocketFactory(calls.runtime().time(), shared))
+                .socketFactory(new InstanceSocketFactory(calls.runtime().time(), calls.hosts(), shared))
                 .proxySelector(ServiceProxySelector.of(hosts, base.proxySelector()));
     }
 

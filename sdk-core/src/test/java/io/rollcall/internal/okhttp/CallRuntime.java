@@ -33,8 +33,11 @@ public final class CallRuntime {
         return new SdkRuntime(time, Randomness.seeded(7), time, Runnable::run, Runnable::run);
     }
 
-    /** Returns a configuration without a listener or circuit breakers. */
+    /**
+     * Returns a configuration without a listener or circuit breakers. The host monitor is disabled, because the
+     * system's table of connections does not follow virtual time.
+     */
     public static CallConfig config() {
-        return CallConfig.on(DAEMONS);
+        return CallConfig.on(DAEMONS).withTcpTable(null);
     }
 }

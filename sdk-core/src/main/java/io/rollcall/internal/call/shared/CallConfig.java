@@ -5,6 +5,7 @@ import io.rollcall.call.Deadline;
 import io.rollcall.event.CallAttemptEvent;
 import io.rollcall.http.PortInUrl;
 import io.rollcall.internal.address.AllowedNetworks;
+import io.rollcall.internal.tcp.TcpTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param observer observes each call, or null if there is no observer
  * @param deadlineHeaders the request headers that pass the remaining time to the instance
  * @param circuitBreaker creates the circuit breakers of instances, or null if circuit breakers are disabled
+ * @param tcpTable the table of TCP connections, or null if the detection of vanished hosts is disabled
  */
 public record CallConfig(
         ThreadFactory threads,
@@ -31,7 +33,8 @@ public record CallConfig(
         @Nullable Consumer<CallAttemptEvent> attempts,
         @Nullable CallObserver observer,
         List<String> deadlineHeaders,
-        @Nullable CircuitBreakers circuitBreaker) {
+        @Nullable CircuitBreakers circuitBreaker,
+        @Nullable TcpTable tcpTable) {
     /**
      * The default keep-alive time is shorter than the usual idle timeouts of servers, which range from 20 s (Tomcat) to
      * 75 s (nginx).
@@ -48,41 +51,47 @@ public record CallConfig(
                 null,
                 null,
                 List.of(Deadline.HEADER),
-                null);
+                null,
+                TcpTable.system());
+    }
+
+    public CallConfig withTcpTable(@Nullable TcpTable tcpTable) {
+        return new CallConfig(
+                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker, tcpTable);
     }
 
     public CallConfig withKeepAlive(Duration keepAlive) {
         return new CallConfig(
-                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker);
+                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker, tcpTable);
     }
 
     public CallConfig withPortInUrl(PortInUrl portInUrl) {
         return new CallConfig(
-                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker);
+                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker, tcpTable);
     }
 
     public CallConfig withNetworks(AllowedNetworks networks) {
         return new CallConfig(
-                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker);
+                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker, tcpTable);
     }
 
     public CallConfig withAttempts(@Nullable Consumer<CallAttemptEvent> attempts) {
         return new CallConfig(
-                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker);
+                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker, tcpTable);
     }
 
     public CallConfig withObserver(@Nullable CallObserver observer) {
         return new CallConfig(
-                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker);
+                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker, tcpTable);
     }
 
     public CallConfig withDeadlineHeaders(List<String> deadlineHeaders) {
         return new CallConfig(
-                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker);
+                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker, tcpTable);
     }
 
     public CallConfig withCircuitBreaker(@Nullable CircuitBreakers circuitBreaker) {
         return new CallConfig(
-                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker);
+                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker, tcpTable);
     }
 }

@@ -1,6 +1,7 @@
 package io.rollcall.internal.call.shared;
 
 import io.rollcall.internal.SdkRuntime;
+import io.rollcall.internal.tcp.HostMonitor;
 import java.util.concurrent.Executor;
 
 /**
@@ -13,6 +14,7 @@ import java.util.concurrent.Executor;
  * @param openResponses the responses whose body is incomplete
  * @param outgoing the running calls
  * @param bulkheads the limits on concurrent calls to each service
+ * @param hosts detects vanished hosts for the built-in clients
  */
 public record CallEnvironment(
         SdkRuntime runtime,
@@ -21,7 +23,8 @@ public record CallEnvironment(
         Probes probes,
         OpenResponses openResponses,
         OutgoingCalls outgoing,
-        Bulkheads bulkheads) {
+        Bulkheads bulkheads,
+        HostMonitor hosts) {
     /** Creates the initial state. */
     public static CallEnvironment of(SdkRuntime runtime, Executor background, CallConfig config) {
         OpenResponses responses = new OpenResponses();
@@ -32,6 +35,7 @@ public record CallEnvironment(
                 new Probes(config.networks()),
                 responses,
                 new OutgoingCalls(responses),
-                new Bulkheads(runtime.time()));
+                new Bulkheads(runtime.time()),
+                new HostMonitor(runtime, background, config.tcpTable()));
     }
 }

@@ -29,7 +29,8 @@ public record Probe(
         return new Probe(instance, networks, Dns.SYSTEM, Socket::new, TIMEOUT_MILLIS);
     }
 
-    Probe of(ServiceInstance other) {
+    /** Returns a probe with the same settings for another instance. */
+    public Probe of(ServiceInstance other) {
         return new Probe(other, networks, dns, sockets, timeoutMillis);
     }
 

@@ -55,6 +55,8 @@ public final class BalancedCall {
         } catch (Throwable e) {
             state.failed(e);
             throw e;
+        } finally {
+            state.selector().close();
         }
     }
 

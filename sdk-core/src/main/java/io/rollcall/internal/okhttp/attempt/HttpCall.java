@@ -85,7 +85,7 @@ public record HttpCall(
         return chain.getSocketFactory() instanceof InstanceSocketFactory usual
                         && (!instance.secure() || usual.isShared() == shared)
                 ? usual
-                : new InstanceSocketFactory(calls().runtime().time(), instance.secure() && shared);
+                : new InstanceSocketFactory(calls().runtime().time(), calls().hosts(), instance.secure() && shared);
     }
 
     /**

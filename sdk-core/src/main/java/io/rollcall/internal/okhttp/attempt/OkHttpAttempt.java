@@ -12,6 +12,7 @@ import io.rollcall.internal.okhttp.caller.CallTime;
 import io.rollcall.internal.okhttp.caller.CallTimeouts;
 import io.rollcall.internal.okhttp.socket.InstanceRoute;
 import io.rollcall.internal.okhttp.socket.SecureProtocol;
+import io.rollcall.internal.tcp.MonitoredConnection.WaitingRequest;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.model.Outcome;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.net.ProtocolException;
 import java.net.Proxy;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import okhttp3.Call;
 import okhttp3.Request;
 import okhttp3.Response;
@@ -29,9 +31,10 @@ import org.jspecify.annotations.Nullable;
  * One attempt of an OkHttp call, with its request and its result. The outcome is reported when the response headers
  * arrive. {@link ProgressListener} tracks the attempt's progress.
  *
- * <p><em>Concurrency:</em> an attempt runs on one thread. The call's thread reads the result afterwards.
+ * <p><em>Concurrency:</em> an attempt runs on one thread. The call's thread reads the result afterwards. Only the host
+ * monitor calls {@link #moveIfPossible}.
  */
-final class OkHttpAttempt implements AttemptResult {
+final class OkHttpAttempt implements AttemptResult, WaitingRequest {
     private final HttpCall call;
     private final OutcomeReporter report;
     private final Request request;
@@ -46,6 +49,7 @@ final class OkHttpAttempt implements AttemptResult {
     private final ProgressListener events;
     private volatile @Nullable Response response;
     private volatile @Nullable IOException failure;
+    private @Nullable EarlyRetry earlyRetry;
 
     private OkHttpAttempt(HttpCall call, OutcomeReporter report, Request request, int repeats, boolean sentBefore) {
         this.call = call;
@@ -53,7 +57,7 @@ final class OkHttpAttempt implements AttemptResult {
         this.request = request;
         this.repeats = repeats;
         this.sentBefore = sentBefore;
-        this.events = new ProgressListener(report.selection(), call.calls());
+        this.events = new ProgressListener(report.selection(), call.calls(), this);
     }
 
     static OkHttpAttempt begin(Selection selection, Kind kind, HttpCall call) {
@@ -186,6 +190,19 @@ final class OkHttpAttempt implements AttemptResult {
     }
 
     @Override
+    public boolean hasHostVanished() {
+        return events.hasHostVanished();
+    }
+
+    @Override
+    public void moveIfPossible(BooleanSupplier abort) {
+        if (earlyRetry == null) {
+            earlyRetry = new EarlyRetry(call, events, probe());
+        }
+        earlyRetry.attempt(abort);
+    }
+
+    @Override
     public boolean isSent() {
         return events.isSent();
     }
@@ -243,7 +260,7 @@ final class OkHttpAttempt implements AttemptResult {
             report.ended(Outcome.CANCELLED, e);
         } else if (events.hasConnection() && OkHttpFailures.isTimeout(e)) {
             timedOut(e);
-        } else if (events.hasReusedConnection() && OkHttpFailures.isLostConnection(e)) {
+        } else if (hasHostVanished() || (events.hasReusedConnection() && OkHttpFailures.isLostConnection(e))) {
             report.connectionLost(probe(), e);
         } else {
             reportFailedConnection(e);

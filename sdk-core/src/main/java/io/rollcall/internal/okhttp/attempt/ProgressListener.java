@@ -9,6 +9,8 @@ import io.rollcall.internal.okhttp.request.HttpRequestContext;
 import io.rollcall.internal.okhttp.socket.InstanceSocket;
 import io.rollcall.internal.okhttp.socket.InstanceSocketFactory;
 import io.rollcall.internal.okhttp.socket.SecureProtocol;
+import io.rollcall.internal.tcp.MonitoredConnection;
+import io.rollcall.internal.tcp.MonitoredConnection.WaitingRequest;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.model.Outcome;
 import java.io.IOException;
@@ -45,6 +47,9 @@ final class ProgressListener extends EventListener {
 
     private final Selection selection;
     private final CallEnvironment calls;
+    private final WaitingRequest waiting;
+    private volatile @Nullable MonitoredConnection monitored;
+    private volatile boolean bodyWritten;
     private volatile @Nullable InetSocketAddress madeTo;
     private volatile @Nullable Connection connection;
     private volatile long connectedNanos;
@@ -59,14 +64,25 @@ final class ProgressListener extends EventListener {
     private volatile boolean ended;
     private volatile OpenResponses.@Nullable Entry unread;
 
-    ProgressListener(Selection selection, CallEnvironment calls) {
+    ProgressListener(Selection selection, CallEnvironment calls, WaitingRequest waiting) {
         this.selection = selection;
         this.calls = calls;
+        this.waiting = waiting;
     }
 
     /** Returns whether the attempt obtained a connection or at least started a TLS handshake. */
     boolean hasReachedInstance() {
         return connection != null || reached;
+    }
+
+    /** Returns whether the connection was given up because the host stopped acknowledging data. */
+    boolean hasHostVanished() {
+        MonitoredConnection known = monitored;
+        return known != null && known.isLost();
+    }
+
+    boolean isBodyWritten() {
+        return bodyWritten;
     }
 
     boolean hasConnection() {
@@ -187,11 +203,41 @@ final class ProgressListener extends EventListener {
             SecureProtocol.of(selection).learn(connection);
         }
         networkFailed = false; // Ignore any earlier failure to connect to another address of the instance.
+        InstanceSocket socket = InstanceSocket.of(connection);
+        // The sockets of some TLS providers do not reveal the socket that they wrap.
+        MonitoredConnection known =
+                socket != null ? socket.monitored() : calls.hosts().find(connection.socket());
+        monitored = known;
+        if (known != null) {
+            known.acquired();
+        }
+    }
+
+    @Override
+    public void connectionReleased(Call call, Connection connection) {
+        MonitoredConnection known = monitored;
+        if (known != null) {
+            known.released(waiting);
+        }
+    }
+
+    @Override
+    public void responseHeadersEnd(Call call, Response response) {
+        MonitoredConnection known = monitored;
+        if (known != null) {
+            known.responded(waiting);
+        }
     }
 
     @Override
     public void requestHeadersStart(Call call) {
         complete = false;
+        bodyWritten = false;
+        MonitoredConnection known = monitored;
+        Connection used = connection;
+        if (known != null && used != null && !InstanceSocketFactory.isShared(used)) {
+            known.sending(waiting);
+        }
     }
 
     @Override
@@ -206,6 +252,7 @@ final class ProgressListener extends EventListener {
 
     @Override
     public void requestBodyEnd(Call call, long byteCount) {
+        bodyWritten = true;
         selection.transferred(byteCount);
     }
 

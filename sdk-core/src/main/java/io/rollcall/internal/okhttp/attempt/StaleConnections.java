@@ -24,6 +24,7 @@ final class StaleConnections {
     static boolean isStale(OkHttpAttempt attempt, IOException e, HttpCall call) {
         ProgressListener events = attempt.events();
         if (!events.hasConnection()
+                || events.hasHostVanished()
                 || attempt.repeats() >= MAX_STALE
                 || events.isCallersOwn(e)
                 || call.isCancelled()

@@ -25,6 +25,11 @@ class DelegatingSocket extends Socket {
         this.socket = socket;
     }
 
+    /** Returns the socket that this socket delegates to. */
+    final Socket delegate() {
+        return socket;
+    }
+
     @Override
     public void connect(SocketAddress endpoint, int timeout) throws IOException {
         socket.connect(endpoint, timeout);

@@ -1,5 +1,7 @@
 package io.rollcall.internal.okhttp.socket;
 
+import io.rollcall.internal.tcp.HostMonitor;
+import io.rollcall.internal.tcp.MonitoredConnection;
 import io.rollcall.time.TimeSource;
 import java.io.FilterInputStream;
 import java.io.FilterOutputStream;
@@ -32,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  *       cancelling calls, so OkHttp's test would never run. HTTP/2 uses plain sockets, so that an interrupt does not
  *       close a shared connection.
  * </ul>
+ *
+ * <p>The socket also reports its reads and writes to the {@link HostMonitor}.
  *
  * <p>OkHttp calls {@link #isClosed()} before it reuses a connection. An unresponsive socket reports itself as closed,
  * so its connection gets no new calls. Running calls continue, and OkHttp closes the connection after the last call.
@@ -68,6 +72,8 @@ public final class InstanceSocket extends DelegatingSocket {
 
     private final @Nullable SocketChannel channel;
     private final TimeSource time;
+    private final HostMonitor hosts;
+    private volatile @Nullable MonitoredConnection monitored;
     private boolean served;
     private volatile long lastReadNanos;
     /** The time at which the current write started, or 0 if no write is in progress. */
@@ -90,15 +96,17 @@ public final class InstanceSocket extends DelegatingSocket {
      *
      * @param channel the channel of {@code socket}, or null if it has none
      */
-    InstanceSocket(Socket socket, @Nullable SocketChannel channel, TimeSource time) throws IOException {
+    InstanceSocket(Socket socket, @Nullable SocketChannel channel, TimeSource time, HostMonitor hosts)
+            throws IOException {
         super(socket);
         this.channel = channel;
         this.time = time;
+        this.hosts = hosts;
         this.lastReadNanos = time.nanoTime();
     }
 
-    static InstanceSocket on(SocketChannel channel, TimeSource time) throws IOException {
-        return new InstanceSocket(channel.socket(), channel, time);
+    static InstanceSocket on(SocketChannel channel, TimeSource time, HostMonitor hosts) throws IOException {
+        return new InstanceSocket(channel.socket(), channel, time, hosts);
     }
 
     /** Returns the {@code InstanceSocket} of {@code connection}, or null if there is none. */
@@ -117,6 +125,27 @@ public final class InstanceSocket extends DelegatingSocket {
     @Override
     public void connect(SocketAddress endpoint, int timeout) throws IOException {
         super.connect(InstanceSocketFactory.retargeted(endpoint), timeout);
+        monitored = hosts.connected(delegate());
+        if (super.isClosed()) {
+            close(); // The call was cancelled just before the monitor knew the socket.
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            super.close();
+        } finally {
+            MonitoredConnection known = monitored;
+            if (known != null) {
+                known.closed();
+            }
+        }
+    }
+
+    /** Returns the connection's entry in the {@link HostMonitor}, or null if the monitor is disabled. */
+    public @Nullable MonitoredConnection monitored() {
+        return monitored;
     }
 
     @Override
@@ -263,13 +292,18 @@ public final class InstanceSocket extends DelegatingSocket {
 
         @Override
         public int read(byte[] bytes, int offset, int length) throws IOException {
+            MonitoredConnection known = monitored;
             reading = true;
             try {
                 int count = super.read(bytes, offset, length);
-                lastReadNanos = time.nanoTime();
+                long now = time.nanoTime();
+                lastReadNanos = now;
+                if (known != null) {
+                    known.received(now);
+                }
                 return count;
-            } catch (ClosedChannelException e) {
-                throw toSocketException(e);
+            } catch (IOException e) {
+                throw known == null ? asForPlainSocket(e) : known.readFailed(asForPlainSocket(e));
             } finally {
                 reading = false;
             }
@@ -283,18 +317,29 @@ public final class InstanceSocket extends DelegatingSocket {
 
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
-            writingNanos = time.nanoTime();
+            MonitoredConnection known = monitored;
+            long now = time.nanoTime();
+            writingNanos = now;
             try {
+                if (known != null) {
+                    known.writing(now);
+                }
                 out.write(bytes, offset, length);
                 writingNanos = 0;
-            } catch (ClosedChannelException e) {
-                throw toSocketException(e);
+                if (known != null) {
+                    known.writing(now);
+                }
+            } catch (IOException e) {
+                throw known == null ? asForPlainSocket(e) : known.writeFailed(asForPlainSocket(e));
             }
         }
     }
 
     /** Converts a channel's exception to the exception that a plain socket throws if it is closed while in use. */
-    private static IOException toSocketException(ClosedChannelException e) {
+    private static IOException asForPlainSocket(IOException e) {
+        if (!(e instanceof ClosedChannelException)) {
+            return e;
+        }
         IOException usual = e instanceof ClosedByInterruptException
                 ? new InterruptedIOException("interrupted")
                 : new SocketException("Socket closed");

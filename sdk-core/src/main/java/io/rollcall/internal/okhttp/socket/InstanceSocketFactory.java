@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp.socket;
 
+import io.rollcall.internal.tcp.HostMonitor;
 import io.rollcall.registry.internal.http.UnconnectedSockets;
 import io.rollcall.time.TimeSource;
 import java.io.IOException;
@@ -26,6 +27,7 @@ public final class InstanceSocketFactory extends UnconnectedSockets {
     private static final String PORT = " port ";
 
     private final TimeSource time;
+    private final HostMonitor hosts;
     private final boolean shared;
 
     /**
@@ -33,7 +35,8 @@ public final class InstanceSocketFactory extends UnconnectedSockets {
      *
      * @param shared whether connections are multiplexed, as with HTTP/2
      */
-    public InstanceSocketFactory(TimeSource time, boolean shared) {
+    public InstanceSocketFactory(TimeSource time, HostMonitor hosts, boolean shared) {
+        this.hosts = hosts;
         this.time = time;
         this.shared = shared;
     }
@@ -68,7 +71,7 @@ public final class InstanceSocketFactory extends UnconnectedSockets {
     @Override
     public Socket createSocket() throws IOException {
         return shared
-                ? new InstanceSocket(new Socket(Proxy.NO_PROXY), null, time)
-                : InstanceSocket.on(SocketChannel.open(), time);
+                ? new InstanceSocket(new Socket(Proxy.NO_PROXY), null, time, hosts)
+                : InstanceSocket.on(SocketChannel.open(), time, hosts);
     }
 }

@@ -2,7 +2,9 @@ package io.rollcall.internal.okhttp.socket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.internal.okhttp.CallRuntime;
 import io.rollcall.internal.okhttp.TestedService;
+import io.rollcall.internal.tcp.HostMonitor;
 import io.rollcall.testing.Certificate;
 import io.rollcall.time.TimeSource;
 import java.io.IOException;
@@ -97,7 +99,8 @@ class InstanceSocketTest {
                     }
                 },
                 null,
-                TimeSource.system());
+                TimeSource.system(),
+                new HostMonitor(CallRuntime.real(), Runnable::run, null));
         arriving.whileReading = socket::awaitReader;
 
         assertThat(socket.getInputStream().read(new byte[1], 0, 1)).isEqualTo(-1);

@@ -60,6 +60,7 @@ public final class BuilderConfigurer {
         PropertyApplier.apply("rollcall.http.port-in-url", from.portInUrl(), to::portInUrl);
         String[] deadlineHeaders = from.deadlineHeaders().toArray(String[]::new);
         PropertyApplier.apply("rollcall.http.deadline-headers", deadlineHeaders, to::deadlineHeaders);
+        to.detectVanishedHosts(from.detectVanishedHosts());
     }
 
     private static void discovery(RollcallProperties.Discovery from, RollcallBuilder to) {

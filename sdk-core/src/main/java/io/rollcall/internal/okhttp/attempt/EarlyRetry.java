@@ -1,0 +1,101 @@
+package io.rollcall.internal.okhttp.attempt;
+
+import io.rollcall.internal.call.CallState;
+import io.rollcall.internal.call.RetryDecision;
+import io.rollcall.internal.call.shared.Probe;
+import io.rollcall.internal.okhttp.request.CheckedBody;
+import io.rollcall.internal.okhttp.request.HttpRequestContext;
+import io.rollcall.loadbalancer.Selection;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves a request that its host does not acknowledge to another instance. The request keeps waiting unless the retry is
+ * certain to be made, and the other instance accepts a connection. If the caller's own network is down, giving up the
+ * connection would fail a call that TCP could still complete. The retry goes to exactly the instance that was checked.
+ *
+ * <p><em>Concurrency:</em> the host monitor calls {@link #attempt} from one thread at a time. A check may complete on
+ * any thread, and the next check starts only after that.
+ */
+final class EarlyRetry {
+    private final HttpCall call;
+    private final CallState state;
+    private final ProgressListener events;
+    private final Probe probe;
+    private CompletableFuture<?> check = CompletableFuture.completedFuture(null);
+    private volatile @Nullable Selection previous;
+    private volatile boolean consumed;
+
+    EarlyRetry(HttpCall call, ProgressListener events, Probe probe) {
+        this.call = call;
+        this.state = call.state();
+        this.events = events;
+        this.probe = probe;
+    }
+
+    /** Checks one other instance in the background, and calls {@code abort} if the request can go there. */
+    void attempt(BooleanSupplier abort) {
+        if (!check.isDone() || !isRetryable()) {
+            return;
+        }
+        Selection other = RetryDecision.early(previous, state);
+        previous = other;
+        if (other == null) {
+            return;
+        }
+        check = other.memory(SharedProbe.class, SharedProbe::new)
+                .connects(other, probe, call)
+                .thenCompose(connects -> connects ? isReplayable() : CompletableFuture.completedFuture(false))
+                .whenComplete((possible, failure) -> {
+                    if (failure == null && possible && RetryDecision.mayRetryEarly(state)) {
+                        state.selector().reserve(other, abort);
+                    } else {
+                        state.selector().release(other);
+                    }
+                });
+    }
+
+    /** A custom body can be tested only after it has been written completely. */
+    private boolean isRetryable() {
+        return !consumed && (hasBuiltInBody() || events.isBodyWritten());
+    }
+
+    private boolean hasBuiltInBody() {
+        return CheckedBody.isKnownReplayable(call.request().body());
+    }
+
+    /** Tests a custom body on a thread of its own, because the test runs the application's code. */
+    private CompletableFuture<Boolean> isReplayable() {
+        if (hasBuiltInBody()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    consumed = !HttpRequestContext.hasReplayableBody(call.request());
+                    return !consumed;
+                },
+                call.calls().background());
+    }
+
+    /** The latest probe of an instance, which all waiting calls share. This class is thread-safe. */
+    private static final class SharedProbe {
+        private static final long MAX_AGE_NANOS = Duration.ofSeconds(1).toNanos();
+
+        private @Nullable CompletableFuture<Boolean> latest;
+        private long startNanos;
+
+        synchronized CompletableFuture<Boolean> connects(Selection other, Probe settings, HttpCall call) {
+            long now = call.calls().runtime().time().nanoTime();
+            CompletableFuture<Boolean> known = latest;
+            if (known == null || (known.isDone() && now - startNanos >= MAX_AGE_NANOS)) {
+                known = CompletableFuture.completedFuture(settings.of(other.instance()))
+                        .thenApplyAsync(Probe::getAsBoolean, call.calls().background());
+                latest = known;
+                startNanos = now;
+            }
+            return known;
+        }
+    }
+}

@@ -1,0 +1,276 @@
+package io.rollcall.internal.tcp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpHandler;
+import io.rollcall.internal.okhttp.CallRuntime;
+import io.rollcall.internal.okhttp.TestedService;
+import io.rollcall.loadbalancer.policy.RetryPolicy;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.testing.Certificate;
+import io.rollcall.testing.HttpInstance;
+import io.rollcall.testing.VirtualScheduler;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import mockwebserver3.MockResponse;
+import mockwebserver3.MockWebServer;
+import mockwebserver3.SocketEffect;
+import okhttp3.MediaType;
+import okhttp3.OkHttpClient;
+import okhttp3.Protocol;
+import okhttp3.Request;
+import okhttp3.RequestBody;
+import okhttp3.Response;
+import okio.BufferedSink;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests calls to an instance that never responds, while a fake table says that its host acknowledges nothing. */
+class VanishedHostTest {
+    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Request GET = TestedService.request().build();
+    private static final String LOST = "the host stopped acknowledging data";
+
+    private final VirtualScheduler time = new VirtualScheduler();
+    private final FakeTable table = new FakeTable();
+    private final CountDownLatch arrived = new CountDownLatch(1);
+    private TestedService users = service(policy -> policy);
+    private OkHttpClient client = users.client();
+
+    @AfterEach
+    void close() {
+        users.close();
+    }
+
+    @ParameterizedTest(name = "secure: {0}")
+    @ValueSource(booleans = {false, true})
+    void movesGetAfterThreeRetransmissions(boolean secure) throws Exception {
+        Certificate certificate = Certificate.of("users");
+        client = client.newBuilder()
+                .sslSocketFactory(certificate.context().getSocketFactory(), certificate.trust())
+                .build();
+        HttpInstance first = secure
+                ? HttpInstance.secure("users", "u-1", certificate, hanging())
+                : HttpInstance.start("users", "u-1", hanging());
+        users.running.add(first);
+        users.offer(first.instance().secure(secure).build());
+        vanish(first);
+        users.start();
+
+        CompletableFuture<String> call = send(GET);
+        seconds(2, call);
+
+        assertThat(call).succeedsWithin(SOON).isEqualTo("u-2");
+        until(() -> users.inFlight() == 0);
+    }
+
+    @Test
+    void movesWithoutRetryBudget() throws Exception {
+        vanish(users.start(hanging()));
+        users.start();
+        CompletableFuture<String> call = send(GET);
+        seconds(1, call);
+        time.advance(Duration.ofMillis(500));
+        while (users.balancer.retryBudget().acquire(true)) {
+            // Use up the budget.
+        }
+
+        time.advance(Duration.ofMillis(500));
+
+        assertThat(call).succeedsWithin(SOON).isEqualTo("u-2");
+    }
+
+    @Test
+    void doesNotTreatReusedConnectionAsStale() throws Exception {
+        AtomicInteger requests = new AtomicInteger();
+        HttpInstance first = users.start(exchange -> {
+            if (requests.incrementAndGet() == 1) {
+                HttpInstance.answer(exchange, 200, "u-1");
+            } else {
+                hanging().handle(exchange);
+            }
+        });
+        users.text(GET);
+        vanish(first);
+
+        CompletableFuture<String> call = send(GET);
+
+        assertThat(afterThirtySeconds(call)).contains(LOST, "there is no other instance");
+        assertThat(requests).hasValue(2);
+    }
+
+    @Test
+    void failsPostAfterThirtySecondsWithoutSendingItAgain() throws Exception {
+        vanish(users.start(hanging()));
+        HttpInstance second = users.start();
+
+        assertThat(afterThirtySeconds(send(TestedService.post("order")))).contains(LOST, "may have been processed");
+        assertThat(second.requests()).isEmpty();
+    }
+
+    @Test
+    void waitsIfNoAttemptIsLeft() throws Exception {
+        users.close();
+        users = service(policy -> policy.retry(RetryPolicy.builder().attempts(1).build()));
+        client = users.client();
+        vanish(users.start(hanging()));
+        users.start();
+
+        assertThat(afterThirtySeconds(send(GET))).contains(LOST);
+    }
+
+    @Test
+    void waitsIfNoOtherInstanceAcceptsConnections() throws Exception {
+        vanish(users.start(hanging()));
+        users.start().close();
+
+        assertThat(afterThirtySeconds(send(GET))).contains(LOST);
+        until(() -> users.inFlight() == 0);
+    }
+
+    @Test
+    void waitsIfRequestMayNotUseTheOtherInstance() throws Exception {
+        vanish(users.start(hanging()));
+        HttpInstance unused = HttpInstance.start("users", "u-2");
+        users.running.add(unused);
+        users.offer(unused.instance().weight(0).build());
+
+        assertThat(afterThirtySeconds(send(GET))).contains(LOST);
+    }
+
+    @Test
+    void movesCustomBodyThatCanBeReplayed() throws Exception {
+        vanish(users.start(hanging()));
+        users.start();
+
+        CompletableFuture<String> call = send(put(() -> new ByteArrayInputStream(new byte[10])));
+        seconds(2, call);
+
+        assertThat(call).succeedsWithin(SOON).isEqualTo("u-2");
+    }
+
+    @Test
+    void waitsIfCustomBodyIsConsumed() throws Exception {
+        vanish(users.start(hanging()));
+        users.start();
+        InputStream once = new ByteArrayInputStream(new byte[10]);
+
+        assertThat(afterThirtySeconds(send(put(() -> once)))).contains(LOST, "cannot be replayed");
+    }
+
+    @Test
+    void retriesHttp2RequestOnlyAfterThirtySeconds() throws Exception {
+        client = users.clients.like(new OkHttpClient.Builder()
+                .protocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE))
+                .readTimeout(Duration.ZERO)
+                .build());
+        MockWebServer first = http2(new MockResponse.Builder().onResponseStart(SocketEffect.Stall.INSTANCE));
+        http2(new MockResponse.Builder().body("second"));
+        table.set(first.getPort(), 100, 3);
+        arrived.countDown();
+
+        CompletableFuture<String> call = send(GET);
+        assertThat(first.takeRequest(60, TimeUnit.SECONDS)).isNotNull();
+        seconds(29, call);
+        assertThat(call).isNotDone();
+        // The server's last frame may have arrived late, which restarts the silence.
+        until(() -> {
+            time.advance(Duration.ofMillis(500));
+            return call.isDone();
+        });
+
+        assertThat(call).isCompletedWithValue("second");
+    }
+
+    private MockWebServer http2(MockResponse.Builder response) throws IOException {
+        MockWebServer server = new MockWebServer();
+        server.setProtocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE));
+        server.enqueue(response.build());
+        return users.start(server);
+    }
+
+    private TestedService service(UnaryOperator<ServicePolicy.Builder> policy) {
+        return TestedService.on(CallRuntime.virtual(time), CallRuntime.config().withTcpTable(table), policy);
+    }
+
+    private HttpHandler hanging() {
+        return exchange -> {
+            exchange.getRequestBody().readAllBytes();
+            arrived.countDown();
+            users.hang();
+        };
+    }
+
+    private void vanish(HttpInstance instance) {
+        ServiceInstance address = instance.instance().build();
+        table.set(address.port(), 100, 3);
+    }
+
+    /** Starts a call, and waits until the first instance has read the request. */
+    private CompletableFuture<String> send(Request request) throws InterruptedException {
+        CompletableFuture<String> call = CompletableFuture.supplyAsync(
+                () -> {
+                    try (Response response = client.newCall(request).execute()) {
+                        return response.body().string();
+                    } catch (IOException e) {
+                        return e.toString();
+                    }
+                },
+                TestedService.OWN_THREAD);
+        assertThat(arrived.await(60, TimeUnit.SECONDS)).isTrue();
+        return call;
+    }
+
+    private String afterThirtySeconds(CompletableFuture<String> call) throws Exception {
+        seconds(29, call);
+        assertThat(call).isNotDone();
+        seconds(1, call);
+        return call.get(60, TimeUnit.SECONDS);
+    }
+
+    /** Advances time one check at a time, and waits for each background reading to schedule the next check. */
+    private void seconds(int seconds, CompletableFuture<String> call) {
+        for (int i = 0; i < 2 * seconds; i++) {
+            time.advance(Duration.ofMillis(500));
+            until(() -> time.pending() > 0 || call.isDone());
+        }
+    }
+
+    private static void until(Callable<Boolean> condition) {
+        await().atMost(SOON)
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(1))
+                .until(condition);
+    }
+
+    private static Request put(Supplier<InputStream> content) {
+        return TestedService.request()
+                .put(new RequestBody() {
+                    @Override
+                    public MediaType contentType() {
+                        return MediaType.get("application/octet-stream");
+                    }
+
+                    @Override
+                    public void writeTo(BufferedSink sink) throws IOException {
+                        sink.write(content.get().readAllBytes());
+                    }
+                })
+                .build();
+    }
+}
