@@ -236,6 +236,9 @@ public final class CachedService {
     /** Records that a registry has paused the watch of this service until the service is used again. */
     void paused(int registry) {
         if (known && !isInUse()) {
+            synchronized (lock) {
+                views.get(registry).current.setPaused(true);
+            }
             paused.add(views.get(registry));
         }
     }
@@ -281,6 +284,9 @@ public final class CachedService {
             if (!closed && change.test(view)) {
                 replaceSnapshot(view.actual(source), Duration.ZERO);
                 mergedViews.changed(view, balancer.snapshot());
+            }
+            if (source == Source.PUSH) {
+                view.current.setPaused(false);
             }
             // Some watches confirm every service once per second, even if nothing has changed. Such a confirmation
             // alone should not restart the periodic work for an idle service.

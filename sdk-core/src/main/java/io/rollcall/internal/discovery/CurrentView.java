@@ -23,6 +23,7 @@ final class CurrentView {
 
     private @Nullable ServiceView view;
     private boolean fromDisk;
+    private boolean paused;
     private @Nullable String previousIncarnation;
     private long replacedNanos;
 
@@ -40,6 +41,14 @@ final class CurrentView {
     }
 
     /**
+     * Sets whether the registry has paused its watch. Without a watch, instances can drain and deregister unnoticed, so
+     * an empty list is no sign that the registry has lost them.
+     */
+    void setPaused(boolean paused) {
+        this.paused = paused;
+    }
+
+    /**
      * Applies {@code received} unless it is older than the current view.
      *
      * @param requestedNanos the start time of the request or watch that delivered the view
@@ -50,7 +59,7 @@ final class CurrentView {
         if (fromDisk) {
             fromDisk = false;
             lost.responded(nowNanos);
-            lost.updateFromDisk(current, received, nowNanos);
+            lost.updateAfterGap(current, received, nowNanos);
             view = received;
             return true;
         }
@@ -67,7 +76,11 @@ final class CurrentView {
             replacedNanos = nowNanos;
         }
         lost.responded(nowNanos);
-        lost.update(current, received, nowNanos);
+        if (paused) {
+            lost.updateAfterGap(current, received, nowNanos);
+        } else {
+            lost.update(current, received, nowNanos);
+        }
         view = received;
         return true;
     }

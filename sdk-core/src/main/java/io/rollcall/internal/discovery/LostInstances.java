@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  *       removed. A registry failure is the likely cause, because a real shutdown usually drains instances one by one.
  * </ul>
  *
- * <p>If the previous instance list came from a snapshot file, only the first of these cases applies. The file may be
- * old, so its instances may really have stopped.
+ * <p>If the previous instance list came from a snapshot file or its watch was paused, only the first of these cases
+ * applies. The list may be old, so its instances may really have stopped.
  *
  * <p>When a few leases expire, the instances are assumed to have stopped. If there are more expired leases than UP
  * instances, a network failure is more likely. Rollcall then keeps using the expired instances too, as in Eureka's
@@ -96,8 +96,8 @@ final class LostInstances {
         update(before, after, lost, nowNanos);
     }
 
-    /** Compares a view from disk with the first view from the registry, and records which instances were lost. */
-    void updateFromDisk(@Nullable ServiceView before, ServiceView after, long nowNanos) {
+    /** Records which instances were lost since a view that came from disk, or whose watch was paused. */
+    void updateAfterGap(@Nullable ServiceView before, ServiceView after, long nowNanos) {
         update(before, after, before != null && isNewIncarnation(before, after), nowNanos);
     }
 

@@ -94,4 +94,37 @@ class PausedWatchTest {
 
         assertThat(users.isReady()).isTrue();
     }
+
+    @Test
+    void doesNotRetainInstancesThatLeftWhileWatchWasPaused() {
+        registry.pushes("a", 2, up("one"), up("two"));
+        watch.paused("users");
+
+        registry.holds("a", 3);
+        fixture.io = Runnable::run;
+        users.awaitKnown();
+
+        assertThat(users.balancer().snapshot().revision()).isEqualTo(3);
+        assertThat(ids(users)).isEmpty();
+    }
+
+    @Test
+    void doesNotRetainInstancesThatResumedWatchNoLongerLists() {
+        registry.pushes("a", 2, up("one"), up("two"));
+        watch.paused("users");
+
+        registry.pushes("a", 3);
+
+        assertThat(ids(users)).isEmpty();
+    }
+
+    @Test
+    void retainsLostInstancesAgainAfterWatchHasResumed() {
+        watch.paused("users");
+        registry.pushes("a", 2, up("one"), up("two"));
+
+        registry.pushes("a", 3);
+
+        assertThat(ids(users)).containsExactly("one", "two");
+    }
 }
