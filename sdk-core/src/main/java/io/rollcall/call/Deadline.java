@@ -2,6 +2,8 @@ package io.rollcall.call;
 
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +51,7 @@ public final class Deadline {
     private final long startNanos;
     private final @Nullable Duration allowed;
     private volatile boolean lifted;
+    private volatile @Nullable BooleanSupplier responseCommitted;
 
     private Deadline(TimeSource time, long startNanos, @Nullable Duration allowed) {
         this.time = time;
@@ -98,6 +101,11 @@ public final class Deadline {
 
     /** Returns the remaining time, or zero if the deadline has expired. Returns null if there is no limit. */
     public @Nullable Duration left() {
+        BooleanSupplier committed = responseCommitted;
+        if (committed != null && committed.getAsBoolean()) {
+            lifted = true;
+            responseCommitted = null;
+        }
         if (allowed == null || lifted) {
             return null;
         }
@@ -112,15 +120,30 @@ public final class Deadline {
     }
 
     /**
-     * Disables this deadline because the response is complete. Calls that start afterwards, for example in a background
-     * task, are not limited by the deadline. Running calls keep their time limit. If the request failed after its
-     * deadline, the deadline stays active in order to stop work that the caller has abandoned.
+     * Disables this deadline because the response is committed or complete. Calls that start afterwards, for example in
+     * a background task, are not limited by the deadline. Running calls keep their time limit. If the request failed
+     * after its deadline, the deadline stays active in order to stop work that the caller has abandoned.
      *
      * @param failed whether the request ended with a server error or was cancelled
      */
     public void responseCompleted(boolean failed) {
         if (allowed != null && !(failed && isPassed())) {
             lifted = true;
+        }
+        responseCommitted = null;
+    }
+
+    /**
+     * Disables this deadline as soon as {@code responseCommitted} returns true. An HTTP caller's timeout ends with the
+     * response headers, so the deadline must not stop the calls that produce a streamed body. Use this method if the
+     * server has no callback for the commit. Otherwise, call {@link #responseCompleted} from that callback.
+     *
+     * @param responseCommitted tests whether the headers of a response other than a server error have been sent; runs
+     *     on any thread that reads this deadline, until {@link #responseCompleted} is called
+     */
+    public void disableWhen(BooleanSupplier responseCommitted) {
+        if (allowed != null) {
+            this.responseCommitted = Objects.requireNonNull(responseCommitted, "responseCommitted");
         }
     }
 

@@ -47,6 +47,7 @@ final class CallerFilter extends OncePerRequestFilter {
         try (Deadline.Scope scope = left.open();
                 PropagatedHeaders.Scope propagated = headers.open()) {
             if (known == null && left != Deadline.none()) {
+                left.disableWhen(() -> isCommittedWithoutError(response));
                 RequestEnd.serve(
                         request,
                         response,
@@ -55,6 +56,14 @@ final class CallerFilter extends OncePerRequestFilter {
             } else {
                 chain.doFilter(request, response);
             }
+        }
+    }
+
+    private static boolean isCommittedWithoutError(HttpServletResponse response) {
+        try {
+            return response.isCommitted() && response.getStatus() < HttpServletResponse.SC_INTERNAL_SERVER_ERROR;
+        } catch (IllegalStateException recycled) { // A background task can ask just as the request completes.
+            return false;
         }
     }
 

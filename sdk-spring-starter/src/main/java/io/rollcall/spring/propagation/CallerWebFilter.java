@@ -52,6 +52,8 @@ class CallerWebFilter implements WebFilter, Ordered {
     }
 
     private static Mono<Void> inTime(Deadline deadline, Duration left, Mono<Void> served, ServerHttpResponse response) {
+        // The caller's timeout ends with the response headers.
+        response.beforeCommit(() -> Mono.fromRunnable(() -> deadline.responseCompleted(isServerError(response))));
         return deadline.isPassed()
                 ? refused(response)
                 : served.contextWrite(context -> context.put(ReactiveCaller.DEADLINE, deadline))

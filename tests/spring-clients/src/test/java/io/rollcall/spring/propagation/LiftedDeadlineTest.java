@@ -1,5 +1,6 @@
 package io.rollcall.spring.propagation;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,11 +11,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.core.io.buffer.DataBuffer;
 import org.springframework.http.HttpStatus;
 import org.springframework.mock.http.server.reactive.MockServerHttpRequest;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
 import org.springframework.mock.web.server.MockServerWebExchange;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Work that continues after the response is no longer limited by the request's deadline. */
@@ -53,6 +58,39 @@ class LiftedDeadlineTest {
         });
 
         assertThat(served.get() == null || deadline().isPassed()).isTrue(); // A busy machine may reject the request.
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200, true", "500, false"})
+    void committedServletResponseLiftsDeadlineUnlessItIsServerError(int status, boolean lifted) throws Exception {
+        request.addHeader(Deadline.HEADER, "600000");
+
+        filter.doFilter(request, response, (in, out) -> {
+            response.setStatus(status);
+            assertThat(Deadline.current().left()).isNotNull();
+            out.flushBuffer();
+            assertThat(Deadline.current().left() == null).isEqualTo(lifted);
+        });
+
+        assertThat(response.isCommitted()).isTrue();
+    }
+
+    @Test
+    void committedReactiveResponseLiftsDeadlineWhileBodyIsStreamed() {
+        MockServerWebExchange exchange =
+                MockServerWebExchange.from(MockServerHttpRequest.get("/").header(Deadline.HEADER, "600000"));
+        Flux<DataBuffer> rows = Flux.range(0, 2)
+                .concatMap(
+                        row -> Mono.deferContextual(context ->
+                                Mono.just(ReactiveCaller.deadline(context).left() == null ? "unlimited;" : "limited;")),
+                        0)
+                .map(text -> exchange.getResponse().bufferFactory().wrap(text.getBytes(UTF_8)));
+
+        new CallerWebFilter(Deadline.HEADER, NO_HEADERS)
+                .filter(exchange, next -> next.getResponse().writeWith(rows))
+                .block(SOON);
+
+        assertThat(exchange.getResponse().getBodyAsString().block(SOON)).isEqualTo("limited;unlimited;");
     }
 
     @Test
