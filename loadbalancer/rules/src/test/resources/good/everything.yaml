@@ -52,6 +52,7 @@ services:
       minPerSecond: 5
       onStatus: [429, 503]
       onTimeout: false
+      nonIdempotentOnTooManyRequests: true
       backoff: {base: 40ms, max: 1s}
       maxRetryAfter: 500ms
     hedging: {percentile: 0.95}

@@ -182,6 +182,8 @@ public record ServiceProperties(
      * @param minPerSecond Number of retries per second that are allowed regardless of the budget. Default: 10.
      * @param onStatus HTTP status codes that trigger a retry if the request is retryable. Default: 429,502,503,504.
      * @param onTimeout Whether a timeout triggers a retry if the request is retryable. Default: true.
+     * @param nonIdempotentOnTooManyRequests Whether a non-idempotent request is retried after a 429 response without
+     *     the X-Rollcall-Refused header. Default: false.
      * @param backoff Backoff before a retry that a status code triggered.
      * @param maxRetryAfter Longest Retry-After delay that Rollcall waits for. Default: 1s.
      * @param perAttemptTimeout Replaced by attempt-timeout. Startup fails if this property is set.
@@ -194,6 +196,7 @@ public record ServiceProperties(
             @Nullable Integer minPerSecond,
             @Nullable List<Integer> onStatus,
             @Nullable Boolean onTimeout,
+            @Nullable Boolean nonIdempotentOnTooManyRequests,
             @Nullable Backoff backoff,
             @Nullable Duration maxRetryAfter,
             @Nullable Duration perAttemptTimeout,

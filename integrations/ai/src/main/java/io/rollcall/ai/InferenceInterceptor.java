@@ -114,12 +114,13 @@ record InferenceInterceptor(Rollcall rollcall, Map<ServiceInstance, LoadPoller> 
     }
 
     /**
-     * Adds a header to a 503 response, which tells Rollcall that the server did not process the inference request.
-     * Model servers send 503 when they are overloaded or still loading the model.
+     * Adds a header to a 429 or 503 response, which tells Rollcall that the server did not process the inference
+     * request. Model servers send these statuses when they are overloaded or still loading the model.
      */
     static Response markRejection(Chain attempt) throws IOException {
         Response response = attempt.proceed(attempt.request());
-        return response.code() == UNAVAILABLE && attempt.request().tag(InferenceInterceptor.class) != null
+        return (response.code() == UNAVAILABLE || response.code() == TOO_MANY_REQUESTS)
+                        && attempt.request().tag(InferenceInterceptor.class) != null
                 ? response.newBuilder().header(RefusedRequest.HEADER, "true").build()
                 : response;
     }

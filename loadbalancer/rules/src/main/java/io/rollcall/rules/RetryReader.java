@@ -27,6 +27,7 @@ final class RetryReader {
                         .read("minPerSecond", v -> v.integer(0, MAX_PER_SECOND, retry::minPerSecond))
                         .read("onStatus", v -> statuses(v, retry))
                         .read("onTimeout", v -> v.flag(retry::onTimeout))
+                        .read("nonIdempotentOnTooManyRequests", v -> v.flag(retry::nonIdempotentOnTooManyRequests))
                         .refuse("perAttemptTimeout", "use attemptTimeout, next to retry")
                         .refuse("totalTimeout", "use timeout, next to retry")
                         .read("backoff", v -> backoff(v, retry))

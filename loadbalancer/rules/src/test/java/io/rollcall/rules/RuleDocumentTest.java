@@ -131,6 +131,7 @@ class RuleDocumentTest {
                         .minPerSecond(5)
                         .onStatus(429, 503)
                         .onTimeout(false)
+                        .nonIdempotentOnTooManyRequests(true)
                         .backoff(Duration.ofMillis(40), Duration.ofSeconds(1))
                         .maxRetryAfter(Duration.ofMillis(500))
                         .build());

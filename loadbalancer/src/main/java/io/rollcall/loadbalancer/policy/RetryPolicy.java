@@ -22,6 +22,7 @@ import java.util.TreeSet;
  * @param minPerSecond the number of retries per second that are allowed regardless of the budget
  * @param statuses an unmodifiable set of the HTTP status codes that trigger a retry
  * @param onTimeout whether a retryable request is retried after a timeout
+ * @param nonIdempotentOnTooManyRequests whether a non-idempotent request is retried after any 429 response
  * @param backoffBase the initial backoff after a retryable status code, which doubles with each retry
  * @param backoffMax the maximum backoff after a retryable status code
  * @param maxRetryAfter the longest {@code Retry-After} delay that the client waits for
@@ -33,6 +34,7 @@ public record RetryPolicy(
         int minPerSecond,
         Set<Integer> statuses,
         boolean onTimeout,
+        boolean nonIdempotentOnTooManyRequests,
         Duration backoffBase,
         Duration backoffMax,
         Duration maxRetryAfter) {
@@ -80,6 +82,7 @@ public record RetryPolicy(
         private int minPerSecond = 10;
         private Set<Integer> statuses = Set.of(429, 502, 503, 504);
         private boolean onTimeout = true;
+        private boolean nonIdempotentOnTooManyRequests;
         private Duration backoffBase = Duration.ofMillis(25);
         private Duration backoffMax = Duration.ofMillis(250);
         private Duration maxRetryAfter = Duration.ofSeconds(1);
@@ -92,6 +95,7 @@ public record RetryPolicy(
             this.minPerSecond = from.minPerSecond;
             this.statuses = from.statuses;
             this.onTimeout = from.onTimeout;
+            this.nonIdempotentOnTooManyRequests = from.nonIdempotentOnTooManyRequests;
             this.backoffBase = from.backoffBase;
             this.backoffMax = from.backoffMax;
             this.maxRetryAfter = from.maxRetryAfter;
@@ -146,6 +150,17 @@ public record RetryPolicy(
         }
 
         /**
+         * Sets whether a non-idempotent request, such as a POST, is retried after any 429 response. By default, such a
+         * retry requires the response header {@code X-Rollcall-Refused}, because a service may pass on the 429 of a
+         * dependency after it has processed the request. Enable this setting only for a service that sends 429 before
+         * it does any work. Default: false.
+         */
+        public Builder nonIdempotentOnTooManyRequests(boolean retry) {
+            this.nonIdempotentOnTooManyRequests = retry;
+            return this;
+        }
+
+        /**
          * Sets the backoff after a retryable status code. The backoff starts at {@code base} and doubles with each
          * retry, up to {@code max}. Each delay is multiplied by a random factor from 0.5 to 1. Connection failures are
          * retried without backoff. Default: 25 ms to 250 ms.
@@ -174,7 +189,15 @@ public record RetryPolicy(
         /** Creates the retry policy. */
         public RetryPolicy build() {
             return new RetryPolicy(
-                    attempts, budget, minPerSecond, statuses, onTimeout, backoffBase, backoffMax, maxRetryAfter);
+                    attempts,
+                    budget,
+                    minPerSecond,
+                    statuses,
+                    onTimeout,
+                    nonIdempotentOnTooManyRequests,
+                    backoffBase,
+                    backoffMax,
+                    maxRetryAfter);
         }
     }
 }

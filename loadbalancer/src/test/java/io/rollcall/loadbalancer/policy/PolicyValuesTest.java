@@ -137,6 +137,7 @@ class PolicyValuesTest {
                 .minPerSecond(7)
                 .onStatus(500)
                 .onTimeout(false)
+                .nonIdempotentOnTooManyRequests(true)
                 .backoff(Duration.ofMillis(7), Duration.ofMillis(70))
                 .maxRetryAfter(Duration.ofSeconds(7))
                 .build();

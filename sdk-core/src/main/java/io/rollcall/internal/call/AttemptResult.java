@@ -39,11 +39,11 @@ public interface AttemptResult {
     }
 
     /**
-     * Returns whether the instance rejected the request without processing it. A rejection is a 429 response, or a 503
-     * response with the {@code X-Rollcall-Refused} header.
+     * Returns whether the instance rejected the request without processing it. A rejection is a 429 or 503 response
+     * with the {@code X-Rollcall-Refused} header. The status alone may have been passed on from a dependency.
      */
     default boolean isRefused() {
-        return outcome() == Outcome.OVERLOADED && (status() < SERVER_ERRORS || isMarkedAsRefused());
+        return isMarkedAsRefused() && outcome() == Outcome.OVERLOADED;
     }
 
     /**

@@ -48,6 +48,7 @@ public record RetryDecision(
     /** The reason for not retrying a request whose body cannot be replayed. */
     public static final String BODY_IS_CONSUMED = "the request's body cannot be replayed";
 
+    private static final int TOO_MANY_REQUESTS = 429;
     private static final RetryDecision FINAL = new RetryDecision(null, Duration.ZERO, null);
 
     public static RetryDecision after(AttemptResult attempt, CallState call) {
@@ -197,9 +198,12 @@ public record RetryDecision(
     }
 
     private static boolean isRepeatable(AttemptResult attempt, CallState call) {
+        boolean rejected = attempt.isRefused()
+                || (attempt.status() == TOO_MANY_REQUESTS
+                        && call.policy().retry().nonIdempotentOnTooManyRequests());
         return isRepeatable(call.request())
                 || !attempt.isSent()
-                || (attempt.isRefused() && call.request().isReplayable());
+                || (rejected && call.request().isReplayable());
     }
 
     /** Decides whether to send a hedge to a second instance because the first attempt is slow. */

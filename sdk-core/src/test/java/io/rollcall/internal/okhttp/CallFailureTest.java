@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.http.RefusedRequest;
 import io.rollcall.http.ServiceCallException;
 import io.rollcall.http.ServiceCallException.Reason;
 import io.rollcall.internal.jdkclient.BalancedHttpClient;
@@ -55,6 +56,7 @@ class CallFailureTest {
     void listsEachAttemptWithOutcomeAndDuration() {
         users.start(exchange -> {
             time.advance(Duration.ofMillis(40));
+            exchange.getResponseHeaders().set(RefusedRequest.HEADER, "true");
             HttpInstance.answer(exchange, 429, "full");
         });
         users.start().close();

@@ -2,6 +2,7 @@ package io.rollcall.internal.okhttp.attempt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.http.RefusedRequest;
 import io.rollcall.internal.okhttp.CallRuntime;
 import io.rollcall.internal.okhttp.TestedService;
 import io.rollcall.model.Outcome;
@@ -29,7 +30,7 @@ class OverloadedInstancesTest {
     @ParameterizedTest
     @CsvSource({
         "429, Server, test, GET",
-        "429, Server, test, POST",
+        "429, X-Rollcall-Refused, true, POST",
         "503, Retry-After, 60, GET",
         "503, X-Rollcall-Refused, true, GET",
         "503, X-Rollcall-Refused, true, POST"
@@ -53,8 +54,41 @@ class OverloadedInstancesTest {
     }
 
     @Test
-    void doesNotReplayOneShotBody() throws IOException {
+    void doesNotRetryPostAfter429ThatMayHaveBeenPassedOn() throws IOException {
         users.start(429);
+        HttpInstance second = users.start();
+
+        assertThat(users.text(request("POST"))).isEqualTo("status 429");
+        assertThat(second.requests()).isEmpty();
+        assertThat(users.outcomes).containsExactly(Outcome.OVERLOADED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"429, u-2", "503, status 503"})
+    void policyMayAllowRetryOfPostAfterPlain429(int status, String result) throws IOException {
+        try (TestedService trusted = TestedService.on(
+                CallRuntime.virtual(new VirtualScheduler()),
+                policy -> policy.retry(retry -> retry.nonIdempotentOnTooManyRequests(true)))) {
+            trusted.start(status, "Retry-After", "1");
+            trusted.start();
+
+            assertThat(trusted.text(request("POST"))).isEqualTo(result);
+        }
+    }
+
+    @Test
+    void removesMarkerFromReturnedResponse() throws IOException {
+        users.start(503, RefusedRequest.HEADER, "true");
+
+        try (Response response = users.call(request("POST"))) {
+            assertThat(response.code()).isEqualTo(503);
+            assertThat(response.header(RefusedRequest.HEADER)).isNull();
+        }
+    }
+
+    @Test
+    void doesNotReplayOneShotBody() throws IOException {
+        users.start(429, RefusedRequest.HEADER, "true");
         HttpInstance second = users.start();
 
         assertThat(users.text(TestedService.request()

@@ -1,5 +1,6 @@
 package io.rollcall.spring.internal.call;
 
+import io.rollcall.http.RefusedRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
@@ -22,16 +23,23 @@ final class BalancedResponse implements ClientHttpResponse {
     }
 
     /**
-     * Lowers the Retry-After header of this response if an earlier attempt received a shorter Retry-After delay. The
-     * change is made on a copy of the headers, because the original headers may be read-only.
+     * Prepares the headers for the application. Removes the rejection marker, and lowers Retry-After if an earlier
+     * attempt received a shorter delay.
      */
-    void shortenRetryAfter() {
-        attempt.shortenRetryAfter((name, value) -> {
-            HttpHeaders changed = new HttpHeaders();
-            response.getHeaders().forEach(changed::addAll);
-            changed.set(name, value);
-            headers = changed;
-        });
+    void adjustHeaders() {
+        if (response.getHeaders().getFirst(RefusedRequest.HEADER) != null) {
+            HeaderValues.remove(writableHeaders(), RefusedRequest.HEADER);
+        }
+        attempt.shortenRetryAfter((name, value) -> writableHeaders().set(name, value));
+    }
+
+    /** Returns a copy of the headers, because the original headers may be read-only. */
+    private HttpHeaders writableHeaders() {
+        if (headers == null) {
+            headers = new HttpHeaders();
+            response.getHeaders().forEach(headers::addAll);
+        }
+        return headers;
     }
 
     @Override

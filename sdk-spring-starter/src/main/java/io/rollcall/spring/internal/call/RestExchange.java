@@ -35,7 +35,7 @@ public final class RestExchange {
             attempt.responded(received.getStatusCode().value(), received.getHeaders());
             return new BalancedResponse(received, attempt);
         });
-        response.shortenRetryAfter();
+        response.adjustHeaders();
         return response;
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.spring.internal.call;
 
+import io.rollcall.http.RefusedRequest;
 import io.rollcall.spring.internal.propagation.PropagatedHeaders;
 import io.rollcall.spring.internal.propagation.ReactiveCaller;
 import java.io.IOException;
@@ -113,7 +114,8 @@ public final class WebClientExchange {
                             .doOnError(attempt::bodyFailed)
                             .doFinally(signal -> attempt.close()));
             attempt.shortenRetryAfter((name, value) -> balanced.headers(headers -> headers.set(name, value)));
-            return balanced.build();
+            return balanced.headers(headers -> HeaderValues.remove(headers, RefusedRequest.HEADER))
+                    .build();
         }
 
         /**

@@ -65,7 +65,7 @@ class ConfiguredPoliciesTest {
                 timeout: 3s
                 attempt-timeout: 1s
                 bulkhead: {max-concurrent-calls: 50, max-queued-calls: 10}
-                retry: {attempts: 4, budget: 0.1, min-per-second: 5, on-status: [502, 503], on-timeout: false, backoff: {base: 10ms, max: 50ms}, max-retry-after: 2s}
+                retry: {attempts: 4, budget: 0.1, min-per-second: 5, on-status: [502, 503], on-timeout: false, non-idempotent-on-too-many-requests: true, backoff: {base: 10ms, max: 50ms}, max-retry-after: 2s}
                 hedging: {percentile: 0.95}
               order-service:
                 strategy: ring-hash
@@ -93,6 +93,7 @@ class ConfiguredPoliciesTest {
                 "min-per-second",
                 "on-status",
                 "on-timeout",
+                "non-idempotent-on-too-many-requests",
                 "attempt-timeout",
                 "max-concurrent-calls",
                 "max-queued-calls",

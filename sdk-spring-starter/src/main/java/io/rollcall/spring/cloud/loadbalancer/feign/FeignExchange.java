@@ -2,6 +2,7 @@ package io.rollcall.spring.cloud.loadbalancer.feign;
 
 import feign.Request;
 import feign.Response;
+import io.rollcall.http.RefusedRequest;
 import io.rollcall.spring.internal.call.BalancedService;
 import io.rollcall.spring.internal.call.BalancedStream;
 import io.rollcall.spring.internal.call.RequestParts;
@@ -65,13 +66,11 @@ final class FeignExchange {
 
         /** Returns the response for the application. Closing the response body closes the attempt. */
         private Response response() throws IOException {
-            Response.Builder returned = received.toBuilder();
-            attempt.shortenRetryAfter((name, value) -> {
-                Map<String, Collection<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-                headers.putAll(received.headers());
-                headers.put(name, List.of(value));
-                returned.headers(headers);
-            });
+            Map<String, Collection<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+            headers.putAll(received.headers());
+            headers.remove(RefusedRequest.HEADER);
+            attempt.shortenRetryAfter((name, value) -> headers.put(name, List.of(value)));
+            Response.Builder returned = received.toBuilder().headers(headers);
             Response.Body body = received.body();
             if (body == null) {
                 attempt.close();

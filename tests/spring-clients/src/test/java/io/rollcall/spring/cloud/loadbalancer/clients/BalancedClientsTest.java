@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpExchange;
 import io.rollcall.call.Deadline;
 import io.rollcall.event.CallAttemptEvent;
+import io.rollcall.http.RefusedRequest;
 import io.rollcall.http.RequestsInFlight;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.route.RequestMatch;
@@ -279,7 +280,10 @@ class BalancedClientsTest {
 
     private Fleet fullAndIdle(ClientKind kind) throws Exception {
         Fleet users = fleet(kind);
-        users.add("1.0.0", exchange -> HttpInstance.answer(exchange, 429, "busy"));
+        users.add("1.0.0", exchange -> {
+            exchange.getResponseHeaders().set(RefusedRequest.HEADER, "true");
+            HttpInstance.answer(exchange, 429, "busy");
+        });
         users.add("1.0.0");
         follow(kind, users, 2);
         return users;

@@ -176,6 +176,20 @@ class CallContractTest {
 
     @ParameterizedTest
     @MethodSource(CLIENTS)
+    void postIsStoredOnceWhen429IsPassedOn(ContractClient client) throws Exception {
+        HttpHandler passingOn = exchange -> {
+            exchange.getRequestBody().readAllBytes();
+            HttpInstance.answer(exchange, 429, "stored");
+        };
+        Stream.generate(() -> passingOn).limit(3).forEach(handler -> users.add("1.0.0", handler));
+        configure(client, 3, policy -> policy);
+
+        assertThat(post(client).status()).isEqualTo(429);
+        assertThat(users.requests()).isOne();
+    }
+
+    @ParameterizedTest
+    @MethodSource(CLIENTS)
     void onlyProbeMisjudgesInstanceThatStopsAfterRedirecting(ContractClient client) throws Exception {
         AtomicInteger orders = new AtomicInteger();
         String dead = deadUrl();
