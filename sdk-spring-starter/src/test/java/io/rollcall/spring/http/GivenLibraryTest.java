@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import io.rollcall.Rollcall;
+import io.rollcall.http.RefusedRequest;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
+import io.rollcall.testing.HttpInstance;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
@@ -31,6 +34,7 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.webclient.autoconfigure.WebClientAutoConfiguration;
 import org.springframework.boot.webclient.autoconfigure.service.ReactiveHttpServiceClientAutoConfiguration;
+import org.springframework.http.HttpHeaders;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
@@ -42,6 +46,7 @@ import org.springframework.web.reactive.function.client.support.WebClientHttpSer
 import org.springframework.web.service.annotation.GetExchange;
 import org.springframework.web.service.registry.HttpServiceGroup.ClientType;
 import org.springframework.web.service.registry.ImportHttpServices;
+import reactor.core.publisher.Mono;
 
 /** Tests balanced builders with a custom HTTP library, which applications set to configure timeouts or pools. */
 class GivenLibraryTest {
@@ -254,6 +259,64 @@ class GivenLibraryTest {
                     .allSatisfy(
                             request -> assertThat(request.getRequestHeaders().get("Signature"))
                                     .containsExactly("u-2 GET /a"));
+        });
+    }
+
+    @Test
+    void webClientRetryCarriesOnlyHeadersOfItsOwnInstance() {
+        HttpInstance partner = users.add("1.0.0", exchange -> HttpInstance.answer(exchange, 503, "busy"));
+        AttemptCustomizer key = (instance, method, url, headers) -> {
+            if (instance.id().equals("u-3")) {
+                headers.setBearerAuth("partner");
+            }
+        };
+        app.withPropertyValues("rollcall.defaults.strategy=round-robin")
+                .withBean(AttemptCustomizer.class, () -> key)
+                .run(context -> {
+                    WebClient web = context.getBean("rollcallWebClientBuilder", WebClient.Builder.class)
+                            .build();
+
+                    assertBalanced(() -> web.put()
+                            .uri("http://user-service/")
+                            .bodyValue("text")
+                            .retrieve()
+                            .bodyToMono(String.class)
+                            .block(SOON));
+
+                    assertThat(partner.requests()).isNotEmpty();
+                    assertThat(users.instance(2).requests())
+                            .extracting(HttpExchange::getRequestHeaders)
+                            .allSatisfy(headers -> assertThat(headers)
+                                    .containsKey("Content-type")
+                                    .doesNotContainKey("Authorization"));
+                });
+    }
+
+    @Test
+    void clientsRemoveRejectionMarker() {
+        users.kill(2);
+        users.add("1.0.0", exchange -> {
+            exchange.getResponseHeaders().set(RefusedRequest.HEADER, "true");
+            HttpInstance.answer(exchange, 429, "busy");
+        });
+        app.withPropertyValues("rollcall.defaults.retry.on-status=503").run(context -> {
+            RestClient rest = context.getBean("rollcallRestClientBuilder", RestClient.Builder.class)
+                    .requestFactory(new SimpleClientHttpRequestFactory())
+                    .build();
+            WebClient web = context.getBean("rollcallWebClientBuilder", WebClient.Builder.class)
+                    .build();
+
+            assertThat(List.of(
+                            rest.get()
+                                    .uri("http://user-service/")
+                                    .<HttpHeaders>exchange((request, response) -> response.getHeaders()),
+                            web.get()
+                                    .uri("http://user-service/")
+                                    .exchangeToMono(response ->
+                                            Mono.just(response.headers().asHttpHeaders()))
+                                    .block(SOON)))
+                    .allSatisfy(headers ->
+                            assertThat(headers.getFirst(RefusedRequest.HEADER)).isNull());
         });
     }
 

@@ -1,21 +1,25 @@
 package io.rollcall.spring.internal.call;
 
-import io.rollcall.time.TimeSource;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.core.NestedExceptionUtils;
 import org.springframework.http.client.ClientHttpResponse;
 
 /**
  * Enforces the attempt timeout on a blocking HTTP library by interrupting the calling thread. Interrupting is necessary
  * because Spring has no per-request timeout. The interrupt flag is cleared before control returns to the application.
+ *
+ * <p>Only the JDK's client and Reactor Netty are interrupted. Jetty would abandon the request without freeing its
+ * connection. Apache HttpClient and HttpURLConnection would ignore the interrupt, which could then hit the
+ * application's code. Interceptors and wrappers hide the library's request factory, so this class finds the library in
+ * the stack trace of the waiting thread. The stack trace is read only after the timeout has expired.
  *
  * <p><em>Concurrency:</em> this object's monitor ensures that the timer interrupts the thread only while the HTTP
  * library is running.
@@ -23,34 +27,46 @@ import org.springframework.http.client.ClientHttpResponse;
 public final class AttemptInterrupter {
     private static final Logger LOG = LoggerFactory.getLogger(AttemptInterrupter.class);
 
-    /**
-     * If the HTTP library has not returned within this time after an interrupt, the library is assumed to ignore
-     * interrupts.
-     */
-    private static final Duration GRACE = Duration.ofMillis(100);
+    /** These requests are cancelled by an interrupt, and they run the code that writes the body on another thread. */
+    private static final Set<String> INTERRUPTIBLE = Set.of(
+            "org.springframework.http.client.JdkClientHttpRequest",
+            "org.springframework.http.client.ReactorClientHttpRequest");
+
+    /** The thread may not have reached the library yet, so the check is repeated. The delay doubles each time. */
+    private static final Duration FIRST_RECHECK = Duration.ofMillis(100);
+
+    /** A call that may never return is reported when the delay between two checks exceeds this value. */
+    private static final Duration MAX_QUIET_RECHECK = Duration.ofSeconds(1);
 
     private static final Set<String> WARNED_SERVICES = ConcurrentHashMap.newKeySet();
 
     private final Thread caller = Thread.currentThread();
+    private final String service;
+    private final Duration timeout;
     private boolean finished;
     private boolean interrupted;
-    private long interruptedNanos;
+    private boolean overran;
 
     /** Sends a request, and blocks until the response headers arrive. */
     public interface Exchange<R> {
         R execute() throws IOException;
     }
 
-    private AttemptInterrupter() {}
+    private AttemptInterrupter(String service, Duration timeout) {
+        this.service = service;
+        this.timeout = timeout;
+    }
 
     /**
      * Runs {@code exchange} within the timeout of {@code attempt}. A response that arrives late is still returned.
      *
-     * @throws SocketTimeoutException if the exchange fails after the timeout has expired
+     * @throws SocketTimeoutException if the exchange was interrupted because the timeout expired
      */
     public static <R> R run(SpringAttempt attempt, Exchange<R> exchange) throws IOException {
         Duration timeout = attempt.timeout();
-        return timeout == null ? exchange.execute() : new AttemptInterrupter().run(attempt, exchange, timeout);
+        return timeout == null
+                ? exchange.execute()
+                : new AttemptInterrupter(attempt.instance().service(), timeout).run(exchange);
     }
 
     /**
@@ -67,22 +83,15 @@ public final class AttemptInterrupter {
         });
     }
 
-    private <R> R run(SpringAttempt attempt, Exchange<R> exchange, Duration timeout) throws IOException {
+    private <R> R run(Exchange<R> exchange) throws IOException {
         CompletableFuture<Boolean> expired =
                 new CompletableFuture<Boolean>().completeOnTimeout(true, timeout.toNanos(), TimeUnit.NANOSECONDS);
-        expired.thenRun(this::interrupt);
+        expired.thenRun(() -> interrupt(FIRST_RECHECK));
         try {
-            R response = exchange.execute();
-            if (finish()) {
-                warnIfIgnored(attempt, timeout);
-            }
-            return response;
+            return exchange.execute();
         } catch (IOException | RuntimeException e) {
             if (!finish()) {
                 throw e;
-            }
-            if (!(NestedExceptionUtils.getMostSpecificCause(e) instanceof InterruptedException)) {
-                warnIfIgnored(attempt, timeout);
             }
             // Do not attach the original exception as the cause. Some frameworks interrupt the thread again if they
             // find an InterruptedException among the causes.
@@ -93,12 +102,22 @@ public final class AttemptInterrupter {
         }
     }
 
-    private synchronized void interrupt() {
-        if (!finished && !caller.isInterrupted()) {
-            interrupted = true;
-            interruptedNanos = TimeSource.system().nanoTime();
-            caller.interrupt();
+    /** Interrupts the caller if it waits in a library that handles interrupts. Otherwise, checks again later. */
+    private synchronized void interrupt(Duration recheck) {
+        if (finished || caller.isInterrupted()) {
+            return;
         }
+        if (Arrays.stream(caller.getStackTrace()).anyMatch(frame -> INTERRUPTIBLE.contains(frame.getClassName()))) {
+            interrupted = true;
+            caller.interrupt();
+            return;
+        }
+        overran = !recheck.equals(FIRST_RECHECK);
+        if (recheck.compareTo(MAX_QUIET_RECHECK) > 0) {
+            warn();
+        }
+        CompletableFuture.delayedExecutor(recheck.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+                .execute(() -> interrupt(recheck.multipliedBy(2)));
     }
 
     /**
@@ -108,18 +127,19 @@ public final class AttemptInterrupter {
     private synchronized boolean finish() {
         if (!finished && interrupted) {
             Thread.interrupted();
+        } else if (!finished && overran) {
+            warn();
         }
         finished = true;
         return interrupted;
     }
 
-    private synchronized void warnIfIgnored(SpringAttempt attempt, Duration timeout) {
-        String service = attempt.instance().service();
-        if (TimeSource.system().nanoTime() - interruptedNanos > GRACE.toNanos() && WARNED_SERVICES.add(service)) {
+    private void warn() {
+        if (WARNED_SERVICES.add(service)) {
             LOG.warn(
-                    "A call to {} exceeded its timeout of {}, because its HTTP library ignores interrupts, as Apache"
-                            + " HttpClient and HttpURLConnection do. Next: set the library's own timeout with"
-                            + " setReadTimeout on the request factory, or with spring.http.clients.read-timeout"
+                    "A call to {} exceeded its timeout of {}. Rollcall can stop the JDK's client and Reactor Netty, but"
+                            + " not Apache HttpClient, Jetty or HttpURLConnection. Next: set the library's own timeout"
+                            + " with setReadTimeout on the request factory, or with spring.http.clients.read-timeout"
                             + " (Spring Boot 3: spring.http.client.read-timeout). That property applies to Spring"
                             + " Boot's builders, not to new RestTemplate() or RestClient.builder().",
                     service,

@@ -22,6 +22,7 @@ final class TrackedBody {
     private final BodyInserter<?, ? super ClientHttpRequest> body;
     private volatile boolean read;
     private volatile byte @Nullable [] kept;
+    /** The headers that the inserter set to describe the kept body. */
     private volatile HttpHeaders headers = new HttpHeaders();
 
     TrackedBody(BodyInserter<?, ? super ClientHttpRequest> body) {
@@ -45,18 +46,20 @@ final class TrackedBody {
                 read = true;
                 return body.insert(tracked, context);
             }
-            headers.forEach(request.getHeaders()::putIfAbsent);
+            headers.forEach(request.getHeaders()::put);
             return tracked.write(known);
         };
     }
 
     private final class Tracked extends ClientHttpRequestDecorator {
         private final SpringAttempt attempt;
+        private final HttpHeaders before = new HttpHeaders();
         private volatile boolean streamed;
 
         private Tracked(ClientHttpRequest request, SpringAttempt attempt) {
             super(request);
             this.attempt = attempt;
+            request.getHeaders().forEach(before::addAll);
         }
 
         @Override
@@ -82,7 +85,14 @@ final class TrackedBody {
             byte[] bytes = new byte[buffer.readableByteCount()];
             buffer.read(bytes);
             DataBufferUtils.release(buffer);
-            headers = getHeaders();
+            // The other headers may have been added for this attempt's instance only.
+            HttpHeaders described = new HttpHeaders();
+            getHeaders().forEach((name, values) -> {
+                if (!values.equals(HeaderValues.of(before, name))) {
+                    described.addAll(name, values);
+                }
+            });
+            headers = described;
             kept = bytes;
             read = false;
             return bytes;

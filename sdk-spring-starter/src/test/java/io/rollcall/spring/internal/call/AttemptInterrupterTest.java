@@ -9,11 +9,14 @@ import io.rollcall.call.CallRequest;
 import io.rollcall.loadbalancer.policy.RetryPolicy;
 import io.rollcall.testing.HttpInstance;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -23,17 +26,19 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpRequest;
 import org.springframework.http.client.ClientHttpRequestFactory;
+import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
 
 @Isolated
 @ExtendWith(OutputCaptureExtension.class)
 class AttemptInterrupterTest {
     private final Rollcall rollcall = Rollcall.builder()
-            .registry("static:interrupted=127.0.0.1:1")
-            .service(
-                    "interrupted",
+            .registry("static:interrupted=127.0.0.1:1;deaf=127.0.0.1:1")
+            .defaultPolicy(
                     policy -> policy.attemptTimeout(Duration.ofMillis(20)).retry(RetryPolicy.off()))
             .build();
+
+    private String service = "interrupted";
 
     @AfterEach
     void stop() {
@@ -41,18 +46,33 @@ class AttemptInterrupterTest {
     }
 
     @Test
-    void interruptBecomesTimeoutAndIsCleared() {
-        assertThatThrownBy(() -> call(() -> {
-                    try {
-                        new CountDownLatch(1).await();
-                        return "never";
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt(); // Spring's request factories do the same.
-                        throw new IOException(e);
-                    }
-                }))
-                .isInstanceOf(SocketTimeoutException.class);
+    void interruptBecomesTimeoutAndIsCleared() throws IOException {
+        try (ServerSocket hanging = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            URI url = URI.create("http://127.0.0.1:" + hanging.getLocalPort());
+
+            assertThatThrownBy(() -> call(() -> new JdkClientHttpRequestFactory()
+                            .createRequest(url, HttpMethod.GET)
+                            .execute()
+                            .toString()))
+                    .isInstanceOf(SocketTimeoutException.class);
+        }
         assertThat(Thread.interrupted()).isFalse();
+    }
+
+    @Test
+    void otherLibraryIsNotInterruptedAndApplicationsInterruptIsKept() throws IOException {
+        String reply = call(() -> {
+            try {
+                new CountDownLatch(1).await(300, TimeUnit.MILLISECONDS);
+            } catch (InterruptedException e) {
+                return "interrupted by Rollcall";
+            }
+            Thread.currentThread().interrupt();
+            return "late";
+        });
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(reply).isEqualTo("late");
     }
 
     @Test
@@ -63,6 +83,7 @@ class AttemptInterrupterTest {
                 })
                 .join();
 
+        service = "deaf"; // The warning is logged only once for each service.
         await().atMost(Duration.ofSeconds(60)).pollInSameThread().untilAsserted(() -> {
             assertThat(call(deaf)).isEqualTo("late");
             assertThat(log.getAll()).contains("spring.http.clients.read-timeout", "not to new RestTemplate()");
@@ -70,7 +91,7 @@ class AttemptInterrupterTest {
         call(deaf);
 
         assertThat(Thread.interrupted()).isFalse();
-        assertThat(log.getAll()).containsOnlyOnce("A call to interrupted exceeded its timeout");
+        assertThat(log.getAll()).containsOnlyOnce("A call to deaf exceeded its timeout");
     }
 
     @Test
@@ -101,7 +122,7 @@ class AttemptInterrupterTest {
     }
 
     private String call(AttemptInterrupter.Exchange<String> exchange) throws IOException {
-        return rollcall.service("interrupted").call(CallRequest.http("GET", "/"), attempt -> {
+        return rollcall.service(service).call(CallRequest.http("GET", "/"), attempt -> {
             SpringAttempt own = new SpringAttempt(attempt, AttemptListener.NONE);
             String reply = AttemptInterrupter.run(own, exchange);
             own.close();

@@ -1,10 +1,10 @@
 package io.rollcall.spring.cloud.loadbalancer.blocking;
 
-import io.rollcall.spring.internal.call.AttemptInterrupter;
 import io.rollcall.spring.internal.call.BalancedService;
 import io.rollcall.spring.internal.call.CollectingRequest;
 import io.rollcall.spring.internal.call.RequestContent;
 import io.rollcall.spring.internal.call.RestExchange;
+import io.rollcall.spring.internal.call.SpringAttempt;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,15 +20,18 @@ import org.springframework.http.client.InterceptingClientHttpRequestFactory;
 import org.springframework.web.client.RestTemplate;
 
 /**
- * Balances the calls of a RestTemplate. This class installs both a request factory and an interceptor. The interceptor
- * only marks the requests that Rollcall should balance. The request factory then balances the marked requests. Load
- * balancing therefore runs after all interceptors, even after interceptors that the application adds later.
+ * Balances the calls of a RestTemplate. This class installs both an interceptor and a request factory.
  *
- * <p>Some code, such as {@code MockRestServiceServer}, replaces the request factory after startup. If the request
- * factory has been replaced, the interceptor balances the calls itself. Requests for excluded services are passed to
- * Spring Cloud. This class is thread-safe.
+ * <p>Normally, the interceptor balances the calls, as Spring Cloud's does. It therefore also works in a client that has
+ * copied the template's interceptors, and after {@code MockRestServiceServer} has replaced the request factory. The
+ * request factory only reports whether the body was read, which is the evidence that a POST was not sent.
+ *
+ * <p>If the application has added interceptors after this one, those interceptors must not run for each attempt. The
+ * interceptor then only marks the template's own requests, and the request factory balances the marked requests.
+ * Requests for excluded services are passed to Spring Cloud. This class is thread-safe.
  */
 class BalancedRestTemplate implements ClientHttpRequestInterceptor {
+    private static final String FROM_TEMPLATE = BalancedRestTemplate.class.getName() + ".fromTemplate";
     private static final String MARK = BalancedRestTemplate.class.getName();
 
     private final RestTemplate template;
@@ -52,6 +55,8 @@ class BalancedRestTemplate implements ClientHttpRequestInterceptor {
             interceptors.add(balanced);
             template.setRequestFactory(balanced.balancing);
             template.setInterceptors(interceptors);
+            template.getClientHttpRequestInitializers()
+                    .add(request -> request.getAttributes().put(FROM_TEMPLATE, true));
         }
     }
 
@@ -66,14 +71,24 @@ class BalancedRestTemplate implements ClientHttpRequestInterceptor {
     @Override
     public ClientHttpResponse intercept(HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
             throws IOException {
-        if (requestFactory() != balancing || balancer.get().serviceOf(request).isEmpty()) {
+        if (!isBalancedByFactory(request) || balancer.get().serviceOf(request).isEmpty()) {
             return balancer.get().intercept(request, body, execution);
         }
         request.getAttributes().put(MARK, true);
         return execution.execute(request, body);
     }
 
+    private boolean isBalancedByFactory(HttpRequest request) {
+        List<ClientHttpRequestInterceptor> interceptors = template.getInterceptors();
+        return request.getAttributes().containsKey(FROM_TEMPLATE)
+                && interceptors.indexOf(this) < interceptors.size() - 1
+                && requestFactory() == balancing;
+    }
+
     private ClientHttpResponse execute(HttpRequest request, RequestContent content) throws IOException {
+        if (request.getAttributes().get(RollcallLoadBalancerInterceptor.ATTEMPT) instanceof SpringAttempt attempt) {
+            return content.send(library, request, attempt);
+        }
         Optional<BalancedService> service =
                 request.getAttributes().containsKey(MARK) ? balancer.get().serviceOf(request) : Optional.empty();
         if (service.isEmpty()) {
@@ -84,11 +99,6 @@ class BalancedRestTemplate implements ClientHttpRequestInterceptor {
                 request,
                 content::isReplayable,
                 (own, attempt) -> balancer.get()
-                        .transformed(
-                                own,
-                                content.bytes(),
-                                attempt,
-                                (sent, bytes) ->
-                                        AttemptInterrupter.send(attempt, () -> content.send(library, sent, attempt))));
+                        .send(own, content.bytes(), attempt, (sent, bytes) -> content.send(library, sent, attempt)));
     }
 }

@@ -23,6 +23,9 @@ import org.springframework.http.client.ClientHttpResponse;
  * excluded services are passed to Spring Cloud. This class is thread-safe.
  */
 class RollcallLoadBalancerInterceptor extends LoadBalancerInterceptor {
+    /** The request attribute that passes the running attempt to a {@link BalancedRestTemplate}'s request factory. */
+    static final String ATTEMPT = SpringAttempt.class.getName();
+
     private final BalancedServices services;
     private final LoadBalancerRequestFactory requests;
     private final Supplier<@Nullable BlockingLoadBalancerInterceptor> retrying;
@@ -52,14 +55,7 @@ class RollcallLoadBalancerInterceptor extends LoadBalancerInterceptor {
             return notBalanced(request, body, execution);
         }
         return RestExchange.execute(
-                service.get(),
-                request,
-                () -> true,
-                (own, attempt) -> transformed(
-                        own,
-                        body,
-                        attempt,
-                        (sent, bytes) -> AttemptInterrupter.send(attempt, () -> execution.execute(sent, bytes))));
+                service.get(), request, () -> true, (own, attempt) -> send(own, body, attempt, execution));
     }
 
     /**
@@ -69,16 +65,21 @@ class RollcallLoadBalancerInterceptor extends LoadBalancerInterceptor {
         return services.find(request.getURI().getHost());
     }
 
-    /** Applies Spring Cloud's request transformers and sends the request for one attempt. */
-    ClientHttpResponse transformed(
+    /** Applies Spring Cloud's request transformers, and sends the request within the attempt's timeout. */
+    ClientHttpResponse send(
             HttpRequest request, byte[] body, SpringAttempt attempt, ClientHttpRequestExecution execution)
             throws IOException {
+        ClientHttpRequestExecution limited =
+                (sent, bytes) -> AttemptInterrupter.send(attempt, () -> execution.execute(sent, bytes));
+        request.getAttributes().put(ATTEMPT, attempt);
         try {
-            return requests.createRequest(request, body, execution).apply(new BalancedInstance(attempt.instance()));
+            return requests.createRequest(request, body, limited).apply(new BalancedInstance(attempt.instance()));
         } catch (IOException | RuntimeException e) {
             throw e;
         } catch (Exception e) {
             throw new IllegalStateException(e);
+        } finally {
+            request.getAttributes().remove(ATTEMPT);
         }
     }
 

@@ -38,6 +38,7 @@ import org.springframework.cloud.loadbalancer.core.SelectedInstanceCallback;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.http.HttpRequest;
+import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
@@ -76,6 +77,34 @@ class RollcallBlockingLoadBalancerTest {
                         assertThat(viaRestTemplate(context)).isEqualTo("u-2");
                     }
                 });
+    }
+
+    @Test
+    void balancesClientsThatAreDerivedFromTemplate() {
+        users.kill(1);
+        app.run(context -> {
+            RestTemplate bean = context.getBean(RestTemplate.class);
+            RestTemplate copy = new RestTemplate();
+            copy.setInterceptors(bean.getInterceptors());
+
+            for (RestClient client : List.of(
+                    RestClient.create(bean),
+                    RestClient.create(copy),
+                    RestClient.builder(bean)
+                            .requestFactory(new SimpleClientHttpRequestFactory())
+                            .build())) {
+                for (int i = 0; i < 4; i++) {
+                    assertThat(client.post()
+                                    .uri("http://user-service/")
+                                    .body("order")
+                                    .retrieve()
+                                    .body(String.class))
+                            .isEqualTo("u-2");
+                }
+            }
+            bean.getInterceptors().add((request, body, execution) -> execution.execute(request, body));
+            assertThat(copy.getForObject("http://user-service/", String.class)).isEqualTo("u-2");
+        });
     }
 
     @Test

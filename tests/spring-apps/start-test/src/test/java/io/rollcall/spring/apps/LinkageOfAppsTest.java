@@ -50,6 +50,12 @@ class LinkageOfAppsTest {
                             .as(jar.getFileName().toString())
                             // This method was added in Resilience4j 2.3. MonotonicClock also works without it.
                             .allMatch(missing -> missing.contains("CircuitBreakerConfig$Builder.clock")));
+            if (classPath.getResource("org/springframework/http/client/ClientHttpRequest.class") != null) {
+                // AttemptInterrupter finds these package-private classes by name in a stack trace.
+                assertThat(List.of("JdkClientHttpRequest", "ReactorClientHttpRequest"))
+                        .allMatch(name ->
+                                classPath.getResource("org/springframework/http/client/" + name + ".class") != null);
+            }
         }
     }
 

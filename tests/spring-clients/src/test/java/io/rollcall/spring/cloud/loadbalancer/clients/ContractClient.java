@@ -51,9 +51,9 @@ record ContractClient(
         ClientKind app,
         Function<BalancedApps, TestedClient> client) {
     private static final String INTERRUPTIBLE =
-            "`RestClient` and `RestTemplate` over the JDK's client, Jetty or Reactor Netty";
+            "`RestClient` and `RestTemplate` over the JDK's client or Reactor Netty";
     private static final String UNINTERRUPTIBLE =
-            "`RestClient` and `RestTemplate` over Apache HttpClient or `HttpURLConnection`";
+            "`RestClient` and `RestTemplate` over Apache HttpClient, Jetty or `HttpURLConnection`";
     private static final String BELOW_INTERCEPTORS =
             "`@RollcallBalanced RestClient` over another library, `@LoadBalanced RestTemplate`";
     private static final String REST = "`RestClient` and `RestTemplate`";
@@ -90,7 +90,7 @@ record ContractClient(
                 ClientKind.FEIGN,
                 apps -> ClientsApplication.client(apps.ownRestClient().build())));
         all.addAll(over("JDK", INTERRUPTIBLE, () -> new JdkClientHttpRequestFactory(JDK)));
-        all.addAll(over("Jetty", INTERRUPTIBLE, () -> new JettyClientHttpRequestFactory(JETTY.get())));
+        all.addAll(over("Jetty", UNINTERRUPTIBLE, () -> new JettyClientHttpRequestFactory(JETTY.get())));
         all.addAll(over("Netty", INTERRUPTIBLE, () -> new ReactorClientHttpRequestFactory(NETTY)));
         all.addAll(over(
                 "Apache",
